@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -118,6 +119,40 @@ class RecoverCommandTest {
     Run restored = recover("--restore", "--url", api.url().toString());
     assertEquals("restored 1 values; 0 were there already\n", restored.out());
     assertTrue(restored.err().contains("messages are not sent again"), restored.err());
+  }
+
+  @Test
+  void listsTheOrdersThatABadSectorHasTaken() throws Exception {
+    List<String> ids = new ArrayList<>();
+    try (Swarm a = node()) {
+      for (int i = 0; i < 20; i++) {
+        var id = a.outbox().send("b@127.0.0.1", Value.of("order " + i), Duration.ofDays(1));
+        ids.add(id.toCompletableFuture().join());
+      }
+    }
+    Path log = directory.resolve("outbox/log-1");
+    byte[] content = Files.readAllBytes(log);
+    Arrays.fill(content, 1_024, 1_536, (byte) 0);
+    Files.write(log, content);
+
+    try (Swarm a = node()) {
+      String shown = recover().out();
+      String json = recover("--json", "outbox/bodies-1").out();
+      assertTrue(shown.contains("outbox/log-1.damaged-1: has lost at least "), shown);
+      for (int i = 0; i < ids.size(); i++) {
+        boolean isLost = a.outbox().outcome(ids.get(i)).isEmpty();
+        assertEquals(isLost, shown.contains("\"order " + i + "\""), shown);
+        assertEquals(isLost, json.contains("\"order " + i + "\""), json);
+      }
+
+      Await.until("it is told", () -> a.problems().toString().contains("outbox"));
+      try (var kept = Files.newDirectoryStream(log.getParent(), "*.damaged*")) {
+        for (Path file : kept) {
+          Files.delete(file);
+        }
+      }
+      Await.until("the problem ends", () -> !a.problems().toString().contains("outbox"));
+    }
   }
 
   @Test

@@ -6,9 +6,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one snapshot or log up to the first invalid record. */
+/** Reads one snapshot or log up to the first invalid record, or around its damaged parts. */
 final class FileReader {
   /**
    * Limit on the bytes that are checksummed in search of a valid record, in addition to the size of
@@ -106,6 +107,63 @@ final class FileReader {
     }
   }
 
+  /** Passes on the valid records and the gaps of a file, in their order. */
+  static void readAroundGaps(
+      Storage storage, FileName file, Consumer<byte[]> reader, Consumer<Gap> gaps)
+      throws JournalException {
+    try (StorageFile opened = storage.open(file.toString(), Storage.Mode.READ)) {
+      FileWindow source = FileWindow.skippingBadSectors(opened);
+      Recovery.refuseIfNewer(storage, file, version(source));
+      new FileReader(FileName.of(file.kind(), file.generation()), source, reader::accept)
+          .readAroundGaps(gaps);
+    } catch (JournalException e) {
+      throw e;
+    } catch (IOException e) {
+      throw JournalException.of(storage, file.toString(), "cannot be read", e);
+    }
+  }
+
+  private void readAroundGaps(Consumer<Gap> gaps) throws IOException {
+    for (Fault fault = read().fault(); fault != null; fault = readRecords()) {
+      long next = closed ? -1 : nextValidRecord();
+      if (next < 0 || !isValid(next)) {
+        if (!fault.torn() || name.kind() == FileKind.SNAPSHOT || !isUnfinishedWrite()) {
+          gaps.accept(new Gap(name.toString(), position, mayRecordsFollow() ? 1 : 0));
+        }
+        return;
+      }
+      int index = source.at(next, Format.RECORD_HEADER_BYTES).getInt(4);
+      gaps.accept(new Gap(name.toString(), position, index - records));
+      position = next;
+      records = index;
+    }
+  }
+
+  /** Returns false if the rest has just the size of a header or an end mark. */
+  private boolean mayRecordsFollow() {
+    long left = source.size() - Math.max(position, Format.HEADER_BYTES);
+    return !closed && left != Format.END_BYTES && (left != 0 || name.kind() == FileKind.SNAPSHOT);
+  }
+
+  /**
+   * Returns whether the invalid end of a log is the work of a crash: the file ends within the
+   * record, or zeros begin with the record in the middle of a sector. A bad sector has no intact
+   * first part.
+   */
+  private boolean isUnfinishedWrite() throws IOException {
+    long left = source.size() - position - Format.RECORD_HEADER_BYTES;
+    if (left < 0) {
+      return true;
+    }
+    ByteBuffer header = source.at(position, Format.RECORD_HEADER_BYTES);
+    if (header.getInt(0) != 0) {
+      return header.getInt(4) == records && Format.contentsBytes(header.getInt(0)) > left;
+    }
+    int before = (int) (position % FileWindow.SECTOR_BYTES);
+    return before + Integer.BYTES <= FileWindow.SECTOR_BYTES
+        && differences(source.at(position - before, before), ByteBuffer.allocate(before)) > 0;
+  }
+
   static void copy(StorageFile from, long start, long end, StorageFile to) throws IOException {
     FileWindow source = new FileWindow(from);
     for (long at = start; at < end; ) {
@@ -118,17 +176,28 @@ final class FileReader {
   /** Returns the format version in the header, or 0 if the header is damaged or missing. */
   static int version(Storage storage, FileName name) throws JournalException {
     try (StorageFile file = storage.open(name.toString(), Storage.Mode.READ)) {
-      FileWindow source = new FileWindow(file);
-      return source.size() < Format.HEADER_BYTES
-          ? 0
-          : Format.versionOf(source.at(0, Format.HEADER_BYTES));
+      return version(new FileWindow(file));
     } catch (IOException e) {
       throw JournalException.of(storage, name.toString(), "cannot be read", e);
     }
   }
 
+  private static int version(FileWindow source) throws IOException {
+    return source.size() < Format.HEADER_BYTES
+        ? 0
+        : Format.versionOf(source.at(0, Format.HEADER_BYTES));
+  }
+
   private Contents read() throws IOException {
     Fault fault = readHeader();
+    if (fault == null) {
+      fault = readRecords();
+    }
+    return new Contents(records, position, closed, source.size(), fault, repairs);
+  }
+
+  private @Nullable Fault readRecords() throws IOException {
+    Fault fault = null;
     while (fault == null && position < source.size() && !closed) {
       fault = readRecord();
     }
@@ -138,7 +207,7 @@ final class FileReader {
     if (fault == null && !closed && name.kind() == FileKind.SNAPSHOT) {
       fault = new Fault(position, "an end mark", false);
     }
-    return new Contents(records, position, closed, source.size(), fault, repairs);
+    return fault;
   }
 
   private @Nullable Fault readHeader() throws IOException {
@@ -221,15 +290,15 @@ final class FileReader {
   }
 
   private Fault fault(String expected) throws IOException {
-    return new Fault(position, expected, !isFollowedByValidRecord());
+    return new Fault(position, expected, nextValidRecord() < 0);
   }
 
   /**
-   * Returns whether a valid record of this file starts at any later offset. Data that looks like a
-   * record header costs a checksum. When the limit is reached, the method assumes that a valid
-   * record follows, and the caller then keeps the whole file.
+   * Returns the next offset at which a valid record of this file starts, or -1. Data that looks
+   * like a record header costs a checksum. When the limit is reached, the method assumes that a
+   * valid record follows, and the caller then keeps the whole file.
    */
-  private boolean isFollowedByValidRecord() throws IOException {
+  private long nextValidRecord() throws IOException {
     long budget = SEARCH_BYTES_MAX + source.size();
     long last = source.size() - Format.RECORD_HEADER_BYTES;
     for (long offset = position + 1; offset <= last; offset++) {
@@ -244,9 +313,9 @@ final class FileReader {
       }
       budget -= contents;
       if (budget < 0 || isValid(offset)) {
-        return true;
+        return offset;
       }
     }
-    return false;
+    return -1;
   }
 }

@@ -82,6 +82,46 @@ public final class Journal implements AutoCloseable {
    */
   public static OpenedJournal open(Storage storage, Options options, Consumer<byte[]> reader)
       throws JournalException {
+    return locked(
+        storage,
+        options,
+        journal -> new OpenedJournal(journal, List.of(), journal.recover(reader)));
+  }
+
+  /**
+   * Opens a journal whose records are of use without those before them. Unlike {@link #open}, it
+   * continues behind damage and behind a few unreadable sectors. It passes on records and gaps in
+   * their order. A last write that a crash has cut short is no gap.
+   *
+   * <p>After a gap, the snapshot and the log are set aside, and the journal is unusable until the
+   * caller writes its repaired state with a {@link #checkpoint}. Until then, each call of this
+   * method finds the same records and gaps.
+   *
+   * @throws JournalException as {@link #open} does
+   */
+  public static Journal salvage(
+      Storage storage, Options options, Consumer<byte[]> reader, Consumer<Gap> gaps)
+      throws JournalException {
+    return locked(
+        storage,
+        options,
+        journal -> {
+          Salvage salvage = new Salvage(storage);
+          if (salvage.read(reader, gaps)) {
+            journal.giveUp(salvage.liveFiles());
+          } else {
+            journal.recover(null);
+          }
+          return journal;
+        });
+  }
+
+  private interface Opening<T> {
+    T run(Journal journal) throws IOException;
+  }
+
+  private static <T> T locked(Storage storage, Options options, Opening<T> opening)
+      throws JournalException {
     Storage.Lock lock;
     try {
       lock = storage.lock();
@@ -91,25 +131,39 @@ public final class Journal implements AutoCloseable {
     Journal journal = new Journal(storage, options, lock);
     boolean done = false;
     try {
-      Recovery recovery = new Recovery(storage);
-      journal.log = recovery.run();
-      journal.snapshotBytes = recovery.snapshotBytes();
-      journal.nextGeneration = recovery.nextGeneration();
-      try {
-        recovery.records().forEach(reader::accept);
-      } catch (IOException e) {
-        throw JournalException.of(storage, "", "cannot be read", e);
-      }
-      if (journal.log == null) {
-        journal.begin(recovery.records());
-      }
+      T result = opening.run(journal);
       done = true;
-      return new OpenedJournal(journal, List.of(), recovery.report());
+      return result;
+    } catch (JournalException e) {
+      throw e;
+    } catch (IOException e) {
+      throw JournalException.of(storage, "", "cannot be read", e);
     } finally {
       if (!done) {
         journal.closeAfterFailure();
       }
     }
+  }
+
+  private RecoveryReport recover(@Nullable Consumer<byte[]> reader) throws IOException {
+    Recovery recovery = new Recovery(storage);
+    log = recovery.run();
+    snapshotBytes = recovery.snapshotBytes();
+    nextGeneration = recovery.nextGeneration();
+    if (reader != null) {
+      recovery.records().forEach(reader::accept);
+    }
+    if (log == null) {
+      begin(recovery.records());
+    }
+    return recovery.report();
+  }
+
+  private void giveUp(List<FileName> files) throws JournalException {
+    Recovery recovery = new Recovery(storage);
+    recovery.giveUp(files);
+    nextGeneration = recovery.nextGeneration();
+    broken = new JournalException(JournalException.Reason.IO, storage.path(""), "is damaged", null);
   }
 
   private void closeAfterFailure() {

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>See the table of cases in {@code docs/protocols/journal.md}.
  */
 final class Recovery {
-  private static final String DAMAGED = "damaged";
+  static final String DAMAGED = "damaged";
   static final String TORN = "torn";
 
   private record Used(FileName writtenAs, int records) {}
@@ -81,6 +81,15 @@ final class Recovery {
     RecordWriter log = readLog(FileName.of(FileKind.LOG, generation), noRepairs);
     dropOlder(generation);
     return log;
+  }
+
+  /** Sets files aside, in place of {@link #run}. The caller must begin a new generation. */
+  void giveUp(List<FileName> files) throws JournalException {
+    names.addAll(list(storage));
+    select(FileName::isTemporary).forEach(this::deleteIfPossible);
+    for (FileName file : files) {
+      setAside(file);
+    }
   }
 
   /**
@@ -154,18 +163,21 @@ final class Recovery {
 
   private void refuseNewerFormats() throws JournalException {
     for (FileName name : select(FileName::isLive)) {
-      int version = FileReader.version(storage, name);
-      if (version > Format.VERSION) {
-        throw new JournalException(
-            JournalException.Reason.NEWER_FORMAT,
-            storage.path(name.toString()),
-            "has format version "
-                + version
-                + ", and this release reads versions up to "
-                + Format.VERSION
-                + ": run the release that wrote it, or name another directory",
-            null);
-      }
+      refuseIfNewer(storage, name, FileReader.version(storage, name));
+    }
+  }
+
+  static void refuseIfNewer(Storage storage, FileName name, int version) throws JournalException {
+    if (version > Format.VERSION) {
+      throw new JournalException(
+          JournalException.Reason.NEWER_FORMAT,
+          storage.path(name.toString()),
+          "has format version "
+              + version
+              + ", and this release reads versions up to "
+              + Format.VERSION
+              + ": run the release that wrote it, or name another directory",
+          null);
     }
   }
 
@@ -311,7 +323,7 @@ final class Recovery {
   }
 
   private FileName nextSetAside(FileName name, String why) throws JournalException {
-    FileName last = last(name, why);
+    FileName last = last(names, name, why);
     return name.setAside(why, last == null ? 1 : last.numberSetAside(why) + 1).checked(storage);
   }
 
@@ -320,10 +332,10 @@ final class Recovery {
    * previous recovery could not begin a new generation.
    */
   private @Nullable FileName lastSetAside(FileName log) {
-    return last(log, DAMAGED);
+    return last(names, log, DAMAGED);
   }
 
-  private @Nullable FileName last(FileName name, String why) {
+  static @Nullable FileName last(List<FileName> names, FileName name, String why) {
     return names.stream()
         .filter(each -> each.kind() == name.kind() && each.generation() == name.generation())
         .filter(each -> each.numberSetAside(why) > 0)

@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The files of one generation that were set aside together, such as {@code snapshot-7.stale-1} and
@@ -47,6 +48,22 @@ public record SetAsideFile(List<String> files, boolean isComplete, List<byte[]> 
       all.add(read(storage, group));
     }
     return all;
+  }
+
+  /**
+   * Passes on the valid records and the gaps of one whole snapshot or log, in their order. Changes
+   * nothing and takes no lock.
+   *
+   * @throws IllegalArgumentException if no file of a journal can have this name
+   * @throws JournalException if the file cannot be read
+   */
+  public static void scan(Storage storage, String file, Consumer<byte[]> reader, Consumer<Gap> gaps)
+      throws JournalException {
+    FileName name = FileName.parse(file);
+    if (name == null) {
+      throw new IllegalArgumentException(file + " is no file of a journal");
+    }
+    FileReader.readAroundGaps(storage, name, reader, gaps);
   }
 
   /**

@@ -39,6 +39,7 @@ import org.springframework.util.unit.DataSize;
  * @param waitForAbsent Whether a critical message waits for a known node that is no member.
  *     Default: with leaves.
  * @param redeliverOnFailure Whether a message from an outbox comes again if a handler throws.
+ * @param outboxLimit Size of all pending bodies in the outbox. Default: 1GB, less on a small disk.
  * @param fsync When a write to the data directory is complete. Default: always.
  * @param bufferMemory Memory for queues and buffers, such as 64MB. Default: half of the heap.
  * @param storeMemory Memory for shared data. Default: a quarter of the heap.
@@ -68,6 +69,7 @@ record NodeProperties(
     @Nullable Duration criticalDeadline,
     @Nullable Boolean waitForAbsent,
     @Nullable Boolean redeliverOnFailure,
+    @Nullable DataSize outboxLimit,
     @Nullable Fsync fsync,
     @Nullable DataSize bufferMemory,
     @Nullable DataSize storeMemory,
@@ -96,6 +98,7 @@ record NodeProperties(
     ifSet(criticalDeadline, builder::criticalDeadline);
     ifSet(waitForAbsent, builder::waitForAbsent);
     ifSet(redeliverOnFailure, builder::redeliverOnFailure);
+    ifSet(outboxLimit, size -> builder.outboxLimit(size.toBytes()));
     ifSet(fsync, builder::fsync);
     ifSet(bufferMemory, size -> builder.bufferMemory(size.toBytes()));
     ifSet(storeMemory, size -> builder.storeMemory(size.toBytes()));

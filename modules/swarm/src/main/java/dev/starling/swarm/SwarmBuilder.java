@@ -88,6 +88,7 @@ public final class SwarmBuilder {
   private Duration criticalDeadline = CommsConfig.DEFAULT.criticalDeadline();
   private WaitForAbsent waitForAbsent = WaitForAbsent.WITH_LEAVES;
   private boolean redeliverOnFailure;
+  private long outboxLimitBytes;
   private Quorum quorum = TopologyConfig.DEFAULT.quorum();
   private @Nullable Duration lease;
   private @Nullable LeaseStore leases;
@@ -435,6 +436,24 @@ public final class SwarmBuilder {
   }
 
   /**
+   * How many bytes the bodies of all pending messages in the {@link Outbox} may have, whatever that
+   * leaves of the disk. Messages that were accepted under a higher limit stay. Default: 1 GiB, or
+   * less on a small disk, so that half of its usable space or 256 MiB stay free.
+   *
+   * @throws IllegalArgumentException unless it is positive
+   */
+  public SwarmBuilder outboxLimit(long bytes) {
+    if (bytes <= 0) {
+      throw new IllegalArgumentException(
+          "outbox-limit: "
+              + bytes
+              + " bytes are not usable; accepted: a positive size, such as 64m");
+    }
+    this.outboxLimitBytes = bytes;
+    return this;
+  }
+
+  /**
    * How many votes a commander needs, including its own. Default: 1, there is no vote and each
    * partition has its own commander.
    *
@@ -649,6 +668,7 @@ public final class SwarmBuilder {
         CommsConfig.DEFAULT.withCriticalDeadline(criticalDeadline),
         waitForAbsent,
         redeliverOnFailure,
+        outboxLimitBytes,
         new TopologyConfig(quorum, role, discoveryGrace, TopologyConfig.DEFAULT.claimTimeout()),
         rights,
         rightsFile,

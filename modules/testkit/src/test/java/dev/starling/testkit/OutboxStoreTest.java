@@ -197,12 +197,13 @@ class OutboxStoreTest {
       fleet.send(LONG.repeat(5));
     }
     restartWithDamageIn("log-1");
-    assertEquals(2, fleet.drain().size());
+    assertEquals(4, fleet.drain().size());
     assertTrue(fleet.handled.get(0).redelivered());
+    assertFalse(fleet.handled.get(3).redelivered());
     fleet.restartBase();
     fleet.pass(180);
     assertTrue(fleet.hasProblem("outbox-damaged"));
-    assertTrue(folder.list().contains("bodies-5.damaged"), folder.list().toString());
+    assertTrue(folder.list().contains("bodies-3.damaged"), folder.list().toString());
   }
 
   private void restartWithDamageIn(String name) {

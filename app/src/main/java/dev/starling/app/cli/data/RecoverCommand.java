@@ -14,6 +14,7 @@ import dev.starling.server.json.JsonValueWriter;
 import dev.starling.swarm.SetAside;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.host.UnsentMessages;
+import dev.starling.swarm.internal.outbox.OutboxRemains;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,7 +36,9 @@ import tools.jackson.core.JsonGenerator;
       "Lists or restores shared state that a node has set aside in its data directory.",
       "Such state is in files whose names end in superseded-N (the other nodes continued without"
           + " it), damaged-N or torn-N (only partly readable), or stale-N (set aside by an earlier"
-          + " release because it was too old). The files are never changed or deleted."
+          + " release because it was too old). The files are never changed or deleted.",
+      "It also lists the damaged files of the outbox, and the bodies in them that have no record."
+          + " --restore does not send these."
     })
 public final class RecoverCommand extends AppCommand {
   private static final int MAX_VALUE_CHARS = 80;
@@ -66,20 +70,27 @@ public final class RecoverCommand extends AppCommand {
 
   @Mixin private final JsonOption json = new JsonOption();
 
+  private boolean printedOutbox;
+
   @Override
   public Integer call() throws NotReachableException, ApiException {
-    List<SetAside> found;
-    List<UnsentMessages.Found> messages;
     try {
-      found = SetAside.in(directory);
-      messages = UnsentMessages.in(directory);
+      return recover();
     } catch (SwarmException e) {
       err().println("starling recover: " + e.getMessage());
       return ExitCode.FAILED;
     }
+  }
+
+  private int recover() throws NotReachableException, ApiException {
+    List<SetAside> found = SetAside.in(directory);
+    List<UnsentMessages.Found> messages = UnsentMessages.in(directory);
     if (!files.isEmpty()) {
       Set<String> unknown = new HashSet<>(files);
       found.forEach(each -> each.files().forEach(unknown::remove));
+      if (!unknown.isEmpty()) {
+        forEachOfOutbox(each -> unknown.remove(each.file()));
+      }
       if (!unknown.isEmpty()) {
         err().println("starling recover: nothing was set aside as " + String.join(", ", unknown));
         return ExitCode.FAILED;
@@ -101,16 +112,42 @@ public final class RecoverCommand extends AppCommand {
       printJson(found, messages);
     } else {
       print(found, messages);
+      forEachOfOutbox(this::print);
+      if (found.isEmpty() && !printedOutbox) {
+        out().println("nothing was set aside in " + directory);
+      }
     }
     out().flush();
     return done ? ExitCode.DONE : ExitCode.FAILED;
   }
 
-  private void print(List<SetAside> found, List<UnsentMessages.Found> messages) {
-    if (found.isEmpty()) {
-      out().println("nothing was set aside in " + directory);
-      return;
+  private void forEachOfOutbox(Consumer<OutboxRemains> action) {
+    OutboxRemains.in(
+        directory,
+        each -> {
+          if (files.isEmpty() || files.contains(each.file())) {
+            action.accept(each);
+          }
+        });
+  }
+
+  private void print(OutboxRemains remains) {
+    printedOutbox = true;
+    String state = "kept after damage";
+    if (remains.lostRecords() > 0) {
+      state = "has lost at least " + remains.lostRecords() + " of its records";
+    } else if (!remains.bodies().isEmpty()) {
+      TextTable table = new TextTable(ansi(), "FILE", "BODY");
+      for (Value body : remains.bodies()) {
+        table.row(remains.file(), Printable.shorten(JsonValueWriter.write(body), MAX_VALUE_CHARS));
+      }
+      table.print(out());
+      state = remains.bodies().size() + " bodies of messages that are lost or had already ended";
     }
+    out().println(remains.file() + ": " + state);
+  }
+
+  private void print(List<SetAside> found, List<UnsentMessages.Found> messages) {
     TextTable table = new TextTable(ansi(), "FILE", "KIND", "ID", "VALUE");
     for (SetAside each : found) {
       String file = each.files().get(0);
@@ -167,9 +204,24 @@ public final class RecoverCommand extends AppCommand {
         JsonValueWriter.write(each.body(), generator);
         generator.writeEndObject();
       }
+      if (!files.isEmpty()) {
+        // Only on request, since scripts expect an id in each element of the whole list.
+        forEachOfOutbox(each -> writeBodies(each, generator));
+      }
       generator.writeEndArray();
     }
     out().println(bytes.toString(StandardCharsets.UTF_8));
+  }
+
+  private static void writeBodies(OutboxRemains remains, JsonGenerator generator) {
+    for (Value body : remains.bodies()) {
+      generator.writeStartObject();
+      generator.writeStringProperty("file", remains.file());
+      generator.writeStringProperty("kind", "message");
+      generator.writeName("value");
+      JsonValueWriter.write(body, generator);
+      generator.writeEndObject();
+    }
   }
 
   /**

@@ -36,6 +36,15 @@ final class MessageOptions {
   private boolean redeliverOnFailure;
 
   @Option(
+      names = "--outbox-limit",
+      paramLabel = "SIZE",
+      converter = SizeText.class,
+      description =
+          "Size of the bodies of all pending messages in the outbox, such as 64m (default: 1g, or"
+              + " less on a small disk).")
+  private @Nullable Long outboxLimit;
+
+  @Option(
       names = "--buffer-memory",
       paramLabel = "SIZE",
       converter = SizeText.class,
@@ -66,6 +75,9 @@ final class MessageOptions {
     builder.redeliverOnFailure(redeliverOnFailure);
     if (waitForAbsent != null) {
       builder.waitForAbsent(waitForAbsent);
+    }
+    if (outboxLimit != null) {
+      builder.outboxLimit(outboxLimit);
     }
     if (bufferMemory != null) {
       builder.bufferMemory(bufferMemory);

@@ -75,6 +75,7 @@ class NodeOptionsTest {
             "--sync-interval=100ms",
             "--anti-entropy-interval=5s",
             "--buffer-memory=64m",
+            "--outbox-limit=2m",
             "--store-memory=32m");
 
     Map<String, String> expected = new HashMap<>();
@@ -92,6 +93,7 @@ class NodeOptionsTest {
     expected.put("syncInterval", "PT0.1S");
     expected.put("antiEntropyInterval", "PT5S");
     expected.put("bufferMemory", "67108864");
+    expected.put("outboxLimitBytes", "2097152");
     expected.put("storeMemory", "33554432");
     String strategies = settings.get("namedStrategies");
     expected.put("namedStrategies", strategies);

@@ -52,7 +52,8 @@ final class MetricHelp {
       case "operations_malformed" -> "Number of requests of Erlang nodes that were not valid";
       case "operations_unknown" -> "Number of requests of Erlang nodes that were not known";
       case "outbox_bytes" -> "Size of the bodies of all pending messages in the outbox";
-      case "outbox_damaged" -> "Number of stored messages whose body the disk has damaged";
+      case "outbox_damaged" ->
+          "Number of bodies and records of the outbox that the disk has damaged";
       case "outbox_delivered" -> "Number of stored messages that their receivers have handled";
       case "outbox_expired" -> "Number of stored messages whose lifetime has ended unconfirmed";
       case "outbox_messages" -> "Number of pending messages in the outbox";

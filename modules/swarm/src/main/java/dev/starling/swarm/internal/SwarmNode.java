@@ -104,7 +104,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     SwarmNode swarm;
     try {
       Path data = settings.dataDirectory();
-      outbox = data == null ? null : OutboxThread.open(data);
+      outbox = data == null ? null : OutboxThread.open(data, settings.outboxLimitBytes());
       swarm = new SwarmNode(settings, disk, outbox);
     } catch (RuntimeException | Error e) {
       if (outbox != null) {

@@ -51,6 +51,7 @@ public record SwarmSettings(
     CommsConfig comms,
     WaitForAbsent waitForAbsent,
     boolean redeliverOnFailure,
+    long outboxLimitBytes,
     TopologyConfig topology,
     Rights rights,
     @Nullable RightsInFile rightsFile,

@@ -88,6 +88,11 @@ public final class VirtualDisk implements Storage {
     capacityBytes = bytes;
   }
 
+  /** Returns how many more bytes the files may have. */
+  public long usableBytes() {
+    return Math.max(0, capacityBytes - current.values().stream().mapToLong(Inode::size).sum());
+  }
+
   /** Makes reads fail that begin at one of these positions of a file. */
   public void failReads(LongPredicate positions) {
     unreadable = positions;

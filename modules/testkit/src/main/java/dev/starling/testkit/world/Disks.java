@@ -85,7 +85,8 @@ public final class Disks {
     }
     try {
       VirtualJournal journal = VirtualJournal.open(world, node);
-      outboxes.put(node, VirtualOutbox.open(world, node, outboxLimits));
+      OutboxLimits limits = outboxLimits.withLimit(world.setups.outboxLimitBytes(node));
+      outboxes.put(node, VirtualOutbox.open(world, node, limits));
       return new Content(journal.kept(), journal);
     } catch (IOException e) {
       kill(node);

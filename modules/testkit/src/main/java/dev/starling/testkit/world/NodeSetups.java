@@ -42,6 +42,11 @@ final class NodeSetups {
     return all == null ? null : build(host, all);
   }
 
+  long outboxLimitBytes(String host) {
+    NodeSetup setup = accepted.get(host);
+    return setup == null ? 0 : setup.settings().outboxLimitBytes();
+  }
+
   boolean hasDisk(String host) {
     NodeSetup setup = accepted.get(host);
     return setup != null && setup.settings().dataDirectory() != null;

@@ -22,7 +22,9 @@ final class VirtualOutbox implements OutboxDisk.Worker {
 
   static OutboxDisk open(World world, String host, OutboxLimits limits) throws IOException {
     VirtualOutbox worker = new VirtualOutbox(world, host);
-    OutboxDisk store = new OutboxDisk(worker.directory.outbox, limits, worker);
+    OutboxDisk store =
+        new OutboxDisk(
+            worker.directory.outbox, worker.directory.outbox::usableBytes, limits, worker);
     if (!worker.directory.outbox.list().isEmpty()) {
       store.open();
     }

@@ -65,6 +65,7 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
   private final dev.starling.journal.Journal files;
   private final JournalRecords records = new JournalRecords();
   private final SetAsideNotice setAside;
+  private final CasualTail tail;
 
   /** Dropped at the start: it would keep every value in memory that is replaced later. */
   private Image recoveredState;
@@ -104,7 +105,8 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
       boolean repaired) {
     this.repaired = repaired;
     this.directory = directory;
-    this.setAside = new SetAsideNotice(directory);
+    this.setAside = new SetAsideNotice(directory, files::isUsable);
+    this.tail = new CasualTail(files, records);
     this.files = files;
     this.recoveredState = kept;
     this.incarnation = incarnation;
@@ -148,6 +150,7 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
     try {
       logRecovery(directory, opened.report(), endsWithMark.get());
       DiskJournal journal = recover(opened, sum, directory, proposed);
+      journal.setAside.noteEndOfLog(opened.report());
       done = true;
       return journal;
     } finally {
@@ -331,11 +334,10 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
       } else if (item.entry() instanceof LeftBehind left) {
         files.writeAside(MoveRecords.encode(left));
       } else if (item.entry() != null) {
-        for (byte[] record : records.encode(item.entry())) {
-          files.append(record);
-        }
+        tail.append(item.entry(), !item.syncs());
       } else if (item.image() != null) {
         files.checkpoint(records.encode(item.image()));
+        tail.reset();
         checkpointed = true;
       }
     }

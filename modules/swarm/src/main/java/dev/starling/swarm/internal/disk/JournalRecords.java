@@ -244,7 +244,7 @@ public final class JournalRecords {
         range.writes().subList(start, end));
   }
 
-  private byte[] bytes(Term term) {
+  byte[] bytes(Term term) {
     buffer.clear();
     TermEncoder.encode(term, buffer);
     byte[] bytes = new byte[buffer.readableBytes()];
@@ -302,7 +302,7 @@ public final class JournalRecords {
     entry.writes().forEach(write -> values.put(write.key(), write.value()));
   }
 
-  private TupleTerm pair(byte[] record) {
+  TupleTerm pair(byte[] record) {
     Term term;
     try {
       term = decoder.decode(buffer.clear().writeBytes(record));
@@ -315,7 +315,7 @@ public final class JournalRecords {
     return tuple;
   }
 
-  private static <T extends Message> T message(Class<T> type, Term envelope) {
+  static <T extends Message> T message(Class<T> type, Term envelope) {
     return type.cast(stored(type, envelope).message());
   }
 

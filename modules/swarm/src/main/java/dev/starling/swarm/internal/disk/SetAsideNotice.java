@@ -3,19 +3,34 @@ package dev.starling.swarm.internal.disk;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Problem.Kind;
 import dev.starling.core.port.Now;
+import dev.starling.crdt.VersionVector;
 import dev.starling.journal.DirectoryStorage;
-import dev.starling.journal.JournalException;
+import dev.starling.journal.Finding;
+import dev.starling.journal.Journal;
+import dev.starling.journal.RecoveryReport;
 import dev.starling.journal.SetAsideFile;
+import dev.starling.journal.Storage;
+import dev.starling.journal.StorageFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports data that was set aside in the data directory, for as long as it is there and nobody has
- * restored it. Belongs to the thread of the journal.
+ * restored it. Members restore a {@link CasualTail} by themselves. Belongs to the thread of the
+ * journal.
  */
 final class SetAsideNotice {
   /** How often the directory is looked at, at most. */
@@ -24,12 +39,51 @@ final class SetAsideNotice {
   private static final String SUBJECT = "data that was set aside";
 
   private final Path directory;
+  private final Storage storage;
+
+  /** Until the journal is usable, it may still depend on a log that was set aside. */
+  private final BooleanSupplier isUsable;
+
+  /** For each file, the changes that members must supply; empty if that would not be enough. */
+  private final Map<String, Optional<VersionVector>> awaited = new HashMap<>();
+
+  /** The files whose changes the store has again. The event loop adds them. */
+  private final Set<String> supplied = ConcurrentHashMap.newKeySet();
+
+  private @Nullable String lostEnd;
   private String reported = "";
   private boolean checked;
   private long checkedNanos;
 
-  SetAsideNotice(Path directory) {
+  SetAsideNotice(Path directory, BooleanSupplier isUsable) {
     this.directory = directory.toAbsolutePath().normalize();
+    this.storage = DirectoryStorage.at(this.directory);
+    this.isUsable = isUsable;
+  }
+
+  /** Notes a last record that has its length but not its content, as after a bad sector. */
+  void noteEndOfLog(RecoveryReport report) {
+    for (Finding finding : report.findings()) {
+      String kept = finding.setAside();
+      if (finding.kind() == Finding.Kind.TORN && kept != null && !isCutShort(kept)) {
+        lostEnd =
+            ("the last %s bytes of %s were unreadable. That is harmless after a power cut; otherwise"
+                    + " check the disk, since the last writes are lost unless members have them")
+                .formatted(finding.bytes(), finding.file());
+      }
+    }
+  }
+
+  /** A torn end begins with the header of a record: its length, its index and its checksum. */
+  private boolean isCutShort(String tornEnd) {
+    try (StorageFile file = storage.open(tornEnd, Storage.Mode.READ)) {
+      ByteBuffer header = ByteBuffer.allocate(2 * Integer.BYTES + Long.BYTES);
+      return file.read(header, 0) < header.capacity()
+          || (header.getInt(0) > file.size() - header.capacity()
+              && header.getInt(0) <= Journal.MAX_RECORD_BYTES);
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /** Looks at the directory if it is time, and reports what changed to {@code inputs}. */
@@ -39,9 +93,29 @@ final class SetAsideNotice {
     }
     checked = true;
     checkedNanos = nowNanos;
+    String end = lostEnd;
+    if (end != null) {
+      lostEnd = null;
+      inputs.accept(
+          (core, now) -> core.problems().occurred(now, Kind.DISK, "the end of the log", 1, end));
+    }
     List<String> texts = new ArrayList<>();
     try {
-      List<String> files = SetAsideFile.notRestored(DirectoryStorage.at(directory));
+      List<String> files = new ArrayList<>();
+      for (String file : SetAsideFile.notRestored(storage)) {
+        Optional<VersionVector> changes =
+            awaited.computeIfAbsent(file, name -> CasualTail.unusedIn(storage, name));
+        if (changes.isEmpty()) {
+          files.add(file);
+        } else if (supplied.contains(file) && isUsable.getAsBoolean()) {
+          settle(file);
+        } else {
+          inputs.accept((core, now) -> compare(core, file, changes.get()));
+          texts.add(
+              file
+                  + " has lost recent changes of other nodes, as after a power cut; this ends when members have supplied them");
+        }
+      }
       if (!files.isEmpty()) {
         texts.add(
             ("this node does not use the values in %s; \"./starling recover --data-dir %s\" shows"
@@ -55,7 +129,7 @@ final class SetAsideNotice {
                     + " them if nothing is missing")
                 .formatted(listed(copies)));
       }
-    } catch (JournalException e) {
+    } catch (IOException e) {
       return; // The next write says what is wrong with the directory.
     }
     String text = String.join(". ", texts);
@@ -69,6 +143,25 @@ final class SetAsideNotice {
     } else {
       inputs.accept((core, now) -> core.problems().solved(Kind.DISK, SUBJECT));
     }
+  }
+
+  private void compare(SwarmCore core, String file, VersionVector changes) {
+    if (core.overlay().snapshot().store().vector().covers(changes)) {
+      supplied.add(file);
+    }
+  }
+
+  /** Keeps only the last of such logs, or daily power cuts would fill the disk unnoticed. */
+  private void settle(String file) throws IOException {
+    List<String> names = storage.list();
+    for (String name : names) {
+      String marker = name + ".restored";
+      if (names.contains(marker) && CasualTail.unusedIn(storage, name).isPresent()) {
+        storage.delete(name);
+        storage.delete(marker);
+      }
+    }
+    SetAsideFile.markRestored(storage, List.of(file));
   }
 
   private static String listed(List<String> names) {

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,13 +22,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The files with the bodies. Only the newest one grows, and only until its process ends or a write
- * fails. A file is deleted when no pending message has its body in it.
+ * fails. A file is deleted when no pending message has its body in it, unless it is marked to be
+ * kept because of damage.
  */
 final class BodyFiles {
   private static final Pattern NAME = Pattern.compile("bodies-([1-9]\\d{0,17})(\\.damaged)?");
 
+  /** The ending of an empty file beside one that is renamed when it is no longer used. */
+  private static final String MARK = ".damaged-mark";
+
   private final Storage storage;
-  private final int fileBytes;
+  private final IntSupplier fileBytes;
 
   /** The size of each file. */
   private final Map<Long, Long> sizes = new TreeMap<>();
@@ -37,7 +42,7 @@ final class BodyFiles {
   /** The newest file; null if the next body begins another. */
   private @Nullable StorageFile growing;
 
-  BodyFiles(Storage storage, int fileBytes) {
+  BodyFiles(Storage storage, IntSupplier fileBytes) {
     this.storage = storage;
     this.fileBytes = fileBytes;
   }
@@ -50,29 +55,61 @@ final class BodyFiles {
    * Finds the files of earlier processes.
    *
    * @param used those that the journal names
-   * @param keepOthers whether the journal is damaged, and so may have named the others, too
    */
-  void open(Set<Long> used, boolean keepOthers) throws IOException {
+  void open(Set<Long> used) throws IOException {
     newest = used.stream().reduce(0L, Math::max);
     for (String name : storage.list()) {
       Matcher parts = NAME.matcher(name);
       if (parts.matches()) {
         long file = Long.parseLong(parts.group(1));
         newest = Math.max(newest, file);
-        if (parts.group(2) == null && keepOthers && !used.contains(file)) {
-          storage.rename(name, name + ".damaged");
-          storage.syncDirectory();
-        } else if (parts.group(2) == null) {
+        if (parts.group(2) == null) {
           sizes.put(file, storage.size(name));
         }
       }
     }
   }
 
+  /** Keeps the files that have more bytes than their records explain. */
+  void preserveBeyond(Map<Long, Long> namedBytes) {
+    sizes.forEach(
+        (file, size) -> {
+          if (size > namedBytes.getOrDefault(file, 0L)) {
+            preserve(file);
+          }
+        });
+  }
+
+  /** Keeps a file after its last message has ended. */
+  void preserve(long file) {
+    try {
+      if (storage.size(name(file)) >= 0 && storage.size(name(file) + MARK) < 0) {
+        storage.open(name(file) + MARK, Storage.Mode.CREATE).close();
+        storage.syncDirectory();
+      }
+    } catch (IOException e) {
+      // Delivering the other messages matters more.
+    }
+  }
+
+  /** Returns those of the names that belong to preserved files, by their numbers. */
+  static Map<Long, String> kept(List<String> names) {
+    Map<Long, String> kept = new TreeMap<>();
+    for (String name : names) {
+      Matcher parts = NAME.matcher(name);
+      if (parts.matches() && (parts.group(2) != null || names.contains(name + MARK))) {
+        kept.put(Long.parseLong(parts.group(1)), name);
+      }
+    }
+    return kept;
+  }
+
   /** Writes bodies, and returns their places once they are durable. */
   List<Place> write(List<byte[]> bodies) throws IOException {
     StorageFile file = growing;
-    if (file == null || file.size() >= fileBytes || file.size() != storage.size(name(newest))) {
+    if (file == null
+        || file.size() >= fileBytes.getAsInt()
+        || file.size() != storage.size(name(newest))) {
       file = begin();
     }
     int start = (int) file.size();
@@ -125,7 +162,7 @@ final class BodyFiles {
     return Optional.of(body.array()).filter(bytes -> checksum(bytes) == place.checksum());
   }
 
-  private static int checksum(byte[] body) {
+  static int checksum(byte[] body) {
     CRC32C sum = new CRC32C();
     sum.update(body);
     return (int) sum.getValue();
@@ -135,9 +172,19 @@ final class BodyFiles {
   void keepOnly(Set<Long> used) throws IOException {
     for (long file : List.copyOf(sizes.keySet())) {
       if (!used.contains(file) && !isGrowing(file)) {
-        storage.delete(name(file));
+        remove(name(file));
         sizes.remove(file);
       }
+    }
+  }
+
+  private void remove(String name) throws IOException {
+    if (storage.size(name + MARK) < 0 || storage.size(name) < 0) {
+      storage.delete(name);
+    } else {
+      storage.rename(name, name + ".damaged");
+      storage.syncDirectory();
+      storage.delete(name + MARK);
     }
   }
 
@@ -147,7 +194,7 @@ final class BodyFiles {
 
   /** Returns the file with the smallest share of pending bodies, if most of all space is wasted. */
   Optional<Long> wasteful(Map<Long, Long> liveBytes) {
-    if (sum(sizes) <= 2 * sum(liveBytes) + 4L * fileBytes) {
+    if (sum(sizes) <= 2 * sum(liveBytes) + 4L * fileBytes.getAsInt()) {
       return Optional.empty();
     }
     return sizes.entrySet().stream()

@@ -34,7 +34,6 @@ final class Index {
   /** A reader copies so many rows at a time. */
   private static final int PART_ROWS = 256;
 
-  private final int maxOutcomes;
   private final Usage usage;
   private final OrderedRows pending = new OrderedRows();
   private final OrderedRows ended = new OrderedRows();
@@ -47,9 +46,9 @@ final class Index {
 
   private final Map<State, Long> outcomes = new EnumMap<>(State.class);
   private int longestName;
+  private long lostRecords;
 
   Index(OutboxLimits limits) {
-    this.maxOutcomes = limits.maxOutcomes();
     this.usage = new Usage(limits);
   }
 
@@ -91,7 +90,7 @@ final class Index {
     if (before != null) {
       count(before, -1);
     }
-    if (ended.size() > maxOutcomes) {
+    while (row.state() != State.PENDING && ended.size() > usage.maxOutcomes()) {
       forget(ended.stream().findFirst().orElseThrow());
     }
   }
@@ -189,7 +188,10 @@ final class Index {
         "outbox_used_percent", usage.percent());
   }
 
-  /** Returns how many messages have first ended in a state since {@link #begin}. */
+  /**
+   * Returns how many messages have first ended in a state since {@link #begin}. Lost records count
+   * as damaged.
+   */
   synchronized long outcomes(State state) {
     return outcomes.getOrDefault(state, 0L);
   }
@@ -197,6 +199,7 @@ final class Index {
   /** Returns what the core continues with, once the journal is read. */
   synchronized OutboxStore.Kept begin() {
     outcomes.clear();
+    outcomes.put(State.DAMAGED, lostRecords);
     return new OutboxStore.Kept(
         pending.stream().map(Row::letter).toList(),
         pending.stream()
@@ -205,6 +208,31 @@ final class Index {
             .collect(Collectors.toSet()),
         Map.copyOf(clocks),
         List.copyOf(handled.values()));
+  }
+
+  /** Adapts the limits to the free space of the disk. */
+  synchronized void follow(long usableBytes) {
+    usage.follow(usableBytes, ended.size());
+  }
+
+  int fileBytes() {
+    return usage.fileBytes();
+  }
+
+  synchronized void countLost(long records) {
+    lostRecords += records;
+  }
+
+  boolean hasClock(long series) {
+    return clocks.containsKey(series);
+  }
+
+  long lastPendingPosition() {
+    return pending.lastPosition();
+  }
+
+  List<Row> pendingUpTo(long position) {
+    return pending.between(0, position).toList();
   }
 
   Map<Long, Long> liveBytes() {

@@ -37,6 +37,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,10 +69,14 @@ public final class OutboxDisk implements OutboxStore {
   private final Index index;
   private final OutboxFiles files;
   private final Requests requests = new Requests();
+  private final LongSupplier usableBytes;
   private final Worker worker;
   private final AtomicLong retries = new AtomicLong();
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private Consumer<BiConsumer<SwarmCore, Now>> inputs = input -> {};
+  private long lostRecords;
+
+  /** Whether files were kept because of damage. */
   private boolean damaged;
 
   /** Whether the last round has left work undone. Only the worker uses it. */
@@ -80,10 +85,11 @@ public final class OutboxDisk implements OutboxStore {
   private boolean retrying;
 
   /** Creates an empty store, which first touches the disk when it has something to write. */
-  public OutboxDisk(Storage storage, OutboxLimits limits, Worker worker) {
+  public OutboxDisk(Storage storage, LongSupplier usableBytes, OutboxLimits limits, Worker worker) {
     this.directory = storage.path("");
     this.index = new Index(limits);
-    this.files = new OutboxFiles(storage, index, limits.fileBytes());
+    this.files = new OutboxFiles(storage, index);
+    this.usableBytes = usableBytes;
     this.worker = worker;
   }
 
@@ -93,17 +99,9 @@ public final class OutboxDisk implements OutboxStore {
    * @throws IllegalArgumentException if a later release has written it
    */
   public void open() throws IOException {
-    boolean foundDamage = files.open();
-    damaged = foundDamage || files.hasDamagedFiles();
-    if (foundDamage) {
-      // The lost records may have said that these have left.
-      for (Row row : index.oldest(Integer.MAX_VALUE)) {
-        Change left = new Change.Status(row.letter().id(), State.PENDING, true);
-        index.apply(left);
-        requests.put(row.letter().id(), left);
-      }
-      var unused = perform(requests.next()); // The next start would find no damage.
-    }
+    lostRecords = files.open();
+    damaged = files.hasDamagedFiles();
+    index.follow(usableBytes.getAsLong());
   }
 
   /** Starts the outbox of a core, before its first input. */
@@ -111,12 +109,35 @@ public final class OutboxDisk implements OutboxStore {
       OutboxManager outbox, Now now, Handlers handlers, Consumer<BiConsumer<SwarmCore, Now>> loop) {
     inputs = loop;
     outbox.start(now, this, index.begin(), handlers);
-    if (damaged) {
+    if (damaged || lostRecords > 0) {
       String text =
-          "the journal of the outbox was damaged, so messages or outcomes may be lost; check your"
-              + " orders, move the files *.damaged* away, and restart the node";
-      worker.runAfter(Duration.ZERO, () -> lasts(DAMAGED, directory, text));
+          lostRecords == 0
+              ? "files of the outbox were damaged, so messages or outcomes may be lost"
+              : "the journal of the outbox was damaged, and has lost at least "
+                  + lostRecords
+                  + " of its records, which may be messages or outcomes";
+      worker.runAfter(Duration.ZERO, () -> reportDamage(text));
       schedule();
+    }
+  }
+
+  private void reportDamage(String text) {
+    var unused = attempt(() -> damaged = files.hasDamagedFiles());
+    if (damaged) {
+      String advice =
+          "; check your orders with \"starling recover\" and \"starling outbox list\","
+              + " and then move the files *.damaged* away";
+      lasts(DAMAGED, directory, text + advice);
+    } else {
+      occurred(DAMAGED, text);
+    }
+  }
+
+  /** Notices what others have done to the disk. A task for the worker. */
+  void inspect() {
+    index.follow(usableBytes.getAsLong());
+    if (damaged && attempt(() -> damaged = files.hasDamagedFiles()) == null && !damaged) {
+      inputs.accept((core, now) -> core.problems().solved(DAMAGED, directory));
     }
   }
 
@@ -237,6 +258,7 @@ public final class OutboxDisk implements OutboxStore {
   /** Returns the records of the messages whose bodies are durable, and refuses the others. */
   private List<Change> writeBodies(List<Addition> all, Map<LetterId, OutboxException> refusals)
       throws IOException {
+    index.follow(usableBytes.getAsLong());
     refusals.putAll(index.refusals(all.stream().map(Addition::letter).toList()));
     List<Addition> fitting = new ArrayList<>();
     List<byte[]> bodies = new ArrayList<>();
@@ -291,7 +313,8 @@ public final class OutboxDisk implements OutboxStore {
     for (Row row : rows) {
       Value body = decode(read.get(row.place()));
       if (body == null) {
-        occurred(DAMAGED, "the body of the message " + row.letter().id() + " is damaged");
+        files.preserve(row);
+        reportDamage("the body of the message " + row.letter().id() + " is damaged");
       } else {
         bodies.put(row.letter().id(), body);
       }

@@ -1,10 +1,8 @@
 package dev.starling.swarm.internal.outbox;
 
 import dev.starling.core.api.OutboxMessage.State;
-import dev.starling.journal.Finding;
 import dev.starling.journal.Journal;
 import dev.starling.journal.JournalException;
-import dev.starling.journal.OpenedJournal;
 import dev.starling.journal.Options;
 import dev.starling.journal.Storage;
 import dev.starling.swarm.internal.outbox.Change.Place;
@@ -26,38 +24,53 @@ final class OutboxFiles {
 
   private final Storage storage;
   private final Index index;
-  private final int fileBytes;
+  private final CancelCopies cancels;
   private final BodyFiles bodies;
   private final Reserve reserve;
 
   /** Null until the directory is needed. Most nodes never use an outbox. */
   private @Nullable Journal journal;
 
-  /** Whether the journal may have a refused message, which a repeat with its key would double. */
+  /**
+   * Whether the journal may differ from the index: it was damaged, or may have a refused message,
+   * which a repeat with its key would double.
+   */
   private boolean unfinished;
 
-  OutboxFiles(Storage storage, Index index, int fileBytes) {
+  /** The size of the snapshot at the start. After a crash, it has all records of the last log. */
+  private long inheritedBytes;
+
+  OutboxFiles(Storage storage, Index index) {
     this.storage = storage;
     this.index = index;
-    this.fileBytes = fileBytes;
-    this.bodies = new BodyFiles(storage, fileBytes);
-    this.reserve = new Reserve(storage, fileBytes / RESERVE_STEPS);
+    this.cancels = new CancelCopies(storage);
+    this.bodies = new BodyFiles(storage, index::fileBytes);
+    this.reserve = new Reserve(storage, index.fileBytes() / RESERVE_STEPS);
   }
 
   /**
-   * Reads the journal into the index, and returns whether it was damaged.
+   * Reads the journal into the index, and returns how many records were lost at least.
    *
    * @throws IllegalArgumentException if a later release has written it
    */
-  boolean open() throws IOException {
-    OpenedJournal opened =
-        Journal.open(storage, Options.DEFAULT, record -> index.apply(ChangeFormat.decode(record)));
-    journal = opened.journal();
-    boolean damaged =
-        opened.report().findings().stream()
-            .anyMatch(finding -> finding.kind() == Finding.Kind.DAMAGED);
-    bodies.open(index.liveBytes().keySet(), damaged);
-    return damaged;
+  long open() throws IOException {
+    Replay replay = new Replay(index);
+    journal = Journal.salvage(storage, Options.DEFAULT, replay::add, replay::skip);
+    inheritedBytes = journal.snapshotBytes();
+    cancels.forEach(replay::addCopy);
+    cancels.add(replay.uncopiedCancels());
+    long lostRecords = replay.finish();
+    bodies.open(index.liveBytes().keySet());
+    if (lostRecords > 0) {
+      unfinished = true;
+      bodies.preserveBeyond(replay.namedBytes());
+    }
+    return lostRecords;
+  }
+
+  /** Keeps the file of a damaged body. */
+  void preserve(Row row) {
+    bodies.preserve(row.place().file());
   }
 
   /** Returns whether this or an earlier start has set files aside. */
@@ -73,10 +86,16 @@ final class OutboxFiles {
     Journal open = Objects.requireNonNull(journal);
     if (!open.isUsable() || unfinished) {
       reserve.release();
-      open.checkpoint(index.snapshot());
+      checkpoint(open);
       unfinished = false;
     }
     return open;
+  }
+
+  private void checkpoint(Journal open) throws IOException {
+    open.checkpoint(index.snapshot());
+    inheritedBytes = 0;
+    cancels.clear();
   }
 
   /** Makes changes durable, and then visible. */
@@ -86,6 +105,7 @@ final class OutboxFiles {
     } catch (IOException e) {
       append(changes); // The repair may be all that it takes.
     }
+    cancels.add(changes);
     changes.forEach(index::apply);
   }
 
@@ -132,8 +152,9 @@ final class OutboxFiles {
   void tidy() throws IOException {
     Journal open = usable();
     bodies.keepOnly(index.liveBytes().keySet());
-    if (open.logBytes() > Math.max(fileBytes, 2 * index.snapshotBytes(0))) {
-      open.checkpoint(index.snapshot());
+    if (inheritedBytes + open.logBytes()
+        > Math.max(index.fileBytes(), 2 * index.snapshotBytes(0))) {
+      checkpoint(open);
     }
     Optional<Long> wasteful = bodies.wasteful(index.liveBytes());
     if (wasteful.isPresent()) {
@@ -145,6 +166,7 @@ final class OutboxFiles {
   /** A damaged body gets no place, so that its message ends when it is due. */
   private void move(List<Row> rows) throws IOException {
     Map<Place, byte[]> read = readBodies(rows);
+    rows.stream().filter(row -> !read.containsKey(row.place())).forEach(this::preserve);
     Iterator<Place> places =
         writeBodies(rows.stream().map(Row::place).filter(read::containsKey).map(read::get).toList())
             .iterator();

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.outbox;
 
 import dev.starling.journal.DirectoryStorage;
 import dev.starling.swarm.SwarmException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,43 +10,67 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Runs the store in the folder {@code outbox} of a data directory. Its thread starts on demand. */
 public final class OutboxThread implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger("dev.starling.swarm");
   private static final long CLOSE_SECONDS = 10;
+  private static final long INSPECTION_SECONDS = 5;
+
+  static final String FOLDER = "outbox";
 
   private final ScheduledThreadPoolExecutor executor =
       new ScheduledThreadPoolExecutor(
           1, OutboxThread::newThread, new ThreadPoolExecutor.DiscardPolicy());
+  private final AtomicBoolean inspecting = new AtomicBoolean();
   private final OutboxDisk disk;
 
-  private OutboxThread(Path directory) {
+  private OutboxThread(Path directory, long limitBytes) {
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     this.disk =
         new OutboxDisk(
             DirectoryStorage.at(directory),
-            OutboxLimits.forHeap(Runtime.getRuntime().maxMemory()),
+            () -> usableBytes(directory),
+            OutboxLimits.forHeap(Runtime.getRuntime().maxMemory()).withLimit(limitBytes),
             this::runAfter);
   }
 
   /**
    * Reads the outbox, if there is one.
    *
+   * @param limitBytes 0 to derive the limit from the disk
    * @throws SwarmException if it cannot be read
    */
-  public static OutboxThread open(Path dataDirectory) {
-    Path directory = dataDirectory.resolve("outbox");
-    OutboxThread thread = new OutboxThread(directory);
+  public static OutboxThread open(Path dataDirectory, long limitBytes) {
+    Path directory = dataDirectory.resolve(FOLDER);
+    OutboxThread thread = new OutboxThread(directory, limitBytes);
     try {
       if (Files.exists(directory)) {
         thread.disk.open();
+        thread.keepInspecting();
       }
       return thread;
     } catch (IOException | IllegalArgumentException e) {
       thread.close();
       String cause = e instanceof IOException ? "" : directory + " is from a later release: ";
       throw new SwarmException("cannot open the outbox: " + cause + e.getMessage(), e);
+    }
+  }
+
+  /** A file system that tells no size, such as ramfs, sets no limit. */
+  private static long usableBytes(Path directory) {
+    File folder = directory.toAbsolutePath().toFile();
+    File existing = folder.exists() ? folder : folder.getParentFile();
+    long usable = existing.getUsableSpace();
+    return usable == 0 && existing.getTotalSpace() == 0 ? Long.MAX_VALUE : usable;
+  }
+
+  private void keepInspecting() {
+    if (!inspecting.getAndSet(true)) {
+      var unused =
+          executor.scheduleWithFixedDelay(
+              disk::inspect, INSPECTION_SECONDS, INSPECTION_SECONDS, TimeUnit.SECONDS);
     }
   }
 
@@ -56,6 +81,7 @@ public final class OutboxThread implements AutoCloseable {
   }
 
   private void runAfter(Duration delay, Runnable task) {
+    keepInspecting();
     Runnable logged =
         () -> {
           try {

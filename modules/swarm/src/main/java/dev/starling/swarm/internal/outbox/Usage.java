@@ -11,8 +11,24 @@ final class Usage {
   /** A receiver may have this multiple of the free space, so that some is left for the others. */
   private static final int SHARE = 9;
 
+  /** About what a message or an outcome takes in the snapshot, the log and the reserve. */
+  private static final int RECORDS_BYTES = 640;
+
+  /** Half of the space stays free for shared data and other programs, but no more than this. */
+  private static final long MAX_SPARED_BYTES = 256L << 20;
+
+  private static final int MIN_OUTCOMES = 1_000;
+  private static final int MIN_FILE_BYTES = 64 << 10;
+
+  /** The log and the bodies of ended messages can take several files, so these must be small. */
+  private static final int FILES_IN_SPACE = 64;
+
   private record Amount(long messages, long bytes) {
     static final Amount NONE = new Amount(0, 0);
+
+    long diskBytes() {
+      return bytes + messages * RECORDS_BYTES;
+    }
 
     Amount plus(Letter letter, int sign) {
       return new Amount(messages + sign, bytes + (long) sign * letter.bytes());
@@ -23,8 +39,38 @@ final class Usage {
   private final Map<String, Amount> byReceiver = new HashMap<>();
   private Amount total = Amount.NONE;
 
+  /** What would be free on the disk without the pending messages. */
+  private long spaceBytes = OutboxLimits.UNLIMITED_BYTES;
+
+  /** The most that has fitted, since a disk may be full only for a moment; 0 until it is known. */
+  private long fittingOutcomes;
+
   Usage(OutboxLimits limits) {
     this.limits = limits;
+  }
+
+  /** Adapts the limits to the free space. Outcomes may take a quarter of it. */
+  void follow(long usableBytes, int outcomes) {
+    spaceBytes = Math.min(usableBytes, OutboxLimits.UNLIMITED_BYTES) + total.diskBytes();
+    long fitting = (spaceBytes / RECORDS_BYTES + outcomes) / 4;
+    fittingOutcomes = Math.max(fittingOutcomes, Math.max(MIN_OUTCOMES, fitting));
+  }
+
+  int maxOutcomes() {
+    return fittingOutcomes == 0
+        ? limits.maxOutcomes()
+        : (int) Math.min(limits.maxOutcomes(), fittingOutcomes);
+  }
+
+  int fileBytes() {
+    return (int)
+        Math.min(limits.fileBytes(), Math.max(MIN_FILE_BYTES, spaceBytes / FILES_IN_SPACE));
+  }
+
+  private long maxDiskBytes() {
+    return limits.followsDisk()
+        ? Math.max(spaceBytes / 2, spaceBytes - MAX_SPARED_BYTES)
+        : OutboxLimits.UNLIMITED_BYTES;
   }
 
   /** Counts a message with the sign 1, and takes that back with -1. */
@@ -44,7 +90,9 @@ final class Usage {
     Amount all = total.plus(letter, 1);
     if (own.messages() <= SHARE * (limits.maxMessages() - all.messages())
         && own.bytes() <= SHARE * (limits.maxBytes() - all.bytes())) {
-      return null;
+      return own.diskBytes() <= SHARE * (maxDiskBytes() - all.diskBytes())
+          ? null
+          : lackOfSpace(letter.to());
     }
     return new OutboxException(
         OutboxException.Reason.FULL,
@@ -53,12 +101,21 @@ final class Usage {
             + (total.bytes() + " of " + limits.maxBytes() + " bytes; wait, or cancel some"));
   }
 
+  private OutboxException lackOfSpace(String to) {
+    return new OutboxException(
+        OutboxException.Reason.DISK,
+        ("the outbox is full for " + to + ", for which " + of(to).messages() + " wait: it takes ")
+            + (total.diskBytes() + " of the " + maxDiskBytes() + " bytes that its disk can spare;")
+            + " wait, cancel some, free space, or set outbox-limit");
+  }
+
   long bytes() {
     return total.bytes();
   }
 
   long percent() {
-    return Math.max(
-        100 * total.messages() / limits.maxMessages(), 100 * total.bytes() / limits.maxBytes());
+    long ofDisk = 100 * total.diskBytes() / Math.max(1, maxDiskBytes());
+    long ofBytes = Math.max(ofDisk, 100 * total.bytes() / limits.maxBytes());
+    return Math.min(100, Math.max(100 * total.messages() / limits.maxMessages(), ofBytes));
   }
 }

@@ -1,0 +1,10 @@
+package dev.starling.journal;
+
+/**
+ * A damaged part of a file.
+ *
+ * @param file the name under which the file was written
+ * @param offset of the first byte that was not used
+ * @param records how many were lost. If no valid record follows, there may be more
+ */
+public record Gap(String file, long offset, int records) {}
