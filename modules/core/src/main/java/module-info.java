@@ -61,6 +61,9 @@ module dev.starling.core {
   exports dev.starling.core.session to
       dev.starling.swarm,
       dev.starling.testkit;
+  exports dev.starling.core.time to
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.core.topic to
       dev.starling.swarm,
       dev.starling.testkit;

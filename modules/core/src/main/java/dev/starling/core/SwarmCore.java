@@ -291,7 +291,8 @@ public final class SwarmCore implements Timed {
             peers,
             monitor.members(),
             problems,
-            overlay::othersClockMillis,
+            overlay.time(),
+            kept.incarnation() == 0,
             random::nextLong);
 
     this.sampler = new LinkSampler(monitor.members(), comms, links);

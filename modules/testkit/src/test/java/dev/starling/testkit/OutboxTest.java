@@ -171,13 +171,14 @@ class OutboxTest {
   void aClockThatWasNeverSetSaysNothingOfTheTimeOff() {
     HostClock clock = fleet.world.clockOf(BASE);
     clock.step(40_000 - clock.millis());
-    fleet.send("stale");
+    fleet.send("of unknown age");
     swarm.cutPower(BASE);
     fleet.world.skip(DAY.multipliedBy(7));
     clock.step(45_000 - clock.millis());
     swarm.start(BASE);
     fleet.listen(TRUCK);
-    assertEquals(List.of(), fleet.drain());
+    assertEquals(List.of("of unknown age"), fleet.drain());
+    fleet.await(() -> fleet.hasProblem("outbox-age-unknown"));
   }
 
   @Test

@@ -30,11 +30,8 @@ class OutboxFaultsTest {
     DELIVERED_WHEN_ACCEPTED("Window", "answer.concluded()", "answer.accepted()"),
     TRUSTS_A_RESTARTED_RECEIVER("Window", " || message.isRepeat()", ""),
     RECEIVER_IGNORES_LIFETIME("Reception", "Math.min(ageMillis, MAX_AGE_MILLIS)", "MAX_AGE_MILLIS"),
-    TIME_STANDS_WHILE_OFF(
-        "SeriesClock",
-        "Math.max(mark.ageMillis(), clockMillis - originMillis)",
-        "mark.ageMillis()"),
-    TRUSTS_AN_EARLIER_CLOCK("SeriesClock", "mark, hasRun", "mark, true"),
+    TIME_STANDS_WHILE_OFF("SeriesClock", "Math.max(0, offMillis - unprovenMillis)", "0"),
+    TRUSTS_AN_EARLIER_CLOCK("SeriesClock", "phase = Phase.HELD;", "phase = Phase.SETTLED;"),
     NEWER_SERIES_OVERTAKES("Backlog", "new LinkedHashMap<>()", "new TreeMap<>()"),
     NO_RETRANSMISSION("Session", "accepted < question.sentUpTo()", "false");
 

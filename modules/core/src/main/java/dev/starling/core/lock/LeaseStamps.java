@@ -9,7 +9,7 @@ import dev.starling.core.port.Now;
 import dev.starling.crdt.HybridClock;
 
 /**
- * Gives out the {@link Stamps} of one term, from the median of the members' wall clocks.
+ * Gives out the {@link Stamps} of one term, from the swarm's time, which is a median of clocks.
  *
  * <p><b>Invariant: a floor is above all earlier floors, and above the ceiling of each lease that
  * has ended without a release.</b> A ceiling lies at most one lease of the commander ahead, and not

@@ -68,7 +68,8 @@ public sealed interface OverlayMessage extends Message {
    * @param full whether {@code vector} is complete; otherwise it contains only the entries that
    *     changed since the last state
    * @param digest hash of all current values of the sender
-   * @param clockMillis the sender's wall clock, in milliseconds since the epoch
+   * @param clockMillis the sender's wall clock, in milliseconds since the epoch; for a leaf, the
+   *     confirmed time of the swarm
    * @param survey the number in the {@link StateRequest} that this answers; 0 for none
    * @param copy how much the answer to a survey proves
    */

@@ -48,7 +48,7 @@ final class Backlog {
 
   private final String to;
   private final OutboxStore store;
-  private final WallClock wall;
+  private final Dates dates;
   private final Series own;
 
   /** Those with pending messages, the oldest first. */
@@ -58,18 +58,18 @@ final class Backlog {
   private int unstored;
   private long delivered;
   private long expiredCount;
+  private boolean inDoubt;
 
-  Backlog(Now now, String to, long series, OutboxStore store, WallClock wall) {
+  Backlog(Now now, String to, long series, OutboxStore store, Dates dates) {
     this.to = to;
     this.store = store;
-    this.wall = wall;
-    this.own = new Series(series, SeriesClock.begin(now, wall.millis(now), series));
+    this.dates = dates;
+    this.own = new Series(series, SeriesClock.begin(now, dates, series));
   }
 
   /** Adds a message of an earlier process. */
   void restore(Now now, Letter letter, ClockMark mark, boolean hasLeft) {
-    all.computeIfAbsent(
-            mark.series(), id -> new Series(id, SeriesClock.resume(now, wall.millis(now), mark)))
+    all.computeIfAbsent(mark.series(), id -> new Series(id, SeriesClock.resume(now, dates, mark)))
         .add(letter, hasLeft);
   }
 
@@ -83,7 +83,7 @@ final class Backlog {
             new LetterId(own.id, ++lastNumber),
             to,
             (int) OverlayLimits.size(body),
-            wall.millis(now),
+            dates.clockMillis(now),
             lifetimeMillis,
             mark.ageMillis() + lifetimeMillis);
     unstored++;
@@ -147,7 +147,7 @@ final class Backlog {
   /** Returns each message once, in order; null if none is left, or the next one is held. */
   @Nullable Pending takeNext() {
     for (Series series : all.values()) {
-      if (series.clock.isHeld()) {
+      if (series.clock.mustWait()) {
         return null;
       }
       Map.Entry<Long, Pending> next = series.byNumber.higherEntry(series.taken);
@@ -175,18 +175,35 @@ final class Backlog {
     store.end(message.id(), state, mayHaveArrived);
   }
 
+  /** The receiver is ready, so the time off is settled now, before anything leaves. */
+  void handleContact(Now now) {
+    dates.handleContact(now);
+    for (Series series : all.values()) {
+      if (!series.clock.isSettled()) {
+        markClock(now, series);
+      }
+    }
+  }
+
+  /** Returns whether messages of an unknown age were let go since the last call. */
+  boolean takeDoubt() {
+    boolean was = inDoubt;
+    inDoubt = false;
+    return was;
+  }
+
   /** Compares the clocks, and stores the marks that are due. */
   void markClocks(Now now) {
     for (Series series : all.values()) {
-      wall.peerMillis(now).ifPresent(millis -> series.clock.handlePeerTime(now, millis));
       markClock(now, series);
     }
   }
 
   private void markClock(Now now, Series series) {
-    if (series.clock.follow(now, wall.millis(now))) {
+    if (series.clock.follow(now)) {
       store.note(series.clock.mark(now));
     }
+    inDoubt |= series.clock.takeDoubt();
   }
 
   /** Returns messages whose lifetime is over. */

@@ -17,16 +17,15 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.problem.Problems;
+import dev.starling.core.time.SwarmTime;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +41,8 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
   private final PeerView peers;
   private final OutboxProblems problems;
   private final LongSupplier random;
-  private final Function<Now, OptionalLong> membersClock;
+  private final SwarmTime time;
+  private final boolean firstStart;
   private final Map<String, Sender> senders = new LinkedHashMap<>();
 
   /** The receivers whose senders are pumped at the end of the event loop's turn. */
@@ -55,7 +55,11 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
   private long oldestMillis;
   private boolean closed;
 
-  /** Creates an outbox that does nothing before {@link #start}. */
+  /**
+   * Creates an outbox that does nothing before {@link #start}.
+   *
+   * @param firstStart whether no earlier process has used the data directory
+   */
   public OutboxManager(
       String self,
       CommsConfig config,
@@ -63,9 +67,11 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
       PeerView peers,
       MembershipView members,
       Problems problems,
-      Function<Now, OptionalLong> membersClock,
+      SwarmTime time,
+      boolean firstStart,
       LongSupplier random) {
-    this.membersClock = membersClock;
+    this.time = time;
+    this.firstStart = firstStart;
     this.self = self;
     this.config = config;
     this.limits =
@@ -106,7 +112,13 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
         node,
         to ->
             new Sender(
-                now, to, disk, new WallClock(membersClock), channel, random, () -> awake.add(to)));
+                now,
+                to,
+                disk,
+                new Dates(time, peers, to, firstStart),
+                channel,
+                random,
+                () -> awake.add(to)));
   }
 
   /**
@@ -228,9 +240,10 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
       receptions.handleBatch(now, from, via, batch);
     } else if (message instanceof StoredMessage.Answer answer && sender != null) {
       if (!from.equals(self)) {
-        sender.wall.handleReceiverTime(now, answer.clockMillis());
+        sender.dates.handleReceiverTime(now, answer.clockMillis());
       }
       sender.handleAnswer(now, answer);
+      problems.checkClock(now, sender);
     }
   }
 

@@ -21,6 +21,8 @@ final class OutboxProblems {
       new Problems.Cause(Problem.Kind.PEER, "outbox-expired");
   private static final Problems.Cause CLOCK =
       new Problems.Cause(Problem.Kind.CLOCK, "outbox-clock");
+  private static final Problems.Cause AGE =
+      new Problems.Cause(Problem.Kind.CLOCK, "outbox-age-unknown");
   private static final Problems.Cause STALLED =
       new Problems.Cause(Problem.Kind.PEER, "outbox-stalled");
   private static final long STALLED_NANOS = 300_000_000_000L;
@@ -29,6 +31,10 @@ final class OutboxProblems {
       "stored messages for this node are held, because the clock is unset or earlier than before the"
           + " restart and their age is unknown; set the clock, let a node with the right time"
           + " connect, or cancel them";
+  private static final String AGE_UNKNOWN =
+      "stored messages for this node are sent although they may be older than their lifetimes,"
+          + " because the clocks do not tell for how long the sender was off; check the clocks of"
+          + " both nodes";
   private static final String UNHANDLED =
       "this node is reachable, but has confirmed no stored message for 5 minutes; check that it"
           + " has a message handler that returns, and that its rights let the sender send";
@@ -54,9 +60,16 @@ final class OutboxProblems {
   void update(Now now, Sender sender, boolean maySend) {
     String stalled = sender.stalledNanos(now) >= STALLED_NANOS ? UNHANDLED : null;
     show(now, STALLED, sender.to, sender.backlog.isEmpty() ? null : maySend ? stalled : FORBIDDEN);
-    show(now, CLOCK, sender.to, sender.backlog.isHeld() ? HELD : null);
+    checkClock(now, sender);
     checkName(now, sender);
     reportExpired(now, sender);
+  }
+
+  void checkClock(Now now, Sender sender) {
+    show(now, CLOCK, sender.to, sender.backlog.isHeld() ? HELD : null);
+    if (sender.backlog.takeDoubt()) {
+      problems.occurred(now, AGE, sender.to, 1, AGE_UNKNOWN);
+    }
   }
 
   void reportExpired(Now now, Sender sender) {

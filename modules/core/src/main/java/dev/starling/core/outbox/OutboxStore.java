@@ -21,8 +21,25 @@ public interface OutboxStore {
     void handle(@Nullable OutboxException refusal);
   }
 
-  /** Says how old a series was when the wall clock showed a time. */
-  record ClockMark(long series, long ageMillis, long clockMillis) {}
+  /**
+   * Says how old a series was when the wall clock showed a time.
+   *
+   * @param originMillis the swarm's date at the age 0; 0 if it is unknown
+   * @param confirmed whether other nodes have confirmed that date
+   * @param corrected whether the clock was set since a stop whose length is not settled
+   */
+  record ClockMark(
+      long series,
+      long ageMillis,
+      long clockMillis,
+      long originMillis,
+      boolean confirmed,
+      boolean corrected) {
+    /** Creates a mark without the swarm's date. */
+    public ClockMark(long series, long ageMillis, long clockMillis) {
+      this(series, ageMillis, clockMillis, 0, false, false);
+    }
+  }
 
   /**
    * What earlier processes have stored.

@@ -20,7 +20,7 @@ final class Sender {
   final Backlog backlog;
 
   /** Its own, so that the time of its receiver does not affect the messages for others. */
-  final WallClock wall;
+  final Dates dates;
 
   private final Window window;
   private final OutboxChannel channel;
@@ -46,14 +46,14 @@ final class Sender {
       Now now,
       String to,
       OutboxStore store,
-      WallClock wall,
+      Dates dates,
       OutboxChannel channel,
       LongSupplier random,
       Runnable wake) {
     this.to = to;
-    this.backlog = new Backlog(now, to, random.getAsLong(), store, wall);
+    this.backlog = new Backlog(now, to, random.getAsLong(), store, dates);
     this.window = new Window(backlog, store);
-    this.wall = wall;
+    this.dates = dates;
     this.channel = channel;
     this.random = random;
     this.wake = wake;
@@ -77,6 +77,9 @@ final class Sender {
       renewCarrier(now);
     }
     askForSupportIfIgnored(now);
+    if (carrier instanceof OneAtATime) {
+      backlog.handleContact(now);
+    }
     return carrier.pump(now, present);
   }
 
@@ -131,6 +134,7 @@ final class Sender {
   }
 
   void handleAnswer(Now now, StoredMessage.Answer answer) {
+    backlog.handleContact(now);
     if (!carrier.handleAnswer(now, answer)) {
       renewCarrier(now);
     }

@@ -1,67 +1,135 @@
 package dev.starling.core.outbox;
 
+import static dev.starling.core.time.SwarmTime.agree;
+import static dev.starling.core.time.SwarmTime.isDate;
+
 import dev.starling.core.outbox.OutboxStore.ClockMark;
 import dev.starling.core.port.Now;
+import dev.starling.core.time.SwarmTime;
+import java.time.Duration;
+import java.util.OptionalLong;
 
 /**
- * The age of a series, in which its lifetimes are measured. It follows the monotonic clock. The
- * wall clock only tells for how long the node was off, by comparison with the last stored mark.
+ * The age of a series, in which its lifetimes are measured. It follows the monotonic clock, and
+ * only rises. Dates tell for how long the node was off, by comparison with the last stored mark.
  */
 final class SeriesClock {
   private static final long MARK_INTERVAL_MILLIS = 600_000;
 
-  /** A wall clock that has moved this far against the monotonic one was set. */
-  private static final long STEP_MILLIS = 1_000;
+  /** A clock that stands still while off counts less, from the last mark to the next start. */
+  private static final long KEPT_RUNNING_MILLIS = 3 * MARK_INTERVAL_MILLIS;
 
-  /** Clocks that are this close confirm each other. */
-  private static final long AGREEMENT_MILLIS = 60_000;
+  /** A clock that tells of a longer stop has more likely started with a random date. */
+  private static final long LONGEST_STOP_MILLIS = Duration.ofDays(180).toMillis();
 
-  /** What is known of the time off. Until it is known, the age is only a lower bound. */
+  private static final long NO_DATE = 0;
+
+  /** What is known of the time off. Until it is settled, the age is only a lower bound. */
   private enum Phase {
-    /** The wall clock has gone backwards, or is not set. */
+    /** The wall clock has gone backwards, or has lost its date. */
     HELD,
-    /** The peers know no better, so messages may leave. A later date still counts. */
+    /** The wall clock may have stood still. */
     ASSUMED,
-    KNOWN
+    /** The wall clock has counted a stop. */
+    COUNTED,
+    SETTLED
   }
 
   private final long series;
+  private final Dates dates;
   private final long startNanos;
-
-  private Phase phase;
-
+  private Phase phase = Phase.SETTLED;
   private long startAgeMillis;
 
-  /** The date of the age 0. */
-  private long originMillis;
+  /** Time off that the wall clock tells, but that expires nothing before the first contact. */
+  private long unprovenMillis;
 
   /** What the wall clock would have shown at {@link #startNanos}, had it been set as it is now. */
   private long startClockMillis;
 
-  private long markedAgeMillis;
+  /** The swarm's date at the age 0, from which missing time is found. */
+  private long originMillis;
 
-  private SeriesClock(Now now, long clockMillis, ClockMark mark, boolean known) {
+  private boolean originConfirmed;
+
+  /** Whether the wall clock was set since a stop that is not settled. */
+  private boolean corrected;
+
+  private boolean awaitsClocks;
+  private boolean inDoubt;
+  private boolean doubtTold;
+  private ClockMark marked;
+
+  private SeriesClock(Now now, Dates dates, ClockMark mark) {
     this.series = mark.series();
+    this.dates = dates;
     this.startNanos = now.nanos();
-    this.startClockMillis = clockMillis;
-    this.originMillis = mark.clockMillis() - mark.ageMillis();
-    this.startAgeMillis = Math.max(mark.ageMillis(), clockMillis - originMillis);
-    this.markedAgeMillis = mark.ageMillis();
-    this.phase = known ? Phase.KNOWN : Phase.HELD;
+    this.startAgeMillis = mark.ageMillis();
+    this.startClockMillis = dates.clockMillis(now);
+    this.originMillis = mark.originMillis();
+    this.originConfirmed = mark.confirmed();
+    this.corrected = mark.corrected();
+    this.marked = mark;
   }
 
-  static SeriesClock begin(Now now, long clockMillis, long series) {
-    return new SeriesClock(now, clockMillis, new ClockMark(series, 0, clockMillis), true);
+  static SeriesClock begin(Now now, Dates dates, long series) {
+    SeriesClock clock = new SeriesClock(now, dates, new ClockMark(series, 0, 0));
+    clock.follow(now);
+    return clock;
   }
 
   /** Continues from the last mark of an earlier process. */
-  static SeriesClock resume(Now now, long clockMillis, ClockMark mark) {
-    boolean hasRun = clockMillis >= mark.clockMillis() && WallClock.isSet(clockMillis);
-    return new SeriesClock(now, clockMillis, mark, hasRun);
+  static SeriesClock resume(Now now, Dates dates, ClockMark mark) {
+    SeriesClock clock = new SeriesClock(now, dates, mark);
+    clock.assumeTimeOff(mark);
+    return clock;
+  }
+
+  private void assumeTimeOff(ClockMark mark) {
+    long offMillis = startClockMillis - mark.clockMillis();
+    phase = Phase.ASSUMED;
+    if (!isDate(mark.clockMillis())) {
+      inDoubt = true;
+      offMillis = isDate(startClockMillis) ? 0 : offMillis;
+    } else if (offMillis < 0) {
+      phase = Phase.HELD;
+      if (originMillis == NO_DATE && !isDate(startClockMillis)) {
+        // This machine saves no time, so the date of the mark came from a clock that was set.
+        originMillis = clockOrigin(mark);
+      }
+    } else if (offMillis > LONGEST_STOP_MILLIS) {
+      unprovenMillis = offMillis;
+    } else if (offMillis > KEPT_RUNNING_MILLIS) {
+      phase = Phase.COUNTED;
+      originMillis = originConfirmed || corrected ? originMillis : NO_DATE;
+      // A clock that was behind the swarm may have been corrected before this start.
+      long lagMillis = originMillis - clockOrigin(mark);
+      unprovenMillis = lagMillis > 0 && lagMillis <= offMillis ? lagMillis : 0;
+    }
+    startAgeMillis += Math.max(0, offMillis - unprovenMillis);
+  }
+
+  private static long clockOrigin(ClockMark mark) {
+    return mark.clockMillis() - mark.ageMillis();
   }
 
   boolean isHeld() {
     return phase == Phase.HELD;
+  }
+
+  boolean mustWait() {
+    return isHeld() || (awaitsClocks && !isSettled());
+  }
+
+  boolean isSettled() {
+    return phase == Phase.SETTLED;
+  }
+
+  /** Returns true once, when messages can leave although they may be older than they seem. */
+  boolean takeDoubt() {
+    boolean tells = inDoubt && !doubtTold && !isHeld() && dates.hasContact();
+    doubtTold |= tells;
+    return tells;
   }
 
   long ageMillis(Now now) {
@@ -72,47 +140,93 @@ final class SeriesClock {
     return (now.nanos() - startNanos) / 1_000_000;
   }
 
-  /**
-   * Peers can also confirm that the time off cannot be found out: they agree with a clock before
-   * the mark, or have no date, like the mark and this node.
-   */
-  void handlePeerTime(Now now, long peerMillis) {
-    learnTime(now, peerMillis);
-    boolean confirms =
-        WallClock.isSet(peerMillis)
-            ? Math.abs(peerMillis - now.epochMillis()) <= AGREEMENT_MILLIS
-            : !WallClock.isSet(originMillis + startAgeMillis);
-    if (phase == Phase.HELD && confirms) {
-      phase = Phase.ASSUMED;
+  /** Learns from the present dates. Returns whether a new mark should be stored. */
+  boolean follow(Now now) {
+    long stepMillis = dates.clockMillis(now) - runningMillis(now) - startClockMillis;
+    boolean wasSet = Math.abs(stepMillis) >= SwarmTime.STEP_MILLIS;
+    startClockMillis += wasSet ? stepMillis : 0;
+    corrected |= !isSettled() && !agree(stepMillis, 0);
+    awaitsClocks = phase == Phase.ASSUMED && dates.awaitsMoreClocks(now);
+    OptionalLong confirmed = dates.confirmedMillis(now);
+    if (!isSettled() && confirmed.isPresent()) {
+      settle(now, confirmed.getAsLong());
+    } else if (isHeld()) {
+      release(now, wasSet ? dates.clockMillis(now) : dates.othersMillis(now).orElse(NO_DATE));
+    } else if (!isSettled() && dates.hasContact() && !awaitsClocks) {
+      goByOwnClock(now);
     }
-  }
-
-  /** A date is of use unless it lies before the mark, too. */
-  private void learnTime(Now now, long clockMillis) {
-    if (phase != Phase.KNOWN
-        && WallClock.isSet(clockMillis)
-        && clockMillis - originMillis >= startAgeMillis) {
-      startAgeMillis += Math.max(0, clockMillis - originMillis - ageMillis(now));
-      phase = Phase.KNOWN;
+    if (confirmed.isPresent()) {
+      originMillis = confirmed.getAsLong() - ageMillis(now);
+      originConfirmed = true;
+    } else if (isSettled() && !originConfirmed) {
+      originMillis = dates.isOwnClockCurrent(now) ? now.epochMillis() - ageMillis(now) : NO_DATE;
     }
-  }
-
-  /** Notices if the wall clock was set. Returns whether a new mark should be stored. */
-  boolean follow(Now now, long clockMillis) {
-    boolean wasSet = Math.abs(clockMillis - runningMillis(now) - startClockMillis) >= STEP_MILLIS;
-    if (wasSet) {
-      startClockMillis = clockMillis - runningMillis(now);
-      learnTime(now, clockMillis);
-      if (phase == Phase.KNOWN) {
-        originMillis = clockMillis - ageMillis(now);
-      }
-    }
-    boolean isDue = wasSet || ageMillis(now) - markedAgeMillis >= MARK_INTERVAL_MILLIS;
-    markedAgeMillis = isDue ? ageMillis(now) : markedAgeMillis;
+    ClockMark mark = mark(now);
+    boolean isDue =
+        mark.ageMillis() - marked.ageMillis() >= MARK_INTERVAL_MILLIS
+            || clockOrigin(mark) != clockOrigin(marked)
+            || !agree(originMillis, marked.originMillis())
+            || originConfirmed != marked.confirmed()
+            || corrected != marked.corrected();
+    marked = isDue ? mark : marked;
     return isDue;
   }
 
+  private void settle(Now now, long dateMillis) {
+    boolean agrees = agree(dateMillis, now.epochMillis());
+    boolean wasRight = agrees && !corrected && !isHeld();
+    // One base does not overrule a clock that has kept running: its own may have stood or jumped.
+    boolean disputed = phase == Phase.COUNTED && !agrees && dates.restsOnOneClock();
+    long countedMillis = ageMillis(now) + unprovenMillis;
+    boolean fits = agree(dateMillis - originMillis, countedMillis);
+    if (disputed || (fits && !isHeld() && !corrected)) {
+      startAgeMillis += unprovenMillis;
+      inDoubt |= !fits;
+    } else if (wasRight && (unprovenMillis == 0 || originMillis == NO_DATE)) {
+      startAgeMillis += unprovenMillis;
+    } else {
+      inDoubt |= !ageTo(now, dateMillis);
+    }
+    phase = Phase.SETTLED;
+    unprovenMillis = 0;
+    corrected = false;
+  }
+
+  /** This node's clock is of no use, so even a date that is not confirmed is better. */
+  private void release(Now now, long dateMillis) {
+    if (isDate(dateMillis) && (originMillis == NO_DATE || ageTo(now, dateMillis))) {
+      inDoubt |= originMillis == NO_DATE;
+      phase = Phase.ASSUMED;
+      corrected = true;
+    }
+  }
+
+  /** Messages leave without a confirmed time. One that comes later still counts for the rest. */
+  private void goByOwnClock(Now now) {
+    startAgeMillis += unprovenMillis;
+    unprovenMillis = 0;
+    if (corrected && dates.isOwnClockTheOnlyOne(now)) {
+      inDoubt |= !ageTo(now, now.epochMillis());
+    }
+    inDoubt |= phase == Phase.ASSUMED && dates.isReceiverLater(now);
+  }
+
+  /** Adds the time that is missing at a date. Returns false if that date tells no age. */
+  private boolean ageTo(Now now, long dateMillis) {
+    long missingMillis = dateMillis - originMillis - ageMillis(now);
+    if (originMillis == NO_DATE || (missingMillis < 0 && !agree(missingMillis, 0))) {
+      return false;
+    }
+    startAgeMillis += Math.max(0, missingMillis);
+    return true;
+  }
+
   ClockMark mark(Now now) {
-    return new ClockMark(series, ageMillis(now), originMillis + ageMillis(now));
+    long ageMillis = ageMillis(now);
+    long clockMillis =
+        isHeld()
+            ? clockOrigin(marked) + ageMillis
+            : startClockMillis + runningMillis(now) - unprovenMillis;
+    return new ClockMark(series, ageMillis, clockMillis, originMillis, originConfirmed, corrected);
   }
 }

@@ -124,10 +124,9 @@ public final class Copies {
     return members.silentNanos(member);
   }
 
-  /** Returns the median of the wall clocks of all members, as a timestamp. */
+  /** Returns the time of the swarm, as a timestamp. */
   public long swarmStamp(Now now) {
-    return HybridClock.stamp(
-        Math.max(0, now.epochMillis() + replica.clocks().offsetMillis(now)), 0);
+    return HybridClock.stamp(Math.max(0, now.epochMillis() + replica.time().offsetMillis(now)), 0);
   }
 
   /**

@@ -416,7 +416,7 @@ final class Synchronizer {
     summaries.discard(peer);
     boolean mayWrite = members.mayWrite(peer.node());
     if (mayWrite) {
-      replica.handleClock(now, peer.node(), state.clockMillis());
+      replica.handleClock(now, peer.node(), members.isLeaf(peer.node()), state.clockMillis());
       incarnations.raiseOwnAbove(now, peer, state.vector());
     }
     // Shares the names of replicas with this node's vector, since thousands of vectors contain the

@@ -22,10 +22,12 @@ import dev.starling.core.overlay.store.Expiry;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.overlay.store.StoreLimits;
 import dev.starling.core.overlay.store.Tenure;
+import dev.starling.core.port.Ending;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.StateJournal;
+import dev.starling.core.time.SwarmTime;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;
@@ -127,7 +129,16 @@ public final class TacticalOverlay implements Protocol {
     this.expiry = new Expiry(random);
     this.shares = new ShareIndex(kept);
     this.replica =
-        new OverlayReplica(config, limits, self, kept, durability, expiry, shares, output::emit);
+        new OverlayReplica(
+            config,
+            limits,
+            self,
+            kept,
+            durability,
+            expiry,
+            new SwarmTime(members.isLeaf()),
+            shares,
+            output::emit);
     this.peers = new SyncPeers(replica, members);
     this.synchronizer = new Synchronizer(config, replica, peers, random, output, members);
     this.counters =
@@ -359,7 +370,7 @@ public final class TacticalOverlay implements Protocol {
   private void removeExpired(Now now) {
     if (!started) {
       started = true;
-      long wallMillis = replica.clocks().millis(now);
+      long wallMillis = time().millis(now);
       replica
           .store()
           .forEach(write -> expiry.changed(now, write.key(), write, replica.self(), wallMillis));
@@ -368,7 +379,7 @@ public final class TacticalOverlay implements Protocol {
       return;
     }
     Map<OverlayKey, Value.@Nullable Dictionary> removals = new LinkedHashMap<>();
-    for (OverlayKey key : expiry.due(now, replica.staged(), replica.clocks().millis(now))) {
+    for (OverlayKey key : expiry.due(now, replica.staged(), time())) {
       removals.put(key, null);
     }
     if (!removals.isEmpty() && durability.refusal(now) == null) {
@@ -503,6 +514,16 @@ public final class TacticalOverlay implements Protocol {
   @Override
   public void handleMemberChanged(Now now, SwarmEvent event) {
     synchronizer.handleMemberChanged(now);
+    if (event instanceof SwarmEvent.NodeForgotten forgotten) {
+      time().handleLeft(forgotten.node());
+    }
+  }
+
+  @Override
+  public void handleEnded(Now now, String node, Ending ending) {
+    if (ending == Ending.LEFT) {
+      time().handleLeft(node);
+    }
   }
 
   @Override
@@ -515,6 +536,7 @@ public final class TacticalOverlay implements Protocol {
   public void handleDisconnected(Now now, String node) {
     synchronizer.handleDisconnected(now, node);
     copies.handleDisconnected(node);
+    time().handleDisconnected(now, node);
   }
 
   /**
@@ -642,17 +664,14 @@ public final class TacticalOverlay implements Protocol {
     return Math.min(until, Math.min(acks.untilNextNanos(now), counters.untilNextNanos(now)));
   }
 
-  /**
-   * Returns how far the median of all members' wall clocks is ahead of this node's, in
-   * milliseconds.
-   */
+  /** Returns how far the time of the swarm is ahead of this node's clock, in milliseconds. */
   public long clockOffsetMillis(Now now) {
-    return replica.clocks().offsetMillis(now);
+    return time().offsetMillis(now);
   }
 
-  /** Returns the median of the other members' wall clocks; empty if there is no clear one. */
-  public OptionalLong othersClockMillis(Now now) {
-    return replica.clocks().othersMillis(now);
+  /** Returns the time of the swarm, which follows the clocks in the states of members. */
+  public SwarmTime time() {
+    return replica.time();
   }
 
   /** Returns how much memory the store takes. */

@@ -8,11 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.StoredMessage;
 import dev.starling.core.message.StoredMessage.Verdict;
+import dev.starling.core.port.FakePeers;
 import dev.starling.core.port.Now;
+import dev.starling.core.time.SwarmTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +26,12 @@ class WindowTest {
 
   private final MemoryStore store = new MemoryStore();
   private final Backlog backlog =
-      new Backlog(at(0), "truck@road", 5, store, new WallClock(now -> OptionalLong.empty()));
+      new Backlog(
+          at(0),
+          "truck@road",
+          5,
+          store,
+          new Dates(new SwarmTime(false), new FakePeers(), "truck@road", true));
   private final Window window = new Window(backlog, store);
 
   private static Now at(long millis) {

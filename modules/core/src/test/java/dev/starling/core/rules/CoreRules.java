@@ -27,6 +27,7 @@ final class CoreRules {
           "dev.starling.core.message",
           "dev.starling.core.port",
           "dev.starling.core.problem",
+          "dev.starling.core.time",
           "dev.starling.core.link",
           "dev.starling.core.monitor",
           "dev.starling.core.overlay.store",

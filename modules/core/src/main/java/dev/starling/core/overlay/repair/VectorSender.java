@@ -337,7 +337,7 @@ public final class VectorSender {
             full,
             news,
             replica.store().digest(),
-            now.epochMillis(),
+            replica.time().millisFor(now, members.isLeaf(node)),
             survey,
             survey == 0 ? Completeness.PARTIAL : members.completeness(now)));
   }

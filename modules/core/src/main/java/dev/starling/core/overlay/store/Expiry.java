@@ -7,6 +7,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.OverlayMessage.RemainingLife;
 import dev.starling.core.port.Now;
+import dev.starling.core.time.SwarmTime;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.HybridClock;
@@ -320,7 +321,7 @@ public final class Expiry {
    * @param store the store including writes that are not on disk yet
    */
   public List<OverlayKey> due(
-      Now now, CausalStore<OverlayKey, Value.Dictionary> store, long wallMillis) {
+      Now now, CausalStore<OverlayKey, Value.Dictionary> store, SwarmTime time) {
     List<OverlayKey> due = new ArrayList<>();
     for (int i = 0; i < MAX_REMOVALS && untilNextNanos(now) <= 0; i++) {
       Deadline deadline = Objects.requireNonNull(byRemoval.pollFirst());
@@ -328,7 +329,11 @@ public final class Expiry {
       if (write != null && write.stamp() == deadline.stamp) {
         if (deadline.estimated) {
           // More clocks of other members may be known by now.
-          deadline.dueNanos = estimatedDueNanos(now, write, wallMillis);
+          deadline.dueNanos = estimatedDueNanos(now, write, time.millis(now));
+          if (time.awaitsBase(now)) {
+            // A removal would reach the whole swarm, on the word of this leaf's clock alone.
+            deadline.keptUntilNanos = now.nanos() + CORRECTION_NANOS;
+          }
         }
         if (deadline.dueNanos - now.nanos() > 0) {
           schedule(now, deadline);

@@ -10,6 +10,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
+import dev.starling.core.time.SwarmTime;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;
@@ -42,7 +43,7 @@ public final class OverlayReplica {
   private static final int MAX_FORMER = 1_024;
 
   private final DeltaLog records;
-  private final WallClocks clocks = new WallClocks();
+  private final SwarmTime time;
   private final ShareListener shares;
   private final Expiry expiry;
   private final StoreLimits limits;
@@ -83,6 +84,7 @@ public final class OverlayReplica {
       CausalStore<OverlayKey, Value.Dictionary> store,
       Disk disk,
       Expiry expiry,
+      SwarmTime time,
       ShareListener shares,
       EventSink events) {
     this.records = new DeltaLog(config.maxRecords(), config.maxRecordBytes());
@@ -90,6 +92,7 @@ public final class OverlayReplica {
     this.self = self;
     this.clock = HybridClock.of(self, () -> wallMillis);
     this.expiry = expiry;
+    this.time = time;
     this.events = events;
     this.disk = disk;
     this.store = store;
@@ -111,8 +114,8 @@ public final class OverlayReplica {
     return records;
   }
 
-  public WallClocks clocks() {
-    return clocks;
+  public SwarmTime time() {
+    return time;
   }
 
   public Expiry expiry() {
@@ -410,7 +413,7 @@ public final class OverlayReplica {
    * because timestamps only choose among concurrent writes.
    */
   private void readClock(Now now) {
-    wallMillis = clocks.millis(now);
+    wallMillis = time.millis(now);
     if (!resumed) {
       // Resume after all timestamps in the store. Those of this node's earlier incarnations count
       // no matter how far ahead they are.
@@ -424,8 +427,9 @@ public final class OverlayReplica {
             }
           });
     }
-    boolean corrected = wallMillis < now.epochMillis();
-    if (corrected && HybridClock.millisOf(clock.last()) - wallMillis > clock.boundMillis()) {
+    if (HybridClock.millisOf(clock.last()) - wallMillis > clock.boundMillis()
+        && (wallMillis < now.epochMillis()
+            || time.certainty(now) == SwarmTime.Certainty.CONFIRMED)) {
       clock = HybridClock.of(self, () -> wallMillis);
     }
   }
@@ -548,10 +552,10 @@ public final class OverlayReplica {
   }
 
   /** A member has sent its wall clock. */
-  public void handleClock(Now now, String node, long clockMillis) {
-    long before = clocks.millis(now);
-    clocks.update(now, node, clockMillis);
-    long corrected = clocks.millis(now);
+  public void handleClock(Now now, String node, boolean isLeaf, long clockMillis) {
+    long before = time.millis(now);
+    time.handleClock(now, node, isLeaf, clockMillis);
+    long corrected = time.millis(now);
     if (corrected < before) {
       expiry.reviewHidden(now, store, corrected);
     }

@@ -18,8 +18,8 @@ import dev.starling.core.label.LabelExchange;
 import dev.starling.core.outbox.OutboxManager;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
+import dev.starling.core.time.ClockProblems;
 import dev.starling.core.topic.TopicManager;
-import dev.starling.crdt.HybridClock;
 import dev.starling.swarm.internal.events.ChangeLog;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
@@ -67,7 +67,7 @@ public final class CoreLoop implements CoreAccess {
   private boolean emitting;
   private boolean timersRan;
   private final StepTimer steps = new StepTimer();
-  private boolean clockReported;
+  private final ClockProblems clockProblems = new ClockProblems();
   private @Nullable ScheduledFuture<?> wake;
   private long wakeNanos;
 
@@ -388,7 +388,7 @@ public final class CoreLoop implements CoreAccess {
     long untilNanos = snapshots.untilAllowedNanos(now);
     if (untilNanos <= 0) {
       eventsWait = false;
-      reportClock(now, core.overlay().clockOffsetMillis(now));
+      clockProblems.update(now, core.overlay().time(), core.problems());
       reportFailures(now);
       snapshots.update(now);
     } else if (!updateScheduled) {
@@ -480,27 +480,6 @@ public final class CoreLoop implements CoreAccess {
               1,
               "a part of the work of this node failed, and is done again later; the log has the"
                   + " error; restart the node if this goes on");
-    }
-  }
-
-  private void reportClock(Now now, long offsetMillis) {
-    if (Math.abs(offsetMillis) > HybridClock.DEFAULT_BOUND_MILLIS) {
-      // Report once, not again for each change of the offset.
-      if (!clockReported) {
-        core.problems()
-            .report(
-                now.epochMillis(),
-                Problem.Kind.CLOCK,
-                "wall clock",
-                "the wall clock of this node is "
-                    + offsetMillis
-                    + " ms behind the median of all nodes, which is used for timestamps;"
-                    + " set the clock or run NTP");
-      }
-      clockReported = true;
-    } else if (clockReported) {
-      clockReported = false;
-      core.problems().solved(Problem.Kind.CLOCK, "wall clock");
     }
   }
 

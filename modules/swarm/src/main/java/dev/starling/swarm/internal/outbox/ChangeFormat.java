@@ -24,6 +24,9 @@ final class ChangeFormat {
   /** Only for a message with a key, so that an earlier release opens an outbox without any. */
   private static final int KEYED_VERSION = 2;
 
+  /** Begins the second part of a clock record, which earlier releases do not read. */
+  private static final int DATE_VERSION = 1;
+
   private static final int ROW = 1;
   private static final int STATUS = 2;
   private static final int CLOCK = 3;
@@ -48,9 +51,7 @@ final class ChangeFormat {
         writeStatus(status, out);
       } else if (change instanceof Change.Clock clock) {
         out.writeByte(CLOCK);
-        out.writeLong(clock.mark().series());
-        out.writeLong(clock.mark().ageMillis());
-        out.writeLong(clock.mark().clockMillis());
+        writeMark(clock.mark(), out);
       } else if (change instanceof Change.Received received) {
         out.writeByte(RECEIVED);
         writeHandled(received.handled(), out);
@@ -77,13 +78,33 @@ final class ChangeFormat {
       return switch (kind) {
         case ROW -> readRow(in, keyed);
         case STATUS -> readStatus(in);
-        case CLOCK -> new Change.Clock(new ClockMark(in.readLong(), in.readLong(), in.readLong()));
+        case CLOCK -> new Change.Clock(readMark(in));
         case RECEIVED -> new Change.Received(readHandled(in));
         default -> throw new IllegalArgumentException("a record has the kind " + kind);
       };
     } catch (IOException | IndexOutOfBoundsException e) {
       throw new IllegalArgumentException("a record has other fields", e);
     }
+  }
+
+  private static void writeMark(ClockMark mark, DataOutput out) throws IOException {
+    out.writeLong(mark.series());
+    out.writeLong(mark.ageMillis());
+    out.writeLong(mark.clockMillis());
+    out.writeByte(DATE_VERSION);
+    out.writeLong(mark.originMillis());
+    out.writeBoolean(mark.confirmed());
+    out.writeBoolean(mark.corrected());
+  }
+
+  private static ClockMark readMark(DataInputStream in) throws IOException {
+    long series = in.readLong();
+    long ageMillis = in.readLong();
+    long clockMillis = in.readLong();
+    return in.read() == DATE_VERSION
+        ? new ClockMark(
+            series, ageMillis, clockMillis, in.readLong(), in.readBoolean(), in.readBoolean())
+        : new ClockMark(series, ageMillis, clockMillis);
   }
 
   private static void writeStatus(Change.Status status, DataOutput out) throws IOException {
