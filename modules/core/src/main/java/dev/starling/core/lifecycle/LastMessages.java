@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * handover. Neither is a BEAM node that does not listen. What they miss is reported as a problem.
  */
 public final class LastMessages {
-  private static final Problems.Cause ABANDONED =
+  public static final Problems.Cause ABANDONED =
       new Problems.Cause(Problem.Kind.PEER, "critical-abandoned");
 
   private enum Phase {

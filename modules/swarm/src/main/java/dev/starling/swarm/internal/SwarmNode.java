@@ -12,6 +12,7 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.lifecycle.LastMessages;
 import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.message.LabelKind;
 import dev.starling.erldist.callback.Advice;
@@ -250,6 +251,9 @@ public final class SwarmNode implements Swarm, HostedNode {
       parts.disk.drainForShutdown();
     }
     departure.linger();
+    problems().stream()
+        .filter(problem -> problem.code().equals(LastMessages.ABANDONED.code()))
+        .forEach(problem -> System.err.println(problem.subject() + ": " + problem.text()));
     if (!closed.get()) {
       log.accept("has left the swarm");
     }
