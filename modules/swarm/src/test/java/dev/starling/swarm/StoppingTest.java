@@ -166,8 +166,9 @@ class StoppingTest {
             },
             missed -> {});
     base.topic("orders", Integer.class).publish(1, Priority.CRITICAL).toCompletableFuture().join();
+    base.topic("orders", Integer.class).publish(2, Priority.CRITICAL).toCompletableFuture().join();
     truck.close();
-    assertEquals(List.of(1), done);
+    assertEquals(List.of(1, 2), done);
   }
 
   @Test

@@ -239,12 +239,21 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
   }
 
   /** Returns the messages that have arrived until now. */
-  synchronized Unfinished unfinished() {
+  Unfinished unfinished() {
+    return unfinished(0);
+  }
+
+  /** Same, but a last one that is being handled does not count. */
+  Unfinished backlog() {
+    return unfinished(1);
+  }
+
+  private synchronized Unfinished unfinished(int leastInBatch) {
     long upTo = entries;
     Predicate<Entry> isOwed = entry -> entry.number <= upTo;
     return unfinishedWhile(
         () ->
-            (current != null && isOwed.test(current))
+            (current != null && isOwed.test(current) && current.messages() >= leastInBatch)
                 || critical.peek(isOwed) != null
                 || others.peek(isOwed) != null);
   }

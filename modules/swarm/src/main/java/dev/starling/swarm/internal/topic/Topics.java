@@ -290,11 +290,11 @@ public final class Topics {
   }
 
   /**
-   * Returns what detaches the subscribers that have not finished their present messages by then.
+   * Returns what detaches the subscribers that have not begun all their present messages by then.
    */
   public Runnable detachIfBehind(Predicate<String> kept) {
     Map<SubscriberQueue<?>, Unfinished> present = new HashMap<>();
-    queues.forEach(queue -> present.put(queue, queue.unfinished()));
+    queues.forEach(queue -> present.put(queue, queue.backlog()));
     return () ->
         present.forEach(
             (queue, work) -> {
