@@ -11,12 +11,14 @@ import dev.starling.swarm.SetAside;
 import dev.starling.swarm.Swarm;
 import dev.starling.testkit.support.Await;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -136,12 +138,7 @@ class BadSectorsTest {
         }
       }
       Path copy = copy(directory);
-      Path log =
-          files(copy).stream()
-              .filter(file -> file.toString().matches("log-\\d+"))
-              .map(copy::resolve)
-              .findAny()
-              .orElseThrow();
+      Path log = log(copy);
       zero(log, (Files.size(log) / PAGE - 2) * PAGE, PAGE);
       return copy;
     }
@@ -166,6 +163,70 @@ class BadSectorsTest {
       }
     }
     assertEquals(1, SetAside.in(directory).size());
+  }
+
+  @Test
+  void aGapStaysAProblemUntilItsOwnChangesAreBack() throws Exception {
+    Path directory = folder.resolve("a");
+    try (Swarm member = start("b@127.0.0.2", folder.resolve("b"))) {
+      Path copy;
+      try (Swarm node = start(directory)) {
+        followLargeWrite(node, member, directory);
+        copy = copy(directory);
+      }
+      zeroLargeWrite(copy);
+      try (Swarm alone = start("c@127.0.0.3", copy)) {
+        Await.until("it is told", () -> alarms(alone).contains("when members have supplied"));
+        Thread.sleep(5_000); // The node looks at its directory every two seconds.
+        assertTrue(alarms(alone).contains("when members have supplied"));
+        alone.connect("b@127.0.0.2").toCompletableFuture().join();
+        Await.until("the problem ends", () -> alarms(alone).isEmpty());
+        assertTrue(alone.overlay().snapshot().entities().containsKey("large"));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 6_000})
+  void aGapInChangesThatOthersRelyOnStaysAProblem(int pauseMillis) throws Exception {
+    Path directory = folder.resolve("a");
+    try (Swarm member = start("b@127.0.0.2", folder.resolve("b"));
+        Swarm node = start(directory)) {
+      followLargeWrite(node, member, directory);
+      Thread.sleep(pauseMillis); // After five seconds, the handover finds nothing to sync.
+    }
+    zeroLargeWrite(directory);
+    try (Swarm node = start(directory)) {
+      Await.until("it is told", () -> !alarms(node).isEmpty());
+      assertTrue(alarms(node).contains("does not use the values"), alarms(node));
+    }
+  }
+
+  private static void followLargeWrite(Swarm node, Swarm member, Path directory) throws Exception {
+    node.connect("b@127.0.0.2").toCompletableFuture().join();
+    for (int i = 0; i < 30; i++) {
+      String id = "small-" + i;
+      write(member, id);
+      Await.until("it arrives", () -> node.overlay().snapshot().entities().containsKey(id));
+    }
+    long before = Files.size(log(directory));
+    String text = new BigInteger(80_000, new Random(1)).toString(36);
+    Value.Dictionary large = Value.map(Map.of("text", Value.of(text)));
+    member.overlay().updateEntity("large", large).toCompletableFuture().join();
+    Path log = log(directory);
+    Await.until("it is written", () -> log.toFile().length() > before + 2 * PAGE);
+  }
+
+  private static void zeroLargeWrite(Path directory) throws IOException {
+    zero(log(directory), Files.size(log(directory)) - PAGE, SECTOR);
+  }
+
+  private static Path log(Path directory) throws IOException {
+    return files(directory).stream()
+        .filter(file -> file.toString().matches("log-\\d+"))
+        .map(directory::resolve)
+        .findAny()
+        .orElseThrow();
   }
 
   @ParameterizedTest

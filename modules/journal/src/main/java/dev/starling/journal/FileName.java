@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The name of a journal file: {@code snapshot-7} or {@code log-7}. The suffix is {@code .tmp} while
- * the file is being written, and {@code .damaged-1}, {@code .torn-1}, {@code .superseded-1} or
- * {@code .stale-1} after it was set aside.
+ * the file is being written, and {@code .damaged-1}, {@code .cut-1}, {@code .torn-1}, {@code
+ * .superseded-1} or {@code .stale-1} after it was set aside.
  */
 record FileName(FileKind kind, long generation, String suffix) {
   private static final String TEMPORARY = ".tmp";
   private static final Pattern FORM =
       Pattern.compile(
-          "(snapshot|log)-([1-9][0-9]{0,17})(|\\.tmp|(\\.(damaged|torn|stale|superseded)-[1-9][0-9]{0,8})(|\\.tmp))");
+          "(snapshot|log)-([1-9][0-9]{0,17})(|\\.tmp|(\\.(damaged|cut|torn|stale|superseded)-[1-9][0-9]{0,8})(|\\.tmp))");
 
   static FileName of(FileKind kind, long generation) {
     return new FileName(kind, generation, "");

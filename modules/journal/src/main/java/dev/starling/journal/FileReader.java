@@ -127,13 +127,14 @@ final class FileReader {
     for (Fault fault = read().fault(); fault != null; fault = readRecords()) {
       long next = closed ? -1 : nextValidRecord();
       if (next < 0 || !isValid(next)) {
-        if (!fault.torn() || name.kind() == FileKind.SNAPSHOT || !isUnfinishedWrite()) {
-          gaps.accept(new Gap(name.toString(), position, mayRecordsFollow() ? 1 : 0));
+        boolean endsLog = fault.torn() && name.kind() == FileKind.LOG;
+        if (!endsLog || !isUnfinishedWrite()) {
+          gaps.accept(new Gap(name.toString(), position, mayRecordsFollow() ? 1 : 0, endsLog));
         }
         return;
       }
       int index = source.at(next, Format.RECORD_HEADER_BYTES).getInt(4);
-      gaps.accept(new Gap(name.toString(), position, index - records));
+      gaps.accept(new Gap(name.toString(), position, index - records, false));
       position = next;
       records = index;
     }

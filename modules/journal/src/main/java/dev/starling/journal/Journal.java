@@ -95,7 +95,8 @@ public final class Journal implements AutoCloseable {
    *
    * <p>After a gap, the snapshot and the log are set aside, and the journal is unusable until the
    * caller writes its repaired state with a {@link #checkpoint}. Until then, each call of this
-   * method finds the same records and gaps.
+   * method finds the same records and gaps. If the only gap {@linkplain Gap#endsLog ends the log},
+   * the files are kept only until that happens again.
    *
    * @throws JournalException as {@link #open} does
    */
@@ -108,7 +109,7 @@ public final class Journal implements AutoCloseable {
         journal -> {
           Salvage salvage = new Salvage(storage);
           if (salvage.read(reader, gaps)) {
-            journal.giveUp(salvage.liveFiles());
+            journal.giveUp(salvage);
           } else {
             journal.recover(null);
           }
@@ -159,9 +160,9 @@ public final class Journal implements AutoCloseable {
     return recovery.report();
   }
 
-  private void giveUp(List<FileName> files) throws JournalException {
+  private void giveUp(Salvage salvage) throws JournalException {
     Recovery recovery = new Recovery(storage);
-    recovery.giveUp(files);
+    recovery.giveUp(salvage.files(), salvage.reason());
     nextGeneration = recovery.nextGeneration();
     broken = new JournalException(JournalException.Reason.IO, storage.path(""), "is damaged", null);
   }

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Recovery {
   static final String DAMAGED = "damaged";
+  static final String CUT = "cut";
   static final String TORN = "torn";
 
   private record Used(FileName writtenAs, int records) {}
@@ -83,12 +84,22 @@ final class Recovery {
     return log;
   }
 
-  /** Sets files aside, in place of {@link #run}. The caller must begin a new generation. */
-  void giveUp(List<FileName> files) throws JournalException {
+  /**
+   * Sets files aside, in place of {@link #run}. The caller must begin a new generation. Files that
+   * are {@link #CUT} replace the earlier ones, or power cuts would fill the disk.
+   */
+  void giveUp(List<FileName> files, String why) throws JournalException {
     names.addAll(list(storage));
     select(FileName::isTemporary).forEach(this::deleteIfPossible);
     for (FileName file : files) {
-      setAside(file);
+      if (file.numberSetAside(why) == 0) {
+        setAside(file, why);
+      }
+    }
+    if (why.equals(CUT)) {
+      long generation = files.get(0).generation();
+      select(name -> name.numberSetAside(CUT) > 0 && name.generation() < generation)
+          .forEach(this::deleteIfPossible);
     }
   }
 
@@ -306,7 +317,11 @@ final class Recovery {
   }
 
   private FileName setAside(FileName name) throws JournalException {
-    FileName target = nextSetAside(name, DAMAGED);
+    return setAside(name, DAMAGED);
+  }
+
+  private FileName setAside(FileName name, String why) throws JournalException {
+    FileName target = nextSetAside(name, why);
     try {
       storage.rename(name.toString(), target.toString());
       storage.syncDirectory();

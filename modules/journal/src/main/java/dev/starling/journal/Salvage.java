@@ -13,13 +13,17 @@ final class Salvage {
   private final Storage storage;
   private final List<FileName> names;
   private final List<FileName> used = new ArrayList<>();
-  private boolean damaged;
+  private final List<Gap> found = new ArrayList<>();
 
   Salvage(Storage storage) throws JournalException {
     this.storage = storage;
     this.names =
         Recovery.list(storage).stream()
-            .filter(name -> name.isLive() || name.numberSetAside(Recovery.DAMAGED) > 0)
+            .filter(
+                name ->
+                    name.isLive()
+                        || name.numberSetAside(Recovery.DAMAGED) > 0
+                        || name.numberSetAside(Recovery.CUT) > 0)
             .toList();
   }
 
@@ -29,24 +33,29 @@ final class Salvage {
     if (generation == 0) {
       return false;
     }
-    Consumer<Gap> noted = gaps.andThen(gap -> damaged = true);
+    Consumer<Gap> noted = gaps.andThen(found::add);
     for (FileKind kind : List.of(FileKind.SNAPSHOT, FileKind.LOG)) {
       FileName live = FileName.of(kind, generation);
       FileName file = names.contains(live) ? live : Recovery.last(names, live, Recovery.DAMAGED);
+      file = file == null ? Recovery.last(names, live, Recovery.CUT) : file;
       if (file == null) {
-        noted.accept(new Gap(live.toString(), 0, 1));
+        noted.accept(new Gap(live.toString(), 0, 1, false));
       } else {
         used.add(file);
-        damaged |= !file.isLive();
         FileReader.readAroundGaps(storage, file, reader, noted);
       }
     }
-    return damaged;
+    return !found.isEmpty() || !used.stream().allMatch(FileName::isLive);
   }
 
-  /** Returns the files that were read, and are not set aside. */
-  List<FileName> liveFiles() {
-    return used.stream().filter(FileName::isLive).toList();
+  /** Returns the files that were read. */
+  List<FileName> files() {
+    return used;
+  }
+
+  /** Returns the suffix with which they are set aside. */
+  String reason() {
+    return found.stream().allMatch(Gap::endsLog) ? Recovery.CUT : Recovery.DAMAGED;
   }
 
   private long newestGeneration() throws IOException {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.OutboxMessage;
 import dev.starling.testkit.disk.PowerCut;
 import dev.starling.testkit.disk.VirtualDisk;
 import java.util.ArrayList;
@@ -83,12 +84,90 @@ class OutboxDamageTest {
     fleet.swarm.start(BASE);
     fleet.listen(TRUCK);
     List<String> handled = fleet.drain();
+    boolean mayBeAPowerCut = problems(fleet).contains("power cut");
     assertEquals(wanted.stream().filter(handled::contains).toList(), handled, what);
     int missing = wanted.size() - handled.size();
     assertTrue(missing <= MOST_IN_SECTOR, what + " costs " + missing);
-    fleet.pass(150);
+    if (mayBeAPowerCut) {
+      int offset = Integer.parseInt(what.replace("log-3 at ", ""));
+      assertTrue(offset + 2 * SECTOR > file("log-3").length, what);
+    } else {
+      fleet.pass(150);
+    }
     assertTrue(missing == 0 || fleet.hasProblem("outbox-damaged"), what);
     return missing;
+  }
+
+  private static String problems(OutboxFleet fleet) {
+    return fleet.swarm.node(BASE).problems().toString();
+  }
+
+  /** Restarts the base with zeros in place of the second half of its last record. */
+  private static void tearLastRecord(OutboxFleet fleet) {
+    fleet.swarm.kill(BASE);
+    Map<String, byte[]> files = folder(fleet).files();
+    files.forEach(
+        (name, file) -> {
+          if (name.matches("log-\\d+")) {
+            Arrays.fill(file, file.length - 18, file.length, (byte) 0);
+          }
+        });
+    folder(fleet).restore(files);
+    fleet.swarm.start(BASE);
+    fleet.pass(1);
+  }
+
+  @Test
+  void halfWrittenRecordsAreAPassingProblemAndTheirFilesDoNotPileUp() {
+    OutboxFleet fleet = new OutboxFleet();
+    fleet.swarm.start(BASE);
+    for (int cut = 1; cut <= 5; cut++) {
+      String id = fleet.send("stored");
+      fleet.send("half written");
+      tearLastRecord(fleet);
+      assertTrue(fleet.hasProblem("outbox-damaged"));
+      fleet.result(fleet.outbox().cancel(id));
+      fleet.assertOutcome(id, OutboxMessage.State.CANCELED, true); // It may be a bad sector.
+      fleet.pass(150);
+      assertFalse(fleet.hasProblem("outbox-damaged"));
+      assertEquals(
+          List.of("bodies-" + cut + ".cut", "log-" + cut + ".cut-1", "snapshot-" + cut + ".cut-1"),
+          namesWith(fleet, "."));
+    }
+  }
+
+  private static List<String> namesWith(OutboxFleet fleet, String part) {
+    return folder(fleet).list().stream().filter(name -> name.contains(part)).toList();
+  }
+
+  @Test
+  void aHalfWrittenRecordLeavesEarlierDamageAsItIs() {
+    OutboxFleet fleet = with("log-3", filled("log-3", SECTOR, (byte) 0));
+    deliver(fleet, "a bad sector");
+    List<String> kept = namesWith(fleet, ".damaged");
+    tearLastRecord(fleet);
+    fleet.pass(150);
+    assertTrue(fleet.hasProblem("outbox-damaged"));
+    assertEquals(kept, namesWith(fleet, ".damaged"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void nobodyIsToldToMoveTheOnlyJournalAway(boolean atTheEnd) {
+    int offset = atTheEnd ? file("log-3").length - 18 : SECTOR;
+    OutboxFleet fleet = with("log-3", filled("log-3", offset, (byte) 0));
+    folder(fleet).resize(0);
+    fleet.swarm.start(BASE);
+    for (int start = 0; start < 2; start++) {
+      fleet.restartBase();
+      fleet.pass(5);
+      assertTrue(fleet.hasProblem("outbox-damaged"));
+      assertFalse(problems(fleet).contains("move the files"), problems(fleet));
+    }
+    folder(fleet).resize(Long.MAX_VALUE);
+    fleet.pass(5);
+    assertEquals(!atTheEnd, problems(fleet).contains("move the files"), problems(fleet));
+    deliver(fleet, "log-3 at " + offset);
   }
 
   @ParameterizedTest

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.Swarm;
 import dev.starling.testkit.disk.VirtualDisk;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An outbox on a disk that is far smaller than its usual limit. */
 class OutboxSpaceTest {
@@ -74,6 +76,41 @@ class OutboxSpaceTest {
         fleet.restartBase();
       }
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void startsOnANearlyFullDiskKeepTheOutcomes(boolean ofEarlierRelease) throws IOException {
+    fleet.swarm.start(BASE);
+    fleet.listen(TRUCK);
+    offer(50, 10);
+    String id = fleet.send("early");
+    offer(2_000, 10);
+    fleet.drain();
+    for (String name : folder.list()) {
+      if (ofEarlierRelease && name.startsWith("outcomes-")) {
+        folder.delete(name);
+        folder.syncDirectory();
+      }
+    }
+    folder.resize(Long.MAX_VALUE - folder.usableBytes() + 500_000);
+    for (int start = 0; start < 3; start++) {
+      fleet.restartBase();
+      fleet.send("late");
+      fleet.drain();
+      assertTrue(fleet.outbox().outcome(id).isPresent());
+    }
+  }
+
+  @Test
+  void theSettingKeepsOutcomesOnASmallDisk() {
+    fleet.swarm.configure(BASE, node -> node.outboxLimit(1 << 20));
+    start();
+    fleet.listen(TRUCK);
+    String id = fleet.send("early");
+    assertEquals(3_500, offer(3_500, 10));
+    fleet.drain();
+    assertTrue(fleet.outbox().outcome(id).isPresent());
   }
 
   @Test

@@ -73,6 +73,9 @@ public final class Durability implements Disk, Timed {
 
   private long syncDueNanos;
 
+  /** Whether changes were stored unsynced since the last {@link #sync}. */
+  private boolean hasCasualChanges;
+
   /**
    * Starts without pending entries.
    *
@@ -141,12 +144,21 @@ public final class Durability implements Disk, Timed {
         syncDueNanos = now.nanos() + MAX_UNSYNCED_NANOS;
       }
       unsyncedBytes += bytes;
+      hasCasualChanges = true;
       journal.addUnsynced(++number, changes);
     }
   }
 
   @Override
   public void sync() {
+    if (journal != null && hasCasualChanges) {
+      hasCasualChanges = false;
+      journal.markReliedOn(number);
+    }
+    syncJournal();
+  }
+
+  private void syncJournal() {
     if (journal != null && unsyncedBytes > 0) {
       unsyncedBytes = 0;
       journal.sync(number);
@@ -213,6 +225,7 @@ public final class Durability implements Disk, Timed {
    */
   public boolean handleFailed(Now now, String why) {
     failures++;
+    hasCasualChanges = false;
     unsyncedBytes = 0;
     failure = why;
     recovery = 0;
@@ -228,7 +241,7 @@ public final class Durability implements Disk, Timed {
   @Override
   public void advance(Now now) {
     if (untilSyncNanos(now) <= 0) {
-      sync();
+      syncJournal();
     }
     if (untilRetryNanos(now) <= 0 && journal != null) {
       recovery = nextSynced();

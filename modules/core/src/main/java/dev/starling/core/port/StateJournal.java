@@ -129,6 +129,14 @@ public interface StateJournal {
   default void sync(long upTo) {}
 
   /**
+   * Notes that somebody may rely on the entries of {@link #addUnsynced} from now on, so that their
+   * loss is damage. Syncs nothing.
+   *
+   * @param upTo the number of the last call
+   */
+  default void markReliedOn(long upTo) {}
+
+  /**
    * Replaces all earlier entries by an image.
    *
    * @param number identifies the call; numbers ascend

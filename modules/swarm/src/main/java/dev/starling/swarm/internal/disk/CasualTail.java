@@ -2,9 +2,11 @@ package dev.starling.swarm.internal.disk;
 
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.port.StateJournal;
+import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Term;
@@ -15,14 +17,17 @@ import dev.starling.journal.JournalException;
 import dev.starling.journal.SetAsideFile;
 import dev.starling.journal.Storage;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
  * Marks the end of a log that has only changes of other nodes for which nobody waited. They are
  * synced late, so a power cut can leave a gap among them. A mark behind the gap proves that it took
- * nothing that this node has acknowledged. Belongs to the thread of the journal.
+ * nothing that this node has acknowledged, and names the changes that members must supply. Belongs
+ * to the thread of the journal.
  */
 final class CasualTail {
   private static final Atom CASUAL = Atom.of("casual");
@@ -31,6 +36,9 @@ final class CasualTail {
   /** A mark follows each multiple of this offset, and so the start of each page. */
   private static final int SPACING_BYTES = 1_024;
 
+  /** A mark names each writer. So that marks stay a small part of the log, they become rarer. */
+  private static final int SPACING_PER_WRITER_BYTES = 256;
+
   private final Journal files;
   private final JournalRecords records;
 
@@ -38,6 +46,9 @@ final class CasualTail {
   private long start;
 
   private long markedOffset;
+
+  /** The last change of each writer in the stretch. */
+  private final Map<Replica, Long> counters = new HashMap<>();
 
   CasualTail(Journal files, JournalRecords records) {
     this.files = files;
@@ -50,34 +61,61 @@ final class CasualTail {
       start = files.logBytes();
       markedOffset = start;
     } else if (!isCasual) {
-      if (markedOffset > start) {
-        mark(files.logBytes()); // An empty stretch takes the earlier marks back.
-      }
-      reset();
+      end();
     }
     for (byte[] record : records.encode(entry)) {
       files.append(record);
     }
-    if (isCasual && files.logBytes() / SPACING_BYTES > markedOffset / SPACING_BYTES) {
-      mark(start);
+    if (isCasual && entry instanceof StateJournal.Changes changes) {
+      changes.deltas().forEach(delta -> count(delta, counters));
+      if (isMarkDue()) {
+        mark(start);
+      }
     }
+  }
+
+  private boolean isMarkDue() {
+    return files.logBytes() / SPACING_BYTES > markedOffset / SPACING_BYTES
+        && files.logBytes() - markedOffset >= (counters.size() - 1L) * SPACING_PER_WRITER_BYTES;
+  }
+
+  private static void count(Delta<?, ?> delta, Map<Replica, Long> counters) {
+    delta.spans().forEach(span -> counters.merge(span.replica(), span.upTo(), Math::max));
+  }
+
+  /** Ends the stretch, so that a gap in it is damage from now on. */
+  void end() throws JournalException {
+    if (markedOffset > start) {
+      counters.clear();
+      mark(files.logBytes()); // An empty stretch takes the earlier marks back.
+    }
+    reset();
   }
 
   /** Forgets the stretch, as for a new log. */
   void reset() {
     start = 0;
     markedOffset = 0;
+    counters.clear();
   }
 
   private void mark(long from) throws JournalException {
     markedOffset = files.logBytes();
-    Term mark = TupleTerm.of(CASUAL, VERSION, IntegerTerm.of(from));
+    List<Term> writers = new ArrayList<>();
+    counters.forEach(
+        (writer, counter) ->
+            writers.add(
+                TupleTerm.of(
+                    BinaryTerm.utf8(writer.node()),
+                    IntegerTerm.of(writer.incarnation()),
+                    IntegerTerm.of(counter))));
+    Term mark = TupleTerm.of(CASUAL, VERSION, IntegerTerm.of(from), new ListTerm(writers));
     files.append(records.bytes(TupleTerm.of(VoteRecords.ALIVE, mark)));
   }
 
   /**
-   * Returns the changes behind the first gap of a log that was set aside. The result is empty
-   * unless all from that gap on is known to be casual.
+   * Returns the changes in and behind the first gap of a log that was set aside. The result is
+   * empty unless all from that gap on is known to be casual.
    */
   static Optional<VersionVector> unusedIn(Storage storage, String file) {
     Reading reading = new Reading();
@@ -101,6 +139,7 @@ final class CasualTail {
 
     void skip(Gap gap) {
       gapOffset = Math.min(gapOffset, gap.offset());
+      isCasual &= gap.endsLog(); // Only a later mark tells what this gap has taken.
     }
 
     void add(byte[] record) {
@@ -110,20 +149,33 @@ final class CasualTail {
       Term content = records.pair(record).get(1);
       if (content instanceof ListTerm envelopes) {
         for (Term envelope : envelopes.elements()) {
-          JournalRecords.message(OverlayMessage.Changes.class, envelope)
-              .delta()
-              .spans()
-              .forEach(span -> counters.merge(span.replica(), span.upTo(), Math::max));
+          count(JournalRecords.message(OverlayMessage.Changes.class, envelope).delta(), counters);
         }
       } else if (content instanceof TupleTerm mark
-          && mark.arity() == 3
+          && mark.arity() == 4
           && mark.get(0).equals(CASUAL)) {
-        isCasual =
-            mark.get(1).equals(VERSION)
-                && mark.get(2) instanceof IntegerTerm from
-                && from.isLong()
-                && from.small() <= gapOffset;
+        isCasual = mark.get(1).equals(VERSION) && number(mark.get(2)) <= gapOffset;
+        if (isCasual && mark.get(3) instanceof ListTerm writers) {
+          writers.elements().forEach(this::addWriter);
+        }
       }
+    }
+
+    private void addWriter(Term term) {
+      if (!(term instanceof TupleTerm writer
+          && writer.arity() == 3
+          && writer.get(0) instanceof BinaryTerm node)) {
+        throw new IllegalArgumentException("a writer is not {Node, Incarnation, Counter}");
+      }
+      counters.merge(
+          Replica.of(node.utf8(), number(writer.get(1))), number(writer.get(2)), Math::max);
+    }
+
+    private static long number(Term term) {
+      if (term instanceof IntegerTerm integer && integer.isLong()) {
+        return integer.small();
+      }
+      throw new IllegalArgumentException("a number of a mark is no 64-bit integer");
     }
   }
 }

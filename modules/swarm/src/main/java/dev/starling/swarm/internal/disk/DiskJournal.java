@@ -4,9 +4,12 @@ import dev.starling.core.SwarmCore;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.OverlayMessage.Changes;
 import dev.starling.core.message.Vote;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
+import dev.starling.core.port.StateJournal.Image;
+import dev.starling.core.port.StateJournal.IncarnationChanged;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Write;
 import dev.starling.erldist.callback.BackgroundLogger;
@@ -255,6 +258,11 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
   }
 
   @Override
+  public void markReliedOn(long upTo) {
+    enqueue(new Item(upTo, null, null, 0, false));
+  }
+
+  @Override
   public void replace(long number, Image image) {
     enqueue(new Item(number, null, image, OVERHEAD_BYTES, true));
   }
@@ -339,6 +347,8 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
         files.checkpoint(records.encode(item.image()));
         tail.reset();
         checkpointed = true;
+      } else if (!item.syncs()) {
+        tail.end();
       }
     }
     if (shuttingDown || batch.stream().anyMatch(Item::syncs)) {

@@ -26,10 +26,13 @@ import org.jspecify.annotations.Nullable;
  * kept because of damage.
  */
 final class BodyFiles {
-  private static final Pattern NAME = Pattern.compile("bodies-([1-9]\\d{0,17})(\\.damaged)?");
+  private static final Pattern NAME =
+      Pattern.compile("bodies-([1-9]\\d{0,17})(\\.damaged|\\.cut)?");
+  private static final String DAMAGED = ".damaged";
+  private static final String CUT = ".cut";
 
   /** The ending of an empty file beside one that is renamed when it is no longer used. */
-  private static final String MARK = ".damaged-mark";
+  private static final String MARK = "-mark";
 
   private final Storage storage;
   private final IntSupplier fileBytes;
@@ -80,11 +83,29 @@ final class BodyFiles {
         });
   }
 
+  /**
+   * Keeps the files that a lost end of the log may have named, in place of those that were last
+   * kept for this reason.
+   */
+  void preserveNewest(Map<Long, Long> namedBytes) throws IOException {
+    for (String name : storage.list()) {
+      if (name.startsWith("bodies-") && (name.endsWith(CUT) || name.endsWith(CUT + MARK))) {
+        storage.delete(name);
+      }
+    }
+    long lastNamed = namedBytes.keySet().stream().reduce(0L, Math::max);
+    sizes.keySet().stream().filter(file -> file >= lastNamed).forEach(file -> mark(file, CUT));
+  }
+
   /** Keeps a file after its last message has ended. */
   void preserve(long file) {
+    mark(file, DAMAGED);
+  }
+
+  private void mark(long file, String why) {
     try {
-      if (storage.size(name(file)) >= 0 && storage.size(name(file) + MARK) < 0) {
-        storage.open(name(file) + MARK, Storage.Mode.CREATE).close();
+      if (storage.size(name(file)) >= 0 && storage.size(name(file) + why + MARK) < 0) {
+        storage.open(name(file) + why + MARK, Storage.Mode.CREATE).close();
         storage.syncDirectory();
       }
     } catch (IOException e) {
@@ -97,7 +118,10 @@ final class BodyFiles {
     Map<Long, String> kept = new TreeMap<>();
     for (String name : names) {
       Matcher parts = NAME.matcher(name);
-      if (parts.matches() && (parts.group(2) != null || names.contains(name + MARK))) {
+      if (parts.matches()
+          && (parts.group(2) != null
+              || names.contains(name + DAMAGED + MARK)
+              || names.contains(name + CUT + MARK))) {
         kept.put(Long.parseLong(parts.group(1)), name);
       }
     }
@@ -179,13 +203,15 @@ final class BodyFiles {
   }
 
   private void remove(String name) throws IOException {
-    if (storage.size(name + MARK) < 0 || storage.size(name) < 0) {
-      storage.delete(name);
-    } else {
-      storage.rename(name, name + ".damaged");
-      storage.syncDirectory();
-      storage.delete(name + MARK);
+    for (String kept : List.of(name + DAMAGED, name + CUT)) {
+      if (storage.size(kept + MARK) >= 0 && storage.size(name) >= 0) {
+        storage.rename(name, kept);
+        storage.syncDirectory();
+        storage.delete(kept + MARK);
+        return;
+      }
     }
+    storage.delete(name);
   }
 
   private boolean isGrowing(long file) {

@@ -215,6 +215,19 @@ final class Index {
     usage.follow(usableBytes, ended.size());
   }
 
+  /** Keeps as many outcomes as were loaded, except for those beyond an earlier limit. */
+  void keepLoadedOutcomes(int earlierLimit) {
+    usage.keepOutcomes(Math.min(ended.size(), earlierLimit));
+  }
+
+  int keptOutcomes() {
+    return ended.size();
+  }
+
+  int maxOutcomes() {
+    return usage.maxOutcomes();
+  }
+
   int fileBytes() {
     return usage.fileBytes();
   }

@@ -74,7 +74,10 @@ public final class OutboxDisk implements OutboxStore {
   private final AtomicLong retries = new AtomicLong();
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private Consumer<BiConsumer<SwarmCore, Now>> inputs = input -> {};
-  private long lostRecords;
+  private OutboxFiles.Loss loss = new OutboxFiles.Loss(0, false);
+
+  /** Damage that is reported again, with advice, once the journal is usable. */
+  private @Nullable String unrepaired;
 
   /** Whether files were kept because of damage. */
   private boolean damaged;
@@ -99,7 +102,7 @@ public final class OutboxDisk implements OutboxStore {
    * @throws IllegalArgumentException if a later release has written it
    */
   public void open() throws IOException {
-    lostRecords = files.open();
+    loss = files.open();
     damaged = files.hasDamagedFiles();
     index.follow(usableBytes.getAsLong());
   }
@@ -109,6 +112,11 @@ public final class OutboxDisk implements OutboxStore {
       OutboxManager outbox, Now now, Handlers handlers, Consumer<BiConsumer<SwarmCore, Now>> loop) {
     inputs = loop;
     outbox.start(now, this, index.begin(), handlers);
+    if (loss.isCut()) {
+      worker.runAfter(Duration.ZERO, this::reportCut);
+      schedule();
+    }
+    long lostRecords = loss.isCut() ? 0 : loss.records();
     if (damaged || lostRecords > 0) {
       String text =
           lostRecords == 0
@@ -121,9 +129,23 @@ public final class OutboxDisk implements OutboxStore {
     }
   }
 
+  private void reportCut() {
+    String text =
+        ("the last records in "
+                + directory
+                + " were unreadable. That is harmless after a power cut;")
+            + " otherwise check the disk, and look for lost orders with \"starling recover\"";
+    inputs.accept(
+        (core, now) ->
+            core.problems().occurred(now, DAMAGED, "the end of the outbox's log", 1, text));
+  }
+
   private void reportDamage(String text) {
     var unused = attempt(() -> damaged = files.hasDamagedFiles());
-    if (damaged) {
+    if (damaged && !files.isUsable()) {
+      unrepaired = text;
+      lasts(DAMAGED, directory, text + "; the outbox needs all its files until it can write again");
+    } else if (damaged) {
       String advice =
           "; check your orders with \"starling recover\" and \"starling outbox list\","
               + " and then move the files *.damaged* away";
@@ -199,6 +221,10 @@ public final class OutboxDisk implements OutboxStore {
             retries.incrementAndGet();
             schedule();
           });
+    }
+    if (unrepaired != null && files.isUsable()) {
+      reportDamage(unrepaired);
+      unrepaired = null;
     }
     if (requests.hasAdditions()) {
       schedule();

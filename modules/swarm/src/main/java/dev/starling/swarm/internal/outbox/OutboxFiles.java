@@ -22,11 +22,20 @@ final class OutboxFiles {
   /** A file of bodies has the size of so many steps of the reserve. */
   private static final int RESERVE_STEPS = 64;
 
+  /**
+   * What a start has missed in the journal.
+   *
+   * @param records how many were lost at least
+   * @param isCut whether only the end of the log was unreadable
+   */
+  record Loss(long records, boolean isCut) {}
+
   private final Storage storage;
   private final Index index;
   private final CancelCopies cancels;
   private final BodyFiles bodies;
   private final Reserve reserve;
+  private final OutcomeLimit outcomeLimit;
 
   /** Null until the directory is needed. Most nodes never use an outbox. */
   private @Nullable Journal journal;
@@ -43,17 +52,18 @@ final class OutboxFiles {
   OutboxFiles(Storage storage, Index index) {
     this.storage = storage;
     this.index = index;
+    this.outcomeLimit = new OutcomeLimit(storage);
     this.cancels = new CancelCopies(storage);
     this.bodies = new BodyFiles(storage, index::fileBytes);
     this.reserve = new Reserve(storage, index.fileBytes() / RESERVE_STEPS);
   }
 
   /**
-   * Reads the journal into the index, and returns how many records were lost at least.
+   * Reads the journal into the index.
    *
    * @throws IllegalArgumentException if a later release has written it
    */
-  long open() throws IOException {
+  Loss open() throws IOException {
     Replay replay = new Replay(index);
     journal = Journal.salvage(storage, Options.DEFAULT, replay::add, replay::skip);
     inheritedBytes = journal.snapshotBytes();
@@ -61,11 +71,19 @@ final class OutboxFiles {
     cancels.add(replay.uncopiedCancels());
     long lostRecords = replay.finish();
     bodies.open(index.liveBytes().keySet());
-    if (lostRecords > 0) {
-      unfinished = true;
+    index.keepLoadedOutcomes(outcomeLimit.read());
+    unfinished = lostRecords > 0;
+    if (replay.isCut()) {
+      bodies.preserveNewest(replay.namedBytes());
+    } else if (lostRecords > 0) {
       bodies.preserveBeyond(replay.namedBytes());
     }
-    return lostRecords;
+    return new Loss(lostRecords, replay.isCut());
+  }
+
+  /** Until this is true, files that were set aside may be the only journal. */
+  boolean isUsable() {
+    return journal != null && journal.isUsable();
   }
 
   /** Keeps the file of a damaged body. */
@@ -151,6 +169,7 @@ final class OutboxFiles {
   /** Frees some of the space of messages that have ended. */
   void tidy() throws IOException {
     Journal open = usable();
+    outcomeLimit.update(index.keptOutcomes(), index.maxOutcomes());
     bodies.keepOnly(index.liveBytes().keySet());
     if (inheritedBytes + open.logBytes()
         > Math.max(index.fileBytes(), 2 * index.snapshotBytes(0))) {

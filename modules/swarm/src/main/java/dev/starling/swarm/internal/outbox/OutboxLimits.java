@@ -7,7 +7,7 @@ package dev.starling.swarm.internal.outbox;
  * @param maxMessages that are pending
  * @param maxOutcomes that stay readable
  * @param fileBytes the size at which a new file of bodies begins
- * @param followsDisk whether pending messages must also leave room on the disk
+ * @param followsDisk whether pending messages and outcomes must also leave room on the disk
  */
 public record OutboxLimits(
     long maxBytes, int maxMessages, int maxOutcomes, int fileBytes, boolean followsDisk) {

@@ -34,7 +34,7 @@ import java.util.regex.Pattern;
  */
 public record OutboxRemains(String file, long lostRecords, List<Value> bodies) {
   private static final Pattern RECORDS =
-      Pattern.compile("(snapshot|log)-[1-9]\\d{0,17}\\.damaged-[1-9]\\d{0,8}");
+      Pattern.compile("(snapshot|log)-[1-9]\\d{0,17}\\.(damaged|cut)-[1-9]\\d{0,8}");
 
   /**
    * Passes on one file at a time. Changes nothing, and is safe while a node uses the directory.

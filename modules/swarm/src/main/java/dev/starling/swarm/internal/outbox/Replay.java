@@ -5,6 +5,7 @@ import dev.starling.core.outbox.Letter;
 import dev.starling.core.outbox.OutboxStore.ClockMark;
 import dev.starling.journal.Gap;
 import dev.starling.swarm.internal.outbox.Change.Row;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,6 +20,7 @@ final class Replay {
   private final Map<Long, Long> namedBytes = new HashMap<>();
 
   private final Set<Change.Status> uncopiedCancels = new LinkedHashSet<>();
+  private final List<Gap> gaps = new ArrayList<>();
   private long lostRecords;
 
   /** A lost record may have said of the pending messages up to this position that they left. */
@@ -39,9 +41,15 @@ final class Replay {
   }
 
   void skip(Gap gap) {
+    gaps.add(gap);
     if (gap.records() > 0) {
       lose(gap.records());
     }
+  }
+
+  /** Returns whether the end of the log is unreadable, and nothing else. */
+  boolean isCut() {
+    return !gaps.isEmpty() && gaps.stream().allMatch(Gap::endsLog);
   }
 
   private void lose(int records) {

@@ -17,7 +17,7 @@ final class Usage {
   /** Half of the space stays free for shared data and other programs, but no more than this. */
   private static final long MAX_SPARED_BYTES = 256L << 20;
 
-  private static final int MIN_OUTCOMES = 1_000;
+  static final int MIN_OUTCOMES = 1_000;
   private static final int MIN_FILE_BYTES = 64 << 10;
 
   /** The log and the bodies of ended messages can take several files, so these must be small. */
@@ -52,12 +52,16 @@ final class Usage {
   /** Adapts the limits to the free space. Outcomes may take a quarter of it. */
   void follow(long usableBytes, int outcomes) {
     spaceBytes = Math.min(usableBytes, OutboxLimits.UNLIMITED_BYTES) + total.diskBytes();
-    long fitting = (spaceBytes / RECORDS_BYTES + outcomes) / 4;
-    fittingOutcomes = Math.max(fittingOutcomes, Math.max(MIN_OUTCOMES, fitting));
+    keepOutcomes((spaceBytes / RECORDS_BYTES + outcomes) / 4);
+  }
+
+  /** Keeps at least so many outcomes, however full the disk is. */
+  void keepOutcomes(long count) {
+    fittingOutcomes = Math.max(fittingOutcomes, Math.max(MIN_OUTCOMES, count));
   }
 
   int maxOutcomes() {
-    return fittingOutcomes == 0
+    return fittingOutcomes == 0 || !limits.followsDisk()
         ? limits.maxOutcomes()
         : (int) Math.min(limits.maxOutcomes(), fittingOutcomes);
   }
