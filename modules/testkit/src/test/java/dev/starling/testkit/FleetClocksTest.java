@@ -5,6 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Rights;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -149,6 +150,104 @@ class FleetClocksTest {
     restartOutOfRange();
     meet();
     assertEquals(Optional.of("yes"), fleet.map("t1").get("permit"));
+  }
+
+  private List<String> problems(String node) {
+    return swarm.node(node).problems().stream().map(it -> it.code()).toList();
+  }
+
+  @Test
+  void aBaseThatIsCorrectedGivesUpTheOldTimeOfItsVehicles() {
+    swarm.nodes().forEach(node -> swarm.stepClock(node, ofDays(-3)));
+    meet();
+    swarm.stepClock("base", ofDays(3));
+    fleet.await(fleet.map("base").put("permit", "yes", ofDays(1)));
+    fleet.park(ofMinutes(1));
+    fleet.start("base");
+    fleet.pass(30);
+    assertEquals(Optional.of("yes"), fleet.map("base").get("permit"));
+  }
+
+  @Test
+  void vehiclesThatWereAheadAndHaveLeftProlongNoEntry() {
+    List.of("t1", "t2").forEach(node -> swarm.stepClock(node, ofDays(9)));
+    meet();
+    fleet.await(fleet.map("base").put("visit", "yes"));
+    List.of("t1", "t2").forEach(swarm::leave);
+    fleet.pass(30);
+    fleet.await(fleet.map("base").put("permit", "yes", ofDays(1)));
+    fleet.park(ofDays(2));
+    fleet.start("base");
+    fleet.pass(30);
+    assertEquals(Optional.empty(), fleet.map("base").get("permit"));
+  }
+
+  @Test
+  void vehiclesThatAreAheadExpireNothingOnABaseWhoseClockKeptRunning() {
+    meet();
+    store("base", "b2");
+    fleet.park(ofDays(1));
+    List.of("t1", "t2").forEach(node -> swarm.stepClock(node, ofDays(9)));
+    meet();
+    fleet.start("b2");
+    assertHandled("long");
+  }
+
+  /** The receiver may not write, so the vehicle learns a time only from its answers. */
+  @Test
+  void aReceiverWhoseClockIsOverruledExpiresNothing() {
+    fleet.world.setRights(Rights.parse("base@* all\nb2@* all\n*@* send"));
+    swarm.stepClock("b3", ofDays(9));
+    fleet.start("b2", "b3");
+    meet();
+    store("t1", "b3");
+    restartOutOfRange();
+    swarm.heal("t1", "b3");
+    fleet.pass(100);
+    assertEquals(List.of("short", "long"), List.copyOf(fleet.handledMillis.keySet()));
+  }
+
+  /** A hidden entry would be shown again when the clock is set back, and a removed one is not. */
+  @ParameterizedTest
+  @CsvSource({"t1, 30, false", "base, 30, true", "base, 630, false"})
+  void aVehicleOutOfRangeRemovesExpiredEntries(String writer, int seconds, boolean kept) {
+    meet();
+    fleet.await(fleet.map(writer).put("permit", "yes", ofMinutes(10)));
+    fleet.pass(60);
+    fleet.park(ofDays(1));
+    fleet.start("t1");
+    fleet.pass(seconds);
+    swarm.stepClock("t1", ofDays(-2));
+    restartOutOfRange();
+    assertEquals(kept, fleet.map("t1").get("permit").isPresent());
+  }
+
+  @Test
+  void anEntryExpiresOnAVehicleThatHasLostItsDate() {
+    meet();
+    fleet.await(fleet.map("t1").put("permit", "yes", ofMinutes(10)));
+    fleet.park(ofMinutes(1));
+    fleet.setClock("t1", 0);
+    fleet.start("t1");
+    fleet.pass(630);
+    assertEquals(Optional.empty(), fleet.map("t1").get("permit"));
+  }
+
+  /** To the vehicle, an old image and a base that has jumped both look like a stop of 60 days. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anExpiryForASeemingStopIsTold(boolean oldImage) {
+    if (oldImage) {
+      swarm.stepClock("t1", ofDays(-60));
+      fleet.cutOff("t1");
+    }
+    fleet.start("base", "t1");
+    fleet.pass(60);
+    store("t1", "base");
+    swarm.stepClock("base", ofDays(oldImage ? 0 : 60));
+    restartOutOfRange();
+    assertHandled();
+    assertTrue(problems("t1").contains("outbox-expired"), problems("t1").toString());
   }
 
   @Test

@@ -122,7 +122,7 @@ public sealed interface StoredMessage extends CommsMessage.Stored {
    * @param accepted the highest position that has arrived
    * @param concluded all positions up to this one are handled, unless {@code verdicts} has them
    * @param ageMillis of the session, by the receiver's monotonic clock
-   * @param clockMillis the receiver's wall clock
+   * @param clockMillis the receiver's wall clock; for a leaf, the swarm's time if that is confirmed
    */
   record Answer(
       long session,

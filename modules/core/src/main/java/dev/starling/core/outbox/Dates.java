@@ -69,9 +69,9 @@ final class Dates {
     return peers.isLeaf() && !peers.isLeaf(receiver) ? theirs : OptionalLong.empty();
   }
 
-  /** Returns whether a single other clock can confirm a time against this node's. */
-  boolean restsOnOneClock() {
-    return peers.isLeaf();
+  /** Returns whether the confirmed time may be the word of one base, or of leaves alone. */
+  boolean isDisputable(Now now) {
+    return peers.isLeaf() || time.restsOnLeaves(now);
   }
 
   OptionalLong othersMillis(Now now) {

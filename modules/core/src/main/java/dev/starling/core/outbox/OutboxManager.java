@@ -314,6 +314,7 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
   private void answer(Now now) {
     receptions.answer(
         now,
+        to -> time.millisFor(now, peers.isLeaf(to)),
         (to, answer) -> {
           if (to.equals(self)) {
             handle(now, self, self, answer);

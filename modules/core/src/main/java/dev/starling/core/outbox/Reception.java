@@ -85,16 +85,9 @@ final class Reception {
     }
   }
 
-  StoredMessage.Answer answer(Now now) {
+  StoredMessage.Answer answer(Now now, long clockMillis) {
     long ageMillis = (now.nanos() - startNanos) / 1_000_000;
     return new StoredMessage.Answer(
-        session,
-        token,
-        ask,
-        concluded + open.size(),
-        concluded,
-        verdicts,
-        ageMillis,
-        now.epochMillis());
+        session, token, ask, concluded + open.size(), concluded, verdicts, ageMillis, clockMillis);
   }
 }

@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Receives from the outboxes of all nodes, and gives handlers what they have not had yet. */
@@ -218,8 +219,10 @@ final class Receptions {
   }
 
   /** One answer covers all that has happened in a turn of the event loop. */
-  void answer(Now now, BiConsumer<String, StoredMessage.Answer> send) {
-    unanswered.forEach(each -> send.accept(each.from, each.answer(now)));
+  void answer(
+      Now now, ToLongFunction<String> clockFor, BiConsumer<String, StoredMessage.Answer> send) {
+    unanswered.forEach(
+        each -> send.accept(each.from, each.answer(now, clockFor.applyAsLong(each.from))));
     unanswered.clear();
   }
 }

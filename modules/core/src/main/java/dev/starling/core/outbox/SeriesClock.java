@@ -175,8 +175,8 @@ final class SeriesClock {
   private void settle(Now now, long dateMillis) {
     boolean agrees = agree(dateMillis, now.epochMillis());
     boolean wasRight = agrees && !corrected && !isHeld();
-    // One base does not overrule a clock that has kept running: its own may have stood or jumped.
-    boolean disputed = phase == Phase.COUNTED && !agrees && dates.restsOnOneClock();
+    // Only a majority with ordinary nodes overrules a clock that has kept running.
+    boolean disputed = phase == Phase.COUNTED && !agrees && dates.isDisputable(now);
     long countedMillis = ageMillis(now) + unprovenMillis;
     boolean fits = agree(dateMillis - originMillis, countedMillis);
     if (disputed || (fits && !isHeld() && !corrected)) {

@@ -515,14 +515,14 @@ public final class TacticalOverlay implements Protocol {
   public void handleMemberChanged(Now now, SwarmEvent event) {
     synchronizer.handleMemberChanged(now);
     if (event instanceof SwarmEvent.NodeForgotten forgotten) {
-      time().handleLeft(forgotten.node());
+      time().handleLeft(now, forgotten.node());
     }
   }
 
   @Override
   public void handleEnded(Now now, String node, Ending ending) {
     if (ending == Ending.LEFT) {
-      time().handleLeft(node);
+      time().handleLeft(now, node);
     }
   }
 

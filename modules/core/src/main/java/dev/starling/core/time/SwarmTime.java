@@ -39,7 +39,7 @@ public final class SwarmTime {
   /**
    * The last time that was settled together with other nodes.
    *
-   * @param firm whether it rests on more than this node's clock and one that agreed with it
+   * @param firm whether ordinary nodes support it even without this node's clock
    */
   private record Agreed(long millis, boolean firm) {}
 
@@ -51,6 +51,7 @@ public final class SwarmTime {
   private @Nullable Agreed agreed;
   private long ownMillis;
   private long chosenMillis;
+  private boolean restsOnLeaves;
   private Certainty certainty = Certainty.UNKNOWN;
 
   /** Creates the time of a leaf or of an ordinary node. */
@@ -93,6 +94,12 @@ public final class SwarmTime {
   public boolean awaitsBase(Now now) {
     followOwnClock(now);
     return leaf && agreed == null;
+  }
+
+  /** Returns whether leaves alone have set the time, against the clocks of the ordinary nodes. */
+  public boolean restsOnLeaves(Now now) {
+    followOwnClock(now);
+    return restsOnLeaves;
   }
 
   /** Returns by how much this node's clock was set forward since the start; negative if back. */
@@ -151,8 +158,11 @@ public final class SwarmTime {
   }
 
   /** A node without a connection is no longer a member. */
-  public void handleLeft(String node) {
+  public void handleLeft(Now now, String node) {
     leavesOutOfRange.remove(node);
+    if (restsOnLeaves) {
+      choose(now);
+    }
   }
 
   private Now first(Now now) {
@@ -186,6 +196,7 @@ public final class SwarmTime {
             || ordinary.any(dated)
             || leaves.any(dated);
     LongPredicate counts = hasDate ? dated : millis -> true;
+    restsOnLeaves = false;
     continueAlone(counts);
     Clocks voters = ordinary.addTo(new Clocks(), counts);
     if (!leaf && counts.test(ownMillis)) {
@@ -197,8 +208,8 @@ public final class SwarmTime {
       Clocks asked = leaves.addTo(new Clocks(), counts);
       chosenMillis = asked.size() == 0 ? ownMillis : asked.median(asked.latest());
     }
-    certainty =
-        !hasDate ? Certainty.UNKNOWN : agreed == null ? Certainty.ASSUMED : Certainty.CONFIRMED;
+    boolean confirmed = agreed != null || restsOnLeaves;
+    certainty = !hasDate ? Certainty.UNKNOWN : confirmed ? Certainty.CONFIRMED : Certainty.ASSUMED;
   }
 
   /**
@@ -236,7 +247,8 @@ public final class SwarmTime {
 
   /**
    * Leaves can confirm the clock of an ordinary node, or agree on a later time. They cannot set the
-   * time back, since clocks that stood still together agree as well.
+   * time back, since clocks that stood still together agree as well. A later time is not
+   * remembered, so it ends with their majority.
    */
   private boolean askLeaves(Clocks voters, LongPredicate counts) {
     Clocks all = new Clocks();
@@ -247,8 +259,11 @@ public final class SwarmTime {
     long median = all.median(chosenMillis);
     long nearest = voters.nearest(median);
     boolean settles = all.confirm(median) && (agree(nearest, median) || median > voters.latest());
-    if (settles) {
-      settle(agree(nearest, median) ? nearest : median, all.size() > 2);
+    if (settles && agree(nearest, median)) {
+      settle(nearest, false);
+    } else if (settles) {
+      restsOnLeaves = agreed == null || !agree(agreed.millis(), median);
+      chosenMillis = median;
     }
     return settles;
   }

@@ -65,7 +65,7 @@ class SwarmTimeTest {
       time.handleClock(now, node, leaves, clock(5));
       assertEquals(clock(0), time.millis(now));
       time.handleDisconnected(now, node);
-      time.handleLeft(node);
+      time.handleLeft(now, node);
     }
   }
 
@@ -78,6 +78,25 @@ class SwarmTimeTest {
     assertEquals(clock(0) + 7, time.millis(now));
     tell(false, "5");
     assertEquals(clock(5), time.millis(now));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 3", "-3, 0"})
+  void leavesLetTheirBaseStepOnlyForward(int own, int chosen) {
+    tell(true, "0 0");
+    now = new Now(0, clock(own));
+    assertEquals(clock(chosen), time.millis(now));
+  }
+
+  @Test
+  void theTimeOfLeavesEndsWithTheirMajority() {
+    tell(true, "5 5");
+    time.handleDisconnected(now, "leaf0");
+    assertEquals(clock(5), time.millisFor(now, true));
+    time.handleLeft(now, "leaf0");
+    assertEquals(clock(0), time.millisFor(now, true));
+    tell(true, "5 5 0");
+    assertEquals(clock(0), time.millisFor(now, true));
   }
 
   @Test

@@ -78,6 +78,9 @@ public final class Expiry {
 
     long dueNanos;
 
+    /** When this process has had the entry for its whole time to live, whatever the clocks say. */
+    long latestNanos;
+
     /** How long after {@link #dueNanos} this node removes the entry. */
     long delayNanos;
 
@@ -92,6 +95,11 @@ public final class Expiry {
     Deadline(OverlayKey key, long stamp) {
       this.key = key;
       this.stamp = stamp;
+    }
+
+    /** Returns whether another node wrote the entry, and only wall clocks can tell its end. */
+    boolean mayLiveAtItsWriter(Now now) {
+      return delayNanos > 0 && latestNanos - now.nanos() > 0;
     }
   }
 
@@ -163,14 +171,15 @@ public final class Expiry {
     }
     Deadline deadline = new Deadline(key, write.stamp());
     deadline.keptUntilNanos = now.nanos();
+    deadline.latestNanos = now.nanos() + ttlMillis * 1_000_000;
     Announcement announcement = announced.remove(key);
     if (announcement != null && announcement.stamp() == write.stamp()) {
       deadline.dueNanos = announcement.dueNanos();
     } else if (write.dot().replica().equals(self)) {
-      deadline.dueNanos = now.nanos() + ttlMillis * 1_000_000;
+      deadline.dueNanos = deadline.latestNanos;
     } else {
       deadline.estimated = true;
-      deadline.dueNanos = estimatedDueNanos(now, write, wallMillis);
+      deadline.dueNanos = estimatedDueNanos(now, deadline, write, wallMillis);
     }
     boolean own = write.dot().replica().node().equals(self.node());
     deadline.delayNanos = own ? 0 : delayNanos();
@@ -179,10 +188,10 @@ public final class Expiry {
   }
 
   private static long estimatedDueNanos(
-      Now now, Write<OverlayKey, Value.Dictionary> write, long wallMillis) {
+      Now now, Deadline deadline, Write<OverlayKey, Value.Dictionary> write, long wallMillis) {
     long ageMillis = Math.max(wallMillis - HybridClock.millisOf(write.stamp()), 0);
     long leftMillis = Math.max(SharedEntry.ttlMillis(write.value()) - ageMillis, 0);
-    return now.nanos() + leftMillis * 1_000_000;
+    return now.nanos() + Math.min(leftMillis * 1_000_000, deadline.latestNanos - now.nanos());
   }
 
   private long delayNanos() {
@@ -221,7 +230,7 @@ public final class Expiry {
       Write<OverlayKey, Value.Dictionary> write = store.write(deadline.key);
       if (write != null && write.stamp() == deadline.stamp) {
         byRemoval.remove(deadline);
-        deadline.dueNanos = estimatedDueNanos(now, write, wallMillis);
+        deadline.dueNanos = estimatedDueNanos(now, deadline, write, wallMillis);
         schedule(now, deadline);
       }
     }
@@ -329,8 +338,8 @@ public final class Expiry {
       if (write != null && write.stamp() == deadline.stamp) {
         if (deadline.estimated) {
           // More clocks of other members may be known by now.
-          deadline.dueNanos = estimatedDueNanos(now, write, time.millis(now));
-          if (time.awaitsBase(now)) {
+          deadline.dueNanos = estimatedDueNanos(now, deadline, write, time.millis(now));
+          if (time.awaitsBase(now) && deadline.mayLiveAtItsWriter(now)) {
             // A removal would reach the whole swarm, on the word of this leaf's clock alone.
             deadline.keptUntilNanos = now.nanos() + CORRECTION_NANOS;
           }

@@ -64,6 +64,10 @@ public final class OverlayReplica {
   private HybridClock clock;
   private long wallMillis;
   private boolean resumed;
+
+  /** Whether leaves had set the time at the last reading. Timestamps go back when that ends. */
+  private boolean restsOnLeaves;
+
   private long stampsAhead;
   private CausalStore<OverlayKey, Value.Dictionary> store;
 
@@ -414,6 +418,8 @@ public final class OverlayReplica {
    */
   private void readClock(Now now) {
     wallMillis = time.millis(now);
+    boolean restedOnLeaves = restsOnLeaves;
+    restsOnLeaves = time.restsOnLeaves(now);
     if (!resumed) {
       // Resume after all timestamps in the store. Those of this node's earlier incarnations count
       // no matter how far ahead they are.
@@ -429,6 +435,7 @@ public final class OverlayReplica {
     }
     if (HybridClock.millisOf(clock.last()) - wallMillis > clock.boundMillis()
         && (wallMillis < now.epochMillis()
+            || restedOnLeaves
             || time.certainty(now) == SwarmTime.Certainty.CONFIRMED)) {
       clock = HybridClock.of(self, () -> wallMillis);
     }
