@@ -19,7 +19,7 @@ final class HeldMessages implements ClientInbox {
   private static final long MAX_READ_BYTES = 4 << 20;
   static final Duration STALL = Duration.ofSeconds(30);
 
-  /** A stopping node does not wait for a client that has been silent for so long. */
+  /** A stopping node does not wait for a client that has been idle for so long. */
   private static final long ABSENT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /** A client that outlives this node must not delete a message of the next run by an old id. */
@@ -76,7 +76,10 @@ final class HeldMessages implements ClientInbox {
         each -> each.stored == null ? each.message.number() <= last : each.attempts > 0;
     return () -> {
       synchronized (inbox) {
-        return nanoClock.getAsLong() - activeNanos < ABSENT_NANOS && messages.peek(isOwed) != null;
+        long silentNanos = nanoClock.getAsLong() - activeNanos;
+        boolean works = messages.peek(each -> each.attempts > 0) != null;
+        return silentNanos < (works ? STALL.toNanos() : ABSENT_NANOS)
+            && messages.peek(isOwed) != null;
       }
     };
   }

@@ -86,7 +86,7 @@ public final class CertificateWatch {
       return "it is not valid before "
           + start
           + clock
-          + "; the node connects once its clock is set";
+          + "; set the clock, or the node may not connect";
     } else if (now.isAfter(end)) {
       return "it has expired at "
           + end

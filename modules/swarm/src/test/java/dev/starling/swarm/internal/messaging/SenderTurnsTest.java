@@ -154,6 +154,7 @@ class SenderTurnsTest implements MessageInbox.Outcomes {
     ClientInbox held = inbox.hold(stalled -> {});
     receive("a", "stored", 2);
     String id = held.read(1).get(0).id();
+    nowNanos = TimeUnit.SECONDS.toNanos(10);
     inbox.beginStop();
     assertEquals(List.of(), held.read(9));
     assertTrue(inbox.unfinished().remains());
@@ -161,7 +162,7 @@ class SenderTurnsTest implements MessageInbox.Outcomes {
     assertFalse(inbox.unfinished().remains());
     receive("a", "critical", 1);
     assertTrue(inbox.unfinished().remains());
-    nowNanos = TimeUnit.SECONDS.toNanos(3);
+    nowNanos = TimeUnit.SECONDS.toNanos(13);
     assertFalse(inbox.unfinished().remains());
   }
 }
