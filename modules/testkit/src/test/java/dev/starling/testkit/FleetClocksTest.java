@@ -94,6 +94,24 @@ class FleetClocksTest {
   }
 
   @Test
+  void anUnknownAgeIsStillToldAfterFurtherRestarts() {
+    fleet.setClock("t1", 0);
+    fleet.start("t1");
+    store("t1", "base");
+    fleet.park(ofDays(3));
+    fleet.setClock("t1", 0);
+    fleet.start("t1");
+    fleet.pass(5);
+    fleet.setClock("t1", fleet.trueMillis());
+    fleet.pass(5);
+    fleet.park(ofMinutes(1));
+    fleet.setClock("t1", 0);
+    fleet.start("t1", "base");
+    assertHandled("short", "long");
+    assertTrue(fleet.tellsUnknownAge("t1"));
+  }
+
+  @Test
   void aKnownErrorThatIsCorrectedBeforeTheStartIsNoTimeOff() {
     swarm.stepClock("t1", ofDays(-30));
     meet();

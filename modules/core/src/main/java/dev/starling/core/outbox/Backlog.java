@@ -182,6 +182,7 @@ final class Backlog {
       if (!series.clock.isSettled()) {
         markClock(now, series);
       }
+      inDoubt |= series.clock.takeDoubt();
     }
   }
 

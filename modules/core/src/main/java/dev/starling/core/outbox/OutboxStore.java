@@ -27,6 +27,7 @@ public interface OutboxStore {
    * @param originMillis the swarm's date at the age 0; 0 if it is unknown
    * @param confirmed whether other nodes have confirmed that date
    * @param corrected whether the clock was set since a stop whose length is not settled
+   * @param inDoubt whether the age may lack a stop that no date can tell
    */
   record ClockMark(
       long series,
@@ -34,10 +35,11 @@ public interface OutboxStore {
       long clockMillis,
       long originMillis,
       boolean confirmed,
-      boolean corrected) {
+      boolean corrected,
+      boolean inDoubt) {
     /** Creates a mark without the swarm's date. */
     public ClockMark(long series, long ageMillis, long clockMillis) {
-      this(series, ageMillis, clockMillis, 0, false, false);
+      this(series, ageMillis, clockMillis, 0, false, false, false);
     }
   }
 

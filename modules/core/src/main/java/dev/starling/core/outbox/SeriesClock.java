@@ -69,6 +69,7 @@ final class SeriesClock {
     this.originMillis = mark.originMillis();
     this.originConfirmed = mark.confirmed();
     this.corrected = mark.corrected();
+    this.inDoubt = mark.inDoubt();
     this.marked = mark;
   }
 
@@ -167,7 +168,8 @@ final class SeriesClock {
             || clockOrigin(mark) != clockOrigin(marked)
             || !agree(originMillis, marked.originMillis())
             || originConfirmed != marked.confirmed()
-            || corrected != marked.corrected();
+            || corrected != marked.corrected()
+            || inDoubt != marked.inDoubt();
     marked = isDue ? mark : marked;
     return isDue;
   }
@@ -227,6 +229,7 @@ final class SeriesClock {
         isHeld()
             ? clockOrigin(marked) + ageMillis
             : startClockMillis + runningMillis(now) - unprovenMillis;
-    return new ClockMark(series, ageMillis, clockMillis, originMillis, originConfirmed, corrected);
+    return new ClockMark(
+        series, ageMillis, clockMillis, originMillis, originConfirmed, corrected, inDoubt);
   }
 }

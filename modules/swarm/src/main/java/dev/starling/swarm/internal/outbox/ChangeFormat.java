@@ -95,6 +95,7 @@ final class ChangeFormat {
     out.writeLong(mark.originMillis());
     out.writeBoolean(mark.confirmed());
     out.writeBoolean(mark.corrected());
+    out.writeBoolean(mark.inDoubt());
   }
 
   private static ClockMark readMark(DataInputStream in) throws IOException {
@@ -103,7 +104,13 @@ final class ChangeFormat {
     long clockMillis = in.readLong();
     return in.read() == DATE_VERSION
         ? new ClockMark(
-            series, ageMillis, clockMillis, in.readLong(), in.readBoolean(), in.readBoolean())
+            series,
+            ageMillis,
+            clockMillis,
+            in.readLong(),
+            in.readBoolean(),
+            in.readBoolean(),
+            in.read() == 1)
         : new ClockMark(series, ageMillis, clockMillis);
   }
 

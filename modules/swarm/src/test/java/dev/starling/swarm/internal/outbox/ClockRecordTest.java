@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 class ClockRecordTest {
   private static final HexFormat HEX = HexFormat.of();
   private static final String FIRST_PART = "0103000000000000000500000000000000060000000000000007";
-  private static final String BOTH_PARTS = FIRST_PART + "0100000000000000080100";
+  private static final String BOTH_PARTS = FIRST_PART + "010000000000000008010001";
 
   @Test
   void theDateFollowsAllThatEarlierReleasesRead() {
-    Change clock = new Change.Clock(new ClockMark(5, 6, 7, 8, true, false));
+    Change clock = new Change.Clock(new ClockMark(5, 6, 7, 8, true, false, true));
     assertEquals(BOTH_PARTS, HEX.formatHex(ChangeFormat.encode(clock)));
     assertEquals(clock, ChangeFormat.decode(HEX.parseHex(BOTH_PARTS)));
   }
@@ -22,7 +22,7 @@ class ClockRecordTest {
   @Test
   void aMarkOfAnEarlierReleaseHasNoDate() {
     assertEquals(
-        new Change.Clock(new ClockMark(5, 6, 7, 0, false, false)),
+        new Change.Clock(new ClockMark(5, 6, 7, 0, false, false, false)),
         ChangeFormat.decode(HEX.parseHex(FIRST_PART)));
   }
 }
