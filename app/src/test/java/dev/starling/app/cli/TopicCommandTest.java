@@ -3,6 +3,7 @@ package dev.starling.app.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Priority;
 import dev.starling.server.SwarmServer;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Subscription;
@@ -70,7 +71,7 @@ class TopicCommandTest {
     Topic<String> full = swarm.topic("full", String.class);
     Subscription neverRuns = full.listen(event -> {}, task -> {});
     for (int i = 0; i < 8; i++) {
-      full.publish("x".repeat(1_000_000));
+      full.publish("x".repeat(1_000_000), Priority.CRITICAL);
     }
     assertEquals(
         new Run(1, "t@127.0.0.1 dropped: not taken\n", ""),

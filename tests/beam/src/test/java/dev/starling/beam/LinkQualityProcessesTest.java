@@ -101,9 +101,9 @@ class LinkQualityProcessesTest {
       assertTrue(waitedMillis > 4_000 && waitedMillis < 10_000, waitedMillis + " ms, not 5 s");
 
       assertEquals("queued", send(pair, "high", "patient"));
-      // Together with the message that already waits, the queue has its maximum of 10,000.
+      // With the critical message that already waits, that is 10,000. The other one takes no room.
       assertEquals(
-          "9998 then rejected:queue_full", pair.a.ask("fill-queue " + LinkedPair.B + " 20000"));
+          "9999 then rejected:queue_full", pair.a.ask("fill-queue " + LinkedPair.B + " 20000"));
       assertEquals("rejected:queue_full", send(pair, "high", "refused"));
       assertEquals("dropped:expired", pair.a.ask("became patient"));
       assertEquals("rejected:unknown_node", pair.a.ask("send nobody@127.0.0.1 critical to-nobody"));
@@ -112,7 +112,7 @@ class LinkQualityProcessesTest {
       pair.link.heal();
       assertEquals("delivered", pair.a.ask("became waits"));
       expectedToArrive.add("waits=critical");
-      for (int i = 0; i < 9_998; i++) {
+      for (int i = 0; i < 9_999; i++) {
         expectedToArrive.add("fill" + i + "=critical");
       }
       assertArrived(pair);

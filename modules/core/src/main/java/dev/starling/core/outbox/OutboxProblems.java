@@ -85,7 +85,7 @@ final class OutboxProblems {
         (total == 1 ? "1 stored message has" : total + " stored messages have")
             + " expired without a confirmation from "
             + (named ? sender.to : "further nodes, such as " + sender.to)
-            + "; see \"starling outbox list --outcome expired\", and send again what is still needed";
+            + "; list the outbox by the outcome \"expired\", and send again what is still needed";
     problems.occurred(now, EXPIRED, subject, 1, text);
   }
 

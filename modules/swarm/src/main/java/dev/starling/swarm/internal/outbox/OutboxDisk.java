@@ -147,7 +147,7 @@ public final class OutboxDisk implements OutboxStore {
       lasts(DAMAGED, directory, text + "; the outbox needs all its files until it can write again");
     } else if (damaged) {
       String advice =
-          "; check your orders with \"starling recover\" and \"starling outbox list --outcome damaged\","
+          "; check your orders with \"starling recover\" and by the outcome \"damaged\","
               + " and then move the files *.damaged* away";
       lasts(DAMAGED, directory, text + advice);
     } else {
