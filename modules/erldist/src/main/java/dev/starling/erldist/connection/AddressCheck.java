@@ -2,6 +2,7 @@ package dev.starling.erldist.connection;
 
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
+import org.jspecify.annotations.Nullable;
 
 /** Looks up a node that has dialed in, and so finds out whether its name leads to it. */
 final class AddressCheck implements Runnable {
@@ -15,12 +16,17 @@ final class AddressCheck implements Runnable {
   AddressCheck(TcpConnection connection, NodeResolver resolver, boolean runsAtOnce) {
     this.connection = connection;
     this.resolver = resolver;
-    PeerInfo peer = connection.peer();
-    InetAddress named =
-        NetUtil.createInetAddressFromIpAddressString(
-            peer.node().substring(peer.node().indexOf('@') + 1));
-    this.isProven = peer.dialed() || peer.address().getAddress().equals(named);
-    connection.setAtItsAddress(isProven || (named == null && runsAtOnce));
+    this.isProven = isProven(connection.peer());
+    connection.setAtItsAddress(isProven || (named(connection.peer()) == null && runsAtOnce));
+  }
+
+  static boolean isProven(PeerInfo peer) {
+    return peer.dialed() || peer.address().getAddress().equals(named(peer));
+  }
+
+  private static @Nullable InetAddress named(PeerInfo peer) {
+    return NetUtil.createInetAddressFromIpAddressString(
+        peer.node().substring(peer.node().indexOf('@') + 1));
   }
 
   @Override

@@ -23,6 +23,8 @@ final class Carrier extends ChannelInboundHandlerAdapter {
     ABANDONED
   }
 
+  private static final long NEAR_NANOS = 20_000_000;
+
   private final Channel channel;
   private final SocketTransport transport;
   private final TcpConnection connection;
@@ -58,6 +60,11 @@ final class Carrier extends ChannelInboundHandlerAdapter {
 
   int segmentBytes() {
     return transport.segmentBytes(channel);
+  }
+
+  /** Returns whether the other end of the socket seems to be in the same network. */
+  boolean isNear() {
+    return transport.roundTripNanos(channel) < NEAR_NANOS;
   }
 
   boolean isAbandoned() {

@@ -1,6 +1,7 @@
 package dev.starling.erldist.connection;
 
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.HostPort;
 import dev.starling.erldist.internal.PatientTimeout;
 import dev.starling.erldist.internal.SystemErrors;
 import io.netty.bootstrap.Bootstrap;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A node that is out of reach is tried twice for half the time, first at its last address. The
  * kernel doubles its pauses between the packets that open a socket, so a fresh socket notices
  * sooner that the link is back.
+ *
+ * <p>A dial of {@code host:port} takes whichever node answers there.
  */
 final class Dial implements HandshakeHandler.Listener {
   private enum State {
@@ -53,7 +56,7 @@ final class Dial implements HandshakeHandler.Listener {
   private final boolean mayBePlain;
 
   private final CompletableFuture<Connection> result = new CompletableFuture<>();
-  private final Future<?> deadline;
+  private Future<?> deadline;
 
   /** How long a dial waits for a handshake that the peer seems to have started. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -79,10 +82,11 @@ final class Dial implements HandshakeHandler.Listener {
   private int attempt;
 
   private @Nullable Channel channel;
-  private @Nullable InetSocketAddress dialedAddress;
+  private DialTargets targets;
   private @Nullable Initiator initiator;
 
   /**
+   * @param node a node name, or {@code host:port}
    * @param isProbe whether to end with {@link ConnectFailure#LISTENING} instead of the handshake
    * @param isNeeded returns false once the connection that this dial is to replace works again
    */
@@ -102,11 +106,15 @@ final class Dial implements HandshakeHandler.Listener {
     this.table = table;
     this.settings = settings;
     this.cookies = settings.cookies().get();
-    this.deadline =
-        PatientTimeout.start(
-            settings.eventLoop(),
-            settings.connectTimeout().plus(settings.handshakeTimeout()),
-            this::timedOut);
+    this.targets = table.targetsOf(node);
+    this.deadline = startDeadline();
+  }
+
+  private Future<?> startDeadline() {
+    return PatientTimeout.start(
+        settings.eventLoop(),
+        settings.connectTimeout().plus(settings.handshakeTimeout()),
+        this::timedOut);
   }
 
   String node() {
@@ -124,6 +132,17 @@ final class Dial implements HandshakeHandler.Listener {
     return state == State.HANDSHAKE && isEncryptedIfWanted();
   }
 
+  boolean hasSocket() {
+    return state == State.HANDSHAKE;
+  }
+
+  /**
+   * Returns whether this dial has answered the challenge of a node, and awaits the last message.
+   */
+  boolean isAboutToConnect(String other) {
+    return hasSocket() && initiator != null && initiator.hasAnswered(other);
+  }
+
   private boolean isEncryptedIfWanted() {
     Channel opened = channel;
     SslHandler tls = opened == null ? null : opened.pipeline().get(SslHandler.class);
@@ -135,15 +154,23 @@ final class Dial implements HandshakeHandler.Listener {
     if (state != State.GAVE_WAY) {
       return;
     }
+    targets = table.targetsOf(node);
+    InetSocketAddress guess =
+        mayGuess && !HostPort.isAddress(targets.destination()) ? guess() : null;
+    guessed = guess != null || (mayGuess && wasOutOfReach);
+    lookUp(guess);
+  }
+
+  private void lookUp(@Nullable InetSocketAddress guess) {
     state = State.CONNECTING;
     int current = ++attempt;
-    InetSocketAddress guess = mayGuess ? guess() : null;
-    guessed = guess != null || (mayGuess && wasOutOfReach);
-    (guess != null ? CompletableFuture.completedStage(guess) : resolve())
+    (guess != null
+            ? CompletableFuture.completedStage(List.of(guess))
+            : table.addresses().lookUp(targets.destination()))
         .whenCompleteAsync(
-            (address, problem) -> {
+            (found, problem) -> {
               if (state == State.CONNECTING && attempt == current) {
-                resolved(address, problem);
+                resolved(found, problem);
               }
             },
             settings.eventLoop());
@@ -208,24 +235,17 @@ final class Dial implements HandshakeHandler.Listener {
   }
 
   void fail(ConnectFailure failure, String message) {
-    fail(failure, message, List.of());
+    fail(new ConnectException(node, failure, message));
   }
 
-  private void fail(ConnectFailure failure, String message, List<String> nodesThere) {
+  private void fail(ConnectException failure) {
     over();
-    result.completeExceptionally(new ConnectException(node, failure, message, nodesThere));
+    result.completeExceptionally(failure);
   }
 
-  private CompletionStage<InetSocketAddress> resolve() {
-    try {
-      return settings.resolver().resolve(node);
-    } catch (Throwable e) {
-      return CompletableFuture.failedStage(e);
-    }
-  }
-
-  private void resolved(@Nullable InetSocketAddress address, @Nullable Throwable problem) {
-    if (address == null) {
+  private void resolved(@Nullable List<InetSocketAddress> found, @Nullable Throwable problem) {
+    targets.handleResolved(found == null ? List.of() : found);
+    if (!targets.nextAddress()) {
       Throwable cause = problem instanceof CompletionException ? problem.getCause() : problem;
       if (cause instanceof ConnectException known) {
         end(known.failure(), known.reason(), known.nodesFound());
@@ -234,22 +254,27 @@ final class Dial implements HandshakeHandler.Listener {
             ConnectFailure.UNREACHABLE,
             "its address cannot be resolved: " + Causes.describe(problem));
       }
-    } else if (address.isUnresolved()) {
-      end(ConnectFailure.UNREACHABLE, "the host " + address.getHostString() + " is not known");
     } else {
-      connect(address);
+      connect();
     }
   }
 
-  private void connect(InetSocketAddress address) {
-    dialedAddress = address;
+  private void connect() {
+    state = State.CONNECTING;
+    InetSocketAddress address = targets.address();
+    if (address.isUnresolved()) {
+      end(ConnectFailure.UNREACHABLE, "the host " + address.getHostString() + " is not known");
+      return;
+    }
     long startNanos = System.nanoTime();
     Bootstrap client = SocketTransport.client(settings.eventLoop());
     table
         .stalls()
-        .segmentBytes(node)
+        .segmentBytes(table.stalls().segmentBytes(node).isPresent() ? node : targets.destination())
         .ifPresent(bytes -> SocketTransport.of(settings.eventLoop()).limitSegments(client, bytes));
-    long timeoutMillis = settings.connectTimeout().toMillis() / (wasOutOfReach ? 2 : 1);
+    long timeoutMillis =
+        Math.min(
+            targets.limitMillis(), settings.connectTimeout().toMillis() / (wasOutOfReach ? 2 : 1));
     ChannelFuture connecting =
         client
             .disableResolver()
@@ -291,7 +316,7 @@ final class Dial implements HandshakeHandler.Listener {
     Initiator started =
         new Initiator(
             settings.self(),
-            node,
+            HostPort.isAddress(node) ? null : node,
             cookies.get(0),
             table.newChallenge(),
             message -> checkChallenge(opened, message),
@@ -302,7 +327,7 @@ final class Dial implements HandshakeHandler.Listener {
     Duration firstTimeout = timeout;
     TlsHandlers tls = table.tls();
     if (tls != null && !plain) {
-      tls.dial(opened, started);
+      tls.dial(opened, started, targets.hostPort());
       firstTimeout = tls.firstTimeout(openingMillis, timeout);
     }
     opened.pipeline().addLast(new HandshakeHandler(started, this, firstTimeout, timeout));
@@ -310,7 +335,14 @@ final class Dial implements HandshakeHandler.Listener {
 
   private void checkChallenge(Channel opened, HandshakeMessages.Challenge message)
       throws HandshakeException {
-    table.checkChallenge(opened, message);
+    table.checkChallenge(opened, message, targets.hostPort());
+    if (HostPort.isAddress(node)
+        && table.connection(message.peer().node()) instanceof TcpConnection existing) {
+      targets.handleWorked();
+      existing.addDestination(node);
+      endWith(existing);
+      throw new HandshakeException(ConnectFailure.LOCAL, "this node is connected already");
+    }
     if (table.isInterrupted(node) && !Objects.requireNonNull(initiator).peerHasConnection()) {
       // It may have closed on purpose, so the owner of this endpoint decides about a new one.
       throw new HandshakeException(ConnectFailure.LOCAL, "the peer has ended the connection");
@@ -334,7 +366,11 @@ final class Dial implements HandshakeHandler.Listener {
       ChannelHandlerContext context, HandshakePeer peer, Resumption resumption, Duration took) {
     if (channel == context.channel()) {
       channel = null;
-      table.established(context, peer, resumption, true, took);
+      targets.handleWorked();
+      table.established(context, peer, resumption, targets.destination(), took);
+      if (HostPort.isAddress(node) && state != State.OVER) {
+        endWith(table.connection(peer.node()));
+      }
     } else {
       Sockets.close(context.channel());
     }
@@ -356,19 +392,25 @@ final class Dial implements HandshakeHandler.Listener {
     } else if (failure == ConnectFailure.TLS && mayBePlain && !plain && !guessed) {
       table.tlsFailed(node, message);
       plain = true;
-      connectAgain();
+      connect();
     } else if (failure == ConnectFailure.COOKIE_REJECTED && cookies.size() > 1) {
       cookies = cookies.subList(1, cookies.size());
-      connectAgain();
+      connect();
     } else {
       String other = initiator == null ? null : initiator.answeredAs();
       end(failure, message, other == null ? List.of() : List.of(other));
     }
   }
 
-  private void connectAgain() {
-    state = State.CONNECTING;
-    connect(Objects.requireNonNull(dialedAddress));
+  /** Ends a dial of {@code host:port}, which the table does not know under its peer's name. */
+  private void endWith(@Nullable Connection connection) {
+    table.dialEnded(this);
+    table.stalls().handleConnected(node);
+    if (connection == null) {
+      fail(ConnectFailure.LOCAL, "this node has not kept the connection");
+    } else {
+      succeed(connection);
+    }
   }
 
   private void timedOut() {
@@ -387,7 +429,20 @@ final class Dial implements HandshakeHandler.Listener {
   }
 
   private void end(ConnectFailure failure, String message, List<String> nodesThere) {
-    if (guessed && failure != ConnectFailure.LOCAL) {
+    ConnectException outcome = new ConnectException(node, failure, message, nodesThere);
+    boolean isOfAddress =
+        failure != ConnectFailure.LOCAL
+            && failure != ConnectFailure.LISTENING
+            && failure != ConnectFailure.ALREADY_CONNECTED;
+    if (isOfAddress) {
+      outcome = targets.handleFailed(outcome);
+      if (targets.hasMore()) {
+        tryNextTarget();
+        return;
+      }
+    }
+    boolean isDisplaced = isOfAddress && targets.hasMetAnotherNode();
+    if (guessed && isOfAddress && !isDisplaced) {
       mayGuess = false;
       state = State.GAVE_WAY;
       abandonChannel();
@@ -395,8 +450,25 @@ final class Dial implements HandshakeHandler.Listener {
       return;
     }
     table.dialEnded(this);
-    table.stalls().handleDialFailed(node, failure);
-    fail(failure, message, nodesThere);
+    table.stalls().handleDialFailed(node, outcome.failure());
+    fail(outcome);
+    if (isDisplaced && isNeeded.getAsBoolean()) {
+      table.handleDisplaced(node);
+    }
+  }
+
+  private void tryNextTarget() {
+    abandonChannel();
+    deadline.cancel(false);
+    deadline = startDeadline();
+    plain = false;
+    cookies = settings.cookies().get();
+    if (targets.nextAddress()) {
+      connect();
+    } else {
+      targets.nextDestination();
+      lookUp(null);
+    }
   }
 
   private void over() {

@@ -3,6 +3,7 @@ package dev.starling.erldist.connection;
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.HostPort;
 import dev.starling.erldist.internal.LogLimiter;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -107,6 +108,18 @@ public final class DistEndpoint implements AutoCloseable {
    */
   public CompletionStage<Connection> connect(String node) {
     return onLoop(() -> table.connect(node));
+  }
+
+  /**
+   * Like {@link #connect}, but takes whichever node answers at {@code host:port}, as behind a load
+   * balancer. If that node is connected already, its connection stays. The connection resumes
+   * through this address. With TLS, the peer's certificate must cover both its name and this host.
+   *
+   * @throws IllegalArgumentException if the address is malformed
+   */
+  public CompletionStage<Connection> connectAt(String address) {
+    HostPort parsed = HostPort.parse(address);
+    return onLoop(() -> table.connectAt(parsed));
   }
 
   /**

@@ -93,6 +93,13 @@ final class FrameWriter {
     return strandedBytes > 0 && ledger != null && !ledger.keeps(handedOverBytes - strandedBytes);
   }
 
+  /** Tells a peer that could resume the connection not to try. The caller has to flush. */
+  void announceEnd() {
+    if (ledger != null) {
+      Ledger.writeEnd(batch());
+    }
+  }
+
   /** Writes a receipt if it cannot wait for another frame. */
   void receiptIfUrgent() {
     if (ledger != null && ledger.isReceiptUrgent()) {

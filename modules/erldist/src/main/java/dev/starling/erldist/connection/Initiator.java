@@ -19,7 +19,7 @@ final class Initiator extends Handshake {
   }
 
   private final HandshakePeer self;
-  private final String node;
+  private final @Nullable String node;
   private final Cookie cookie;
   private final int challenge;
   private final Check check;
@@ -31,7 +31,7 @@ final class Initiator extends Handshake {
   private @Nullable HandshakePeer peer;
 
   /**
-   * @param node the name that the peer must have
+   * @param node the name that the peer must have; null for any
    * @param challenge random, and new for each handshake
    * @param check decides whether to answer a peer that has the right name
    * @param stillWanted called if the peer reports an existing connection; returns whether the new
@@ -39,7 +39,7 @@ final class Initiator extends Handshake {
    */
   Initiator(
       HandshakePeer self,
-      String node,
+      @Nullable String node,
       Cookie cookie,
       int challenge,
       Check check,
@@ -130,6 +130,11 @@ final class Initiator extends Handshake {
     return peerHasConnection;
   }
 
+  /** Returns whether the challenge of that node was answered. */
+  boolean hasAnswered(String other) {
+    return peer != null && peer.node().equals(other);
+  }
+
   /** Returns the name of the node that answered if it is not the dialed one, otherwise null. */
   @Nullable String answeredAs() {
     return answeredAs;
@@ -137,7 +142,8 @@ final class Initiator extends Handshake {
 
   private void challenge(HandshakeMessages.Challenge message, List<HandshakeEffect> effects)
       throws HandshakeException {
-    if (!message.peer().node().equals(node)) {
+    String name = message.peer().node();
+    if (node == null ? !NodeName.isValid(name) || name.equals(self.node()) : !name.equals(node)) {
       answeredAs = message.peer().node();
       throw new HandshakeException(
           ConnectFailure.WRONG_NODE,

@@ -5,6 +5,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ final class Interruption {
   private final CloseReason cause;
   private final Future<?> deadline;
   private int brokenHandshakes;
+  private long pauseNanos;
 
   /**
    * @param cause how the socket has ended
@@ -44,15 +46,28 @@ final class Interruption {
   }
 
   void dialAfter(long nanos) {
+    pauseNanos = nanos;
     var unused = loop.schedule(this::dial, nanos, TimeUnit.NANOSECONDS);
   }
 
   /** Ends the connection early, unless a handshake is then under way. */
   void expectHandshakeWithin(Duration time) {
+    endUnless(
+        table::hasHandshakeWith,
+        time,
+        cause == CloseReason.REMOTE_CLOSED ? cause : CloseReason.UNREACHABLE);
+  }
+
+  /** Ends the connection early, unless a socket is open that long after the first dial is due. */
+  void expectSocketWithin(Duration time) {
+    endUnless(table::mayHaveSocketTo, time.plusNanos(pauseNanos), cause);
+  }
+
+  private void endUnless(Predicate<String> isHopeful, Duration time, CloseReason reason) {
     Runnable check =
         () -> {
-          if (!table.hasHandshakeWith(connection.peer().node())) {
-            connection.end(CloseReason.UNREACHABLE);
+          if (!isHopeful.test(connection.peer().node())) {
+            connection.end(reason);
           }
         };
     Future<?> timer = PatientTimeout.start(loop, time, check);

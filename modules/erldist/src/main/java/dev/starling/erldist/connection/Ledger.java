@@ -21,12 +21,16 @@ final class Ledger {
   /** So many bytes are confirmed even if there is nothing else to send. */
   private static final int RECEIPT_ALONE_BYTES = 256 * 1024;
 
+  /** A receipt for no bytes announces the end. Earlier releases accept it, and never send it. */
+  private static final long END = 0;
+
   private final long id;
   private final SentBytes sent;
 
   private long confirmedByPeer;
   private long received;
   private long confirmedToPeer;
+  private boolean peerHasEnded;
 
   /** Bytes that the current socket will bring although an earlier one has brought them. */
   private long repeatedBytes;
@@ -78,11 +82,21 @@ final class Ledger {
     }
   }
 
+  static void writeEnd(ByteBuf out) {
+    out.writeInt(1 + Long.BYTES).writeByte(RECEIPT).writeLong(END);
+  }
+
+  /** Returns whether the peer has said that it closes the connection on purpose. */
+  boolean hasPeerEnded() {
+    return peerHasEnded;
+  }
+
   void handleReceipt(long position) throws FrameException {
     if (position < 0 || position > sent.end()) {
       throw new FrameException(
           "a receipt for " + position + " bytes, but " + sent.end() + " were sent");
     }
+    peerHasEnded |= position == END;
     confirm(position);
   }
 

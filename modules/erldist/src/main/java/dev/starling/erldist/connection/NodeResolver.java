@@ -1,6 +1,10 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.bytes.Addresses;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +16,24 @@ public interface NodeResolver {
    * ConnectException} if there is none.
    */
   CompletionStage<InetSocketAddress> resolve(String node);
+
+  /** Like {@link #resolve}, but returns all addresses that are worth a try, at least one. */
+  default CompletionStage<List<InetSocketAddress>> resolveAll(String node) {
+    return resolve(node).thenApply(List::of);
+  }
+
+  /**
+   * Like {@link #resolveAll}, for {@link DistEndpoint#connectAt}. By default, only IP addresses are
+   * understood.
+   */
+  default CompletionStage<List<InetSocketAddress>> resolveHost(String host, int port) {
+    InetAddress literal = Addresses.literal(host);
+    return CompletableFuture.completedStage(
+        List.of(
+            literal == null
+                ? InetSocketAddress.createUnresolved(host, port)
+                : new InetSocketAddress(literal, port)));
+  }
 
   /**
    * Returns an address that is worth trying before a lookup, or null. If the node does not answer

@@ -2,6 +2,7 @@ package dev.starling.erldist.connection;
 
 import dev.starling.erldist.bytes.MemoryBudget;
 import dev.starling.erldist.internal.Eviction;
+import dev.starling.erldist.internal.HostPort;
 import dev.starling.erldist.internal.LogLimiter;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -69,6 +70,7 @@ final class PeerTable implements TcpConnection.Table {
 
   private final Stalls stalls = new Stalls(System::nanoTime);
   private final Recovery recovery;
+  private final AddressBook addresses;
 
   private @Nullable InetSocketAddress listenAddress;
   private boolean closed;
@@ -76,6 +78,7 @@ final class PeerTable implements TcpConnection.Table {
   PeerTable(DistSettings settings, LogLimiter log) {
     this.settings = settings;
     this.log = log;
+    this.addresses = new AddressBook(settings.resolver());
     this.recovery = new Recovery(settings, stalls, log);
     this.unfinished = new MemoryBudget(settings.maxUnfinishedBytes());
     this.tls =
@@ -113,6 +116,19 @@ final class PeerTable implements TcpConnection.Table {
   }
 
   CompletionStage<Connection> connect(String node) {
+    if (closed || NodeName.isValid(node)) {
+      return connectTo(node);
+    }
+    return CompletableFuture.<Connection>failedFuture(
+            new ConnectException(node, ConnectFailure.UNREACHABLE, "is no node name"))
+        .minimalCompletionStage();
+  }
+
+  CompletionStage<Connection> connectAt(HostPort address) {
+    return connectTo(address.toString());
+  }
+
+  private CompletionStage<Connection> connectTo(String node) {
     Connection connection = connections.get(node);
     if (connection != null) {
       return CompletableFuture.completedStage(connection);
@@ -155,6 +171,34 @@ final class PeerTable implements TcpConnection.Table {
     return (dial != null && dial.isKnownToPeer()) || peerDials(node);
   }
 
+  @Override
+  public boolean mayHaveSocketTo(String node) {
+    Dial dial = dials.get(node);
+    return (dial != null && dial.hasSocket())
+        || peerDials(node)
+        || incoming.stream().anyMatch(handshake -> handshake.node() == null);
+  }
+
+  AddressBook addresses() {
+    return addresses;
+  }
+
+  /** A connection resumes where it was made, which need not be where its peer's name leads. */
+  DialTargets targetsOf(String node) {
+    TcpConnection old = connections.get(node);
+    return old == null
+        ? new DialTargets(addresses, List.of(node), addresses.isJustLost(node))
+        : new DialTargets(addresses, old.destinations(), old.isInterrupted());
+  }
+
+  /** Only other nodes answer where a stalled connection was made, so it cannot resume. */
+  void handleDisplaced(String node) {
+    TcpConnection stalled = connections.get(node);
+    if (stalled != null) {
+      stalled.end(CloseReason.UNREACHABLE);
+    }
+  }
+
   boolean isInterrupted(String node) {
     TcpConnection connection = connections.get(node);
     return connection != null && connection.isInterrupted();
@@ -180,8 +224,7 @@ final class PeerTable implements TcpConnection.Table {
     String node = dial.node();
     if (closed) {
       dial.fail(ConnectFailure.LOCAL, "this node is closed");
-    } else if (!NodeName.isValid(node)) {
-      dial.fail(ConnectFailure.UNREACHABLE, "is no node name");
+
     } else if (node.equals(settings.name().toString())) {
       dial.fail(ConnectFailure.LOCAL, "is this node itself");
     } else if (!hasRoomFor(node) || dials.size() >= settings.maxHandshakes()) {
@@ -291,7 +334,7 @@ final class PeerTable implements TcpConnection.Table {
       Resumption resumption,
       Duration took) {
     incoming.remove(from);
-    established(context, peer, resumption, false, took);
+    established(context, peer, resumption, null, took);
     // The resolver remembers the last address of each node. A node that has only dialed us is
     // looked up now: if its EPMD dies together with it, the refused port is the only proof that it
     // is down. A lookup that was put off has ended with the previous socket.
@@ -358,20 +401,27 @@ final class PeerTable implements TcpConnection.Table {
     }
   }
 
-  /** Replaces a completed handshake, inbound or outbound, by a connection. */
+  /**
+   * Replaces a completed handshake by a connection.
+   *
+   * @param destination the node name or {@code host:port} that was dialed; null if the peer dialed
+   */
   void established(
       ChannelHandlerContext context,
       HandshakePeer peer,
       Resumption resumption,
-      boolean dialed,
+      @Nullable String destination,
       Duration took) {
     Resumption.Agreement agreed = resumption.agreement();
+    TcpConnection old = connections.get(peer.node());
     if (agreed != null) {
+      if (old != null && destination != null) {
+        old.preferDestination(destination);
+      }
       resume(context, peer.node(), agreed);
       return;
     }
     Channel channel = context.channel();
-    TcpConnection old = connections.get(peer.node());
     if (old != null) {
       old.end(CloseReason.REPLACED);
     }
@@ -392,13 +442,16 @@ final class PeerTable implements TcpConnection.Table {
             peer.flags(),
             peer.creation(),
             visible,
-            dialed,
+            destination != null,
             isEncrypted(channel),
             (InetSocketAddress) channel.remoteAddress(),
             took);
     TcpConnection connection =
         new TcpConnection(
             channel, info, recovery.newLedger(resumption), settings, parser, largeTerms, log, this);
+    if (destination != null && HostPort.isAddress(destination)) {
+      connection.handleFoundAt(destination);
+    }
     connections.put(peer.node(), connection);
     try {
       settings.handler().connected(connection);
@@ -476,9 +529,11 @@ final class PeerTable implements TcpConnection.Table {
   /**
    * Checks the challenge of a node that this one dials.
    *
+   * @param dialed null if the node was dialed by its name
    * @throws HandshakeException if it must not be answered
    */
-  void checkChallenge(Channel opened, HandshakeMessages.Challenge message)
+  void checkChallenge(
+      Channel opened, HandshakeMessages.Challenge message, @Nullable HostPort dialed)
       throws HandshakeException {
     if (incoming.stream().anyMatch(other -> other.challenge() == message.challenge())) {
       throw new HandshakeException(
@@ -486,7 +541,11 @@ final class PeerTable implements TcpConnection.Table {
           "the peer repeats a challenge of this node instead of proving that it knows the cookie");
     }
     if (tls != null) {
-      tls.verifyDialed(opened, message.peer().node());
+      tls.verifyDialed(opened, message.peer().node(), dialed);
+    }
+    if (dials.values().stream().anyMatch(other -> other.isAboutToConnect(message.peer().node()))) {
+      throw new HandshakeException(
+          ConnectFailure.ALREADY_CONNECTED, "another dial has reached the same node");
     }
   }
 
@@ -507,6 +566,7 @@ final class PeerTable implements TcpConnection.Table {
   public void ended(TcpConnection connection, CloseReason reason) {
     String node = connection.peer().node();
     connections.remove(node, connection);
+    addresses.handleLost(node);
     recovery.handleEnded(connection, reason);
     if (connection.carrier().isAbandoned() && reason != CloseReason.REPLACED) {
       Dial toResume = dials.remove(node);

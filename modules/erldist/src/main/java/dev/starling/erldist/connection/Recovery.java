@@ -81,11 +81,12 @@ final class Recovery {
           case UNREACHABLE -> "the network has failed";
           case RESET -> "it was reset";
           case LOCAL -> carrier.hasFailed() ? "the peer does not answer" : null;
-          // The first is no failure, and the others have their own lines.
-          case REMOTE_CLOSED, PROTOCOL_ERROR, OVERFLOW -> null;
+          case REMOTE_CLOSED -> carrier.isAbandoned() ? "it was closed and did not resume" : null;
+          // These have their own lines.
+          case PROTOCOL_ERROR, OVERFLOW -> null;
         };
     // A process that exits often resets its connections, and hidden tools do so all the time.
-    boolean mayBeExit = reason == CloseReason.RESET;
+    boolean mayBeExit = reason == CloseReason.RESET || reason == CloseReason.REMOTE_CLOSED;
     if (why != null && (connection.peer().visible() || !mayBeExit)) {
       log.log(
           reason,

@@ -12,6 +12,8 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -42,12 +44,18 @@ final class TcpConnection implements Connection, PacedConnection {
     /** Returns whether a handshake with a node is in progress, whichever side has dialed. */
     boolean hasHandshakeWith(String node);
 
+    /** Returns whether a new socket is open that leads to a node, or may turn out to. */
+    boolean mayHaveSocketTo(String node);
+
     /** Number of unsent bytes of all connections. */
     long pendingBytes();
   }
 
   /** The buffer of a message that is being assembled may exceed the received bytes by this much. */
   private static final int PIECE_ROUNDING_BYTES = 64 * 1024;
+
+  /** A new socket in the same network gets this part of the connect timeout: 0.2 s of 7 s. */
+  private static final int NEIGHBOR_SHARE = 35;
 
   private final PeerInfo peer;
   private final DistSettings settings;
@@ -58,6 +66,9 @@ final class TcpConnection implements Connection, PacedConnection {
   private final OutboundQueue outbound;
   private final TickCounter ticks = new TickCounter();
   private final @Nullable Ledger ledger;
+
+  /** Where the peer is dialed to resume, the most promising first; see {@link AddressBook}. */
+  private final List<String> destinations = new ArrayList<>(1);
 
   /** The current socket, or during an interruption the last one. */
   private Carrier carrier;
@@ -90,6 +101,7 @@ final class TcpConnection implements Connection, PacedConnection {
     this.ledger = ledger;
     this.carrier = new Carrier(channel, this, false);
     this.peer = peer;
+    destinations.add(peer.node());
     this.settings = settings;
     this.log = log;
     this.table = table;
@@ -127,6 +139,27 @@ final class TcpConnection implements Connection, PacedConnection {
     return carrier;
   }
 
+  List<String> destinations() {
+    return destinations;
+  }
+
+  /** The connection was made at {@code host:port}, so the name of the peer may lead nowhere. */
+  void handleFoundAt(String address) {
+    destinations.set(0, address);
+    setAtItsAddress(false);
+  }
+
+  void addDestination(String destination) {
+    if (!destinations.contains(destination)) {
+      destinations.add(destination);
+    }
+  }
+
+  void preferDestination(String destination) {
+    destinations.remove(destination);
+    destinations.add(0, destination);
+  }
+
   boolean isResumable() {
     return ledger != null;
   }
@@ -146,7 +179,7 @@ final class TcpConnection implements Connection, PacedConnection {
 
   /** Handshakes do not count as input, or a path that carries nothing else would never fail. */
   private long untilTooLateNanos() {
-    return overflowed
+    return overflowed || (ledger != null && ledger.hasPeerEnded())
         ? 0
         : Math.max(settings.resumeWithin().toNanos(), allowedSilenceNanos) - silentNanos();
   }
@@ -165,12 +198,17 @@ final class TcpConnection implements Connection, PacedConnection {
     return true;
   }
 
-  /** The peer has closed the socket. Behind a proxy, its change to a new one looks the same. */
+  /** Unless the peer has announced the end, a proxy may have closed the socket. */
   void handleClosedByPeer() {
-    if (table.hasHandshakeWith(peer.node())) {
-      handleSocketFailed(CloseReason.REMOTE_CLOSED);
-    } else {
-      end(CloseReason.REMOTE_CLOSED);
+    boolean isNeighbor =
+        carrier.isNear() && (mayDial ? atItsAddress.get() : AddressCheck.isProven(peer));
+    handleSocketFailed(CloseReason.REMOTE_CLOSED);
+    if (interruption != null && isNeighbor) {
+      interruption.expectSocketWithin(
+          settings
+              .connectTimeout()
+              .dividedBy(NEIGHBOR_SHARE)
+              .plus(peer.handshake().multipliedBy(2)));
     }
   }
 
@@ -359,7 +397,8 @@ final class TcpConnection implements Connection, PacedConnection {
       return;
     }
     ended = true;
-    if (reason == CloseReason.LOCAL) {
+    if (reason == CloseReason.LOCAL || (reason == CloseReason.PROTOCOL_ERROR && isResumable())) {
+      outbound.writer().announceEnd();
       outbound.writer().flush();
     } else if (reason == CloseReason.REPLACED) {
       Sockets.discardUnsent(channel());

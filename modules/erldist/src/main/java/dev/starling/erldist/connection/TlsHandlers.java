@@ -1,6 +1,8 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.HostPort;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -16,7 +18,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,9 +56,23 @@ final class TlsHandlers {
   }
 
   /** Starts TLS on a socket that this node has opened. */
-  void dial(Channel opened, Handshake handshake) {
+  void dial(Channel opened, Handshake handshake, @Nullable HostPort dialed) {
     handshake.useTls();
-    opened.pipeline().addLast(handler(identity.dial(), opened));
+    SSLEngine engine = identity.dial();
+    if (dialed != null && Addresses.literal(dialed.host()) == null) {
+      sendServerName(engine, dialed.serverName());
+    }
+    opened.pipeline().addLast(handler(engine, opened));
+  }
+
+  private static void sendServerName(SSLEngine engine, String host) {
+    try {
+      SSLParameters parameters = engine.getSSLParameters();
+      parameters.setServerNames(List.of(new SNIHostName(host)));
+      engine.setSSLParameters(parameters);
+    } catch (IllegalArgumentException e) {
+      // DNS has names that TLS cannot carry, such as those with an underscore.
+    }
   }
 
   /**
@@ -83,25 +101,30 @@ final class TlsHandlers {
       throw new HandshakeException(
           ConnectFailure.NOT_ALLOWED, "the peer does not use TLS, which this node requires");
     }
-    verifyName(tls, node, ConnectFailure.NOT_ALLOWED);
+    verifyName(tls, node, null, ConnectFailure.NOT_ALLOWED);
   }
 
   /**
    * Checks a peer that this node dials, when it has sent its name.
    *
-   * @throws HandshakeException if its certificate is for another node
+   * @throws HandshakeException if its certificate is for another node, or not for the dialed host
    */
-  void verifyDialed(Channel channel, String node) throws HandshakeException {
-    verifyName(channel.pipeline().get(SslHandler.class), node, ConnectFailure.TLS);
+  void verifyDialed(Channel channel, String node, @Nullable HostPort dialed)
+      throws HandshakeException {
+    verifyName(channel.pipeline().get(SslHandler.class), node, dialed, ConnectFailure.TLS);
   }
 
-  private void verifyName(@Nullable SslHandler tls, String node, ConnectFailure failure)
+  private void verifyName(
+      @Nullable SslHandler tls, String node, @Nullable HostPort dialed, ConnectFailure failure)
       throws HandshakeException {
     if (tls == null) {
       return;
     }
     try {
       identity.verify(NodeName.parse(node), tls.engine().getSession());
+      if (dialed != null) {
+        identity.verifyHost(dialed.serverName(), tls.engine().getSession());
+      }
     } catch (CertificateException e) {
       throw new HandshakeException(
           failure, "the peer's certificate is refused: " + Causes.describe(e));

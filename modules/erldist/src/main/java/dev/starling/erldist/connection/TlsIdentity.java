@@ -26,6 +26,16 @@ public interface TlsIdentity {
   void verify(NodeName peer, SSLSession session) throws CertificateException;
 
   /**
+   * Checks that a peer that was found by {@link DistEndpoint#connectAt} may answer at that host. By
+   * default, its certificate must be valid for a node named {@code any} there.
+   *
+   * @throws CertificateException if the certificate does not cover {@code host}
+   */
+  default void verifyHost(String host, SSLSession session) throws CertificateException {
+    verify(new NodeName("any", host), session);
+  }
+
+  /**
    * Called regularly, on a thread that may block. Reads changed certificates, for later
    * connections.
    */

@@ -111,7 +111,19 @@ public final class EpmdService implements NodeResolver {
     return result;
   }
 
-  /** Unlike the other methods, this one must be called on the event loop. */
+  /** Must be called on the event loop. */
+  @Override
+  public CompletionStage<List<InetSocketAddress>> resolveAll(String node) {
+    return resolver.resolveAll(node);
+  }
+
+  /** Must be called on the event loop. */
+  @Override
+  public CompletionStage<List<InetSocketAddress>> resolveHost(String host, int port) {
+    return hosts.resolve(host, port);
+  }
+
+  /** Must be called on the event loop. */
   @Override
   public @Nullable InetSocketAddress guess(String node) {
     return resolver.guess(node);

@@ -6,6 +6,8 @@ import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.NodeResolver;
 import dev.starling.erldist.internal.Causes;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,6 +24,21 @@ final class FixedPortResolver implements NodeResolver {
 
   @Override
   public CompletionStage<InetSocketAddress> resolve(String node) {
+    CompletableFuture<InetSocketAddress> first = new CompletableFuture<>();
+    resolveAll(node)
+        .whenComplete(
+            (all, failure) -> {
+              if (failure == null) {
+                first.complete(all.get(0));
+              } else {
+                first.completeExceptionally(failure);
+              }
+            });
+    return first;
+  }
+
+  @Override
+  public CompletionStage<List<InetSocketAddress>> resolveAll(String node) {
     OptionalInt port = ports.portOf(node);
     if (port.isEmpty()) {
       return CompletableFuture.failedFuture(
@@ -30,16 +47,18 @@ final class FixedPortResolver implements NodeResolver {
               ConnectFailure.NOT_IN_EPMD,
               "no EPMD is used, and no port was given for " + node));
     }
-    CompletableFuture<InetSocketAddress> result = new CompletableFuture<>();
+    CompletableFuture<List<InetSocketAddress>> result = new CompletableFuture<>();
     try {
       hosts
-          .resolve(NodeName.parse(node).host())
+          .resolve(NodeName.parse(node).host(), port.getAsInt())
           .whenComplete(
               (addresses, failure) -> {
                 if (failure == null) {
-                  result.complete(new InetSocketAddress(addresses.get(0), port.getAsInt()));
+                  result.complete(addresses);
                 } else {
-                  result.completeExceptionally(EpmdResolver.failureOf(node, failure));
+                  result.completeExceptionally(
+                      EpmdResolver.failureOf(
+                          node, Objects.requireNonNullElse(failure.getCause(), failure)));
                 }
               });
     } catch (IllegalArgumentException e) {

@@ -6,6 +6,7 @@ import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Arrays;
@@ -114,6 +115,12 @@ final class HostResolver {
               }
             });
     return result;
+  }
+
+  /** Same, with a port. A failure is wrapped in a {@code CompletionException}. */
+  CompletionStage<List<InetSocketAddress>> resolve(String host, int port) {
+    return resolve(host)
+        .thenApply(all -> all.stream().map(each -> new InetSocketAddress(each, port)).toList());
   }
 
   private CompletionStage<List<InetAddress>> lookUp(String host) {

@@ -175,6 +175,16 @@ public final class ErlNode implements AutoCloseable {
   }
 
   /**
+   * Connects to whichever node answers at {@code host:port}.
+   *
+   * @see dev.starling.erldist.connection.DistEndpoint#connectAt
+   */
+  public CompletionStage<PeerInfo> connectAt(String address) {
+    return OffloadedFuture.of(
+        transport.connectAt(address).thenApply(Connection::peer), callbackExecutor);
+  }
+
+  /**
    * Replaces the connection to a node if it has stalled and a new one works. Links and monitors end
    * with the old one, as after any lost connection.
    *

@@ -134,6 +134,10 @@ final class NodeTransport {
     return dial(node, DistEndpoint::connect);
   }
 
+  CompletionStage<Connection> connectAt(String address) {
+    return dial(address, DistEndpoint::connectAt);
+  }
+
   CompletionStage<Connection> reconnect(String node, Duration quiet) {
     return dial(node, (listening, name) -> listening.reconnect(name, quiet));
   }

@@ -34,8 +34,11 @@ record CertifiedNames(List<String> hosts, @Nullable String node) {
   }
 
   boolean include(NodeName name) {
-    return (node == null || node.equals(name.toString()))
-        && hosts.stream().anyMatch(host -> matches(host, name.host()));
+    return (node == null || node.equals(name.toString())) && includeHost(name.host());
+  }
+
+  boolean includeHost(String host) {
+    return hosts.stream().anyMatch(certified -> matches(certified, host));
   }
 
   /** Describes the valid names, for error messages. */

@@ -191,8 +191,25 @@ public final class TlsFiles implements TlsIdentity {
 
   @Override
   public void verify(NodeName peer, SSLSession session) throws CertificateException {
+    NodeTrustManager.requireName(certificateOf(session), peer);
+  }
+
+  @Override
+  public void verifyHost(String host, SSLSession session) throws CertificateException {
+    CertifiedNames names = CertifiedNames.of(certificateOf(session));
+    if (!names.includeHost(host)) {
+      throw new CertificateException(
+          "the certificate is valid for "
+              + names.describe()
+              + ", not for the dialed host "
+              + host
+              + "; add that host to its alternative names");
+    }
+  }
+
+  private static X509Certificate certificateOf(SSLSession session) throws CertificateException {
     try {
-      NodeTrustManager.requireName((X509Certificate) session.getPeerCertificates()[0], peer);
+      return (X509Certificate) session.getPeerCertificates()[0];
     } catch (SSLPeerUnverifiedException e) {
       throw new CertificateException("the peer has no certificate", e);
     }

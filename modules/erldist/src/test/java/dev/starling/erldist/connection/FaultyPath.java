@@ -13,13 +13,13 @@ import java.util.concurrent.locks.LockSupport;
 final class FaultyPath implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final List<Pair> pairs = new CopyOnWriteArrayList<>();
-  private final int targetPort;
+  private volatile List<TestNode> targets;
 
   private volatile int bytesPerSecond = Integer.MAX_VALUE;
   private volatile boolean down;
 
   FaultyPath(TestNode from, TestNode to) throws IOException {
-    targetPort = to.endpoint.port();
+    targets = List.of(to);
     from.ports.put(to.name, listener.getLocalPort());
     start(this::accept);
   }
@@ -27,6 +27,26 @@ final class FaultyPath implements AutoCloseable {
   /** Returns how many sockets were opened so far. */
   int sockets() {
     return pairs.size();
+  }
+
+  int port() {
+    return listener.getLocalPort();
+  }
+
+  /** New sockets go to these nodes in turn. */
+  void balance(TestNode... nodes) {
+    targets = List.of(nodes);
+  }
+
+  /** Closes the existing sockets in the ordinary way, and drops what is under way. */
+  void finish() throws IOException {
+    for (Pair pair : pairs) {
+      if (!pair.silent) {
+        pair.silent = true;
+        pair.near.shutdownOutput();
+        pair.far.shutdownOutput();
+      }
+    }
   }
 
   void limit(int rate) {
@@ -62,7 +82,9 @@ final class FaultyPath implements AutoCloseable {
   private void accept() {
     try {
       while (true) {
-        Pair pair = new Pair(listener.accept(), new Socket(listener.getInetAddress(), targetPort));
+        Socket near = listener.accept();
+        int targetPort = targets.get(pairs.size() % targets.size()).endpoint.port();
+        Pair pair = new Pair(near, new Socket(listener.getInetAddress(), targetPort));
         pairs.add(pair);
         start(() -> pair.copy(pair.near, pair.far));
         start(() -> pair.copy(pair.far, pair.near));

@@ -204,6 +204,39 @@ class ResumeTest {
     pair.assertNothingIsLost();
   }
 
+  @ParameterizedTest
+  @CsvSource({"true,false", "true,true", "false,false", "false,true"})
+  void anOrdinaryCloseByAProxyLosesNothing(boolean bothDial, boolean encrypted) throws IOException {
+    Linked pair = new Linked(encrypted ? tls() : USUAL);
+    if (!bothDial) {
+      pair.b.onLoop(() -> ((PacedConnection) pair.b.handler.connected.get(0)).leaveDialsToPeer());
+    }
+    pair.sendAllSizes();
+
+    pair.there.finish();
+    pair.sendAllSizes();
+
+    pair.assertNothingIsLost();
+  }
+
+  @Test
+  void aNeighborThatClosesAndVanishesIsGivenUpBeforeOneThatResets() throws IOException {
+    TestNode a = node(A, USUAL);
+    TestNode b =
+        open(
+            TestNode.startWithResolver(
+                B, node -> new CompletableFuture<>(), options -> options.resumeWithin(LONG)));
+    FaultyPath path = open(new FaultyPath(a, b));
+    Await.result(a.endpoint.connect(B));
+    b.handler.awaitEvent("connected " + A);
+    a.ports.clear();
+
+    path.finish();
+
+    b.handler.awaitEvents("connected " + A, "closed " + A + " REMOTE_CLOSED");
+    log.await(A + ": connection lost, because it was closed and did not resume");
+  }
+
   @Test
   void anEndThatMustNotDialResumesWhenItsPeerDials() throws IOException {
     Linked pair = new Linked(USUAL);

@@ -55,6 +55,11 @@ public final class WatchedIdentity implements TlsIdentity {
   }
 
   @Override
+  public void verifyHost(String host, SSLSession session) throws CertificateException {
+    files.verifyHost(host, session);
+  }
+
+  @Override
   public SSLEngine dial() {
     return files.dial();
   }

@@ -1,0 +1,227 @@
+package dev.starling.erldist.connection;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.erldist.tls.PrivateAuthority;
+import dev.starling.erldist.tls.TlsFiles;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Dials of a name with several addresses, and of an address with several nodes. */
+class AddressDialTest {
+  private static final String TRUCK = "truck@road.test";
+  private static final String ONE = "one@inner.test";
+  private static final String TWO = "two@inner.test";
+  private static final String DEPOT = "depot.test:443";
+  private static final Duration LONG = Duration.ofMinutes(5);
+
+  private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+  private volatile List<InetSocketAddress> records = List.of();
+  @TempDir Path directory;
+
+  /** Every host name has the same records. */
+  private final class Names implements NodeResolver {
+    @Override
+    public CompletionStage<InetSocketAddress> resolve(String node) {
+      return resolveAll(node).thenApply(all -> all.get(0));
+    }
+
+    @Override
+    public CompletionStage<List<InetSocketAddress>> resolveAll(String node) {
+      return records.isEmpty()
+          ? CompletableFuture.failedStage(new IOException("no name server"))
+          : CompletableFuture.completedStage(records);
+    }
+
+    @Override
+    public CompletionStage<List<InetSocketAddress>> resolveHost(String host, int port) {
+      return host.endsWith(".test") ? resolveAll(host) : NodeResolver.super.resolveHost(host, port);
+    }
+  }
+
+  private <T extends AutoCloseable> T open(T resource) {
+    opened.push(resource);
+    return resource;
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    for (AutoCloseable resource : opened) {
+      resource.close();
+    }
+  }
+
+  private TestNode node(String name) {
+    return node(name, options -> options);
+  }
+
+  private TestNode node(String name, UnaryOperator<DistEndpointBuilder> options) {
+    NodeResolver resolver = name.equals(TRUCK) ? new Names() : node -> new CompletableFuture<>();
+    return open(
+        TestNode.startWithResolver(
+            name,
+            resolver,
+            builder ->
+                options.apply(
+                    builder
+                        .listenAddress(TestNode.loopback(0))
+                        .resumeWithin(LONG)
+                        .connectTimeout(LONG))));
+  }
+
+  private TestNode certified(String name, String... moreHosts) throws IOException {
+    PrivateAuthority authority = PrivateAuthority.open(directory);
+    authority.issue(name, List.of(moreHosts), Duration.ofDays(1));
+    TlsFiles files =
+        new TlsFiles(
+            NodeName.parse(name),
+            authority.certificate(name),
+            authority.key(name),
+            authority.certificate());
+    return node(name, options -> options.tls(files));
+  }
+
+  private void publish(int... ports) {
+    records = Arrays.stream(ports).mapToObj(TestNode::loopback).toList();
+  }
+
+  private int refusingPort() throws IOException {
+    Socket bound = open(new Socket());
+    bound.bind(TestNode.loopback(0));
+    return bound.getLocalPort();
+  }
+
+  @Test
+  void eachAddressIsTriedAndTheGoodOneComesFirstNextTime() throws IOException {
+    TestNode truck = node(TRUCK);
+    FaultyPath wrong = open(new FaultyPath(truck, node(TWO)));
+    publish(refusingPort(), wrong.port(), node(ONE).endpoint.port());
+
+    Connection connection = Await.result(truck.endpoint.connect(ONE));
+
+    assertSame(connection, Await.result(truck.endpoint.reconnect(ONE, Duration.ZERO)));
+    assertEquals(1, wrong.sockets());
+  }
+
+  @Test
+  void aWrongCookieTellsMoreThanARefusal() throws IOException {
+    TestNode stranger = node(ONE, options -> options.cookies(() -> List.of(Cookie.of("other"))));
+    publish(refusingPort(), stranger.endpoint.port(), refusingPort());
+
+    assertEquals(
+        ConnectFailure.COOKIE_REJECTED,
+        Await.failure(node(TRUCK).endpoint.connectAt(DEPOT)).failure());
+  }
+
+  @Test
+  void sixteenAddressesAreTriedAtMost() throws IOException {
+    TestNode truck = node(TRUCK);
+    FaultyPath wrong = open(new FaultyPath(truck, node(TWO)));
+    int[] ports = new int[20];
+    Arrays.fill(ports, wrong.port());
+    publish(ports);
+
+    assertEquals(List.of(TWO), Await.failure(truck.endpoint.connect(ONE)).nodesFound());
+    assertEquals(16, wrong.sockets());
+  }
+
+  @Test
+  void aConnectionResumesThroughABalancerAlsoWithoutDns() throws IOException {
+    TestNode truck = node(TRUCK);
+    TestNode one = node(ONE);
+    TestNode two = node(TWO);
+    FaultyPath balancer = open(new FaultyPath(truck, one));
+    balancer.balance(one, two);
+    publish(balancer.port());
+    Connection connection = Await.result(truck.endpoint.connectAt(DEPOT));
+
+    publish();
+    balancer.silence();
+
+    assertSame(connection, Await.result(truck.endpoint.reconnect(ONE, Duration.ZERO)));
+    assertEquals(3, balancer.sockets());
+    assertEquals(List.of(), two.handler.events);
+  }
+
+  @Test
+  void aSilentConnectionEndsIfOnlyAnotherNodeAnswers() throws IOException {
+    TestNode truck = node(TRUCK);
+    FaultyPath balancer = open(new FaultyPath(truck, node(ONE)));
+    publish(balancer.port());
+    Await.result(truck.endpoint.connectAt(DEPOT));
+    balancer.silence();
+    balancer.balance(node(TWO));
+
+    truck.endpoint.reconnect(ONE, Duration.ZERO);
+
+    truck.handler.awaitEvents("connected " + ONE, "closed " + ONE + " UNREACHABLE");
+    assertEquals(1 + 4, balancer.sockets());
+    assertEquals(TWO, Await.result(truck.endpoint.connectAt(DEPOT)).peer().node());
+  }
+
+  @Test
+  void twoAddressesOfOneNodeShareAConnectionThatOutlastsEither() throws IOException {
+    TestNode truck = node(TRUCK);
+    TestNode one = node(ONE);
+    FaultyPath left = open(new FaultyPath(truck, one));
+    FaultyPath right = open(new FaultyPath(truck, one));
+    var first = truck.endpoint.connectAt("127.0.0.1:" + left.port());
+    Connection connection = Await.result(truck.endpoint.connectAt("127.0.0.1:" + right.port()));
+    assertSame(connection, Await.result(first));
+    EndpointLog log = open(new EndpointLog());
+
+    (connection.peer().address().getPort() == left.port() ? left : right).close();
+
+    log.await(ONE + ": connection resumed");
+    assertEquals(List.of("connected " + TRUCK), one.handler.events);
+  }
+
+  @Tag("slow")
+  @Test
+  void theCertificateMustCoverTheDialedHost() throws IOException {
+    TestNode truck = certified(TRUCK);
+    publish(certified(TWO).endpoint.port());
+    String reason = Await.failure(truck.endpoint.connectAt(DEPOT)).reason();
+    assertTrue(reason.contains("not for the dialed host depot.test"), reason);
+
+    publish(certified(ONE, "depot.test").endpoint.port());
+    assertTrue(Await.result(truck.endpoint.connectAt(DEPOT)).peer().encrypted());
+  }
+
+  @Tag("slow")
+  @Test
+  void theCertificateMustAlsoCoverTheClaimedName() throws IOException {
+    TestNode truck = certified(TRUCK);
+    PrivateAuthority authority = PrivateAuthority.open(directory);
+    authority.issue(ONE, List.of("depot.test"), Duration.ofDays(1));
+    TlsFiles ofOne =
+        new TlsFiles(
+            NodeName.parse(ONE),
+            authority.certificate(ONE),
+            authority.key(ONE),
+            authority.certificate());
+    publish(node(TWO, options -> options.tls(ofOne)).endpoint.port());
+
+    String reason = Await.failure(truck.endpoint.connectAt(DEPOT)).reason();
+
+    assertTrue(reason.contains("not for " + TWO), reason);
+    assertNull(truck.endpoint.connection(TWO));
+  }
+}
