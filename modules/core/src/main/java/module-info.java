@@ -16,6 +16,9 @@ module dev.starling.core {
   exports dev.starling.core.comms to
       dev.starling.swarm,
       dev.starling.testkit;
+  exports dev.starling.core.dial to
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.core.label to
       dev.starling.swarm,
       dev.starling.testkit;

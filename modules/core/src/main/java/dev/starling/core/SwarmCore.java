@@ -5,6 +5,9 @@ import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.comms.Monitoring;
+import dev.starling.core.dial.Connector;
+import dev.starling.core.dial.DialReports;
+import dev.starling.core.dial.PathProblems;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.leaf.Rosters;
 import dev.starling.core.lifecycle.JournalStatus;
@@ -25,10 +28,10 @@ import dev.starling.core.message.SessionMessage;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.ViewMessage;
 import dev.starling.core.message.Vote;
-import dev.starling.core.monitor.Connector;
+import dev.starling.core.monitor.Crowding;
 import dev.starling.core.monitor.NodeMonitor;
+import dev.starling.core.monitor.Paces;
 import dev.starling.core.monitor.Punctuality;
-import dev.starling.core.monitor.Upkeep;
 import dev.starling.core.outbox.OutboxManager;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.overlay.MemoryWarning;
@@ -52,7 +55,6 @@ import dev.starling.core.session.OwnIncarnation;
 import dev.starling.core.session.ProtocolList;
 import dev.starling.core.session.SessionManager;
 import dev.starling.core.session.Sessions;
-import dev.starling.core.session.SilentConnections;
 import dev.starling.core.session.SwarmMove;
 import dev.starling.core.session.SwarmName;
 import dev.starling.core.topic.TopicManager;
@@ -96,9 +98,10 @@ public final class SwarmCore implements Timed {
   private final MemoryWarning memoryWarning = new MemoryWarning(problems);
   private final DiscoveryStatus discovery;
   private final Connector connector;
-  private final SilentConnections silentConnections;
+  private final PathProblems paths;
   private final NodeMonitor monitor;
-  private final Upkeep upkeep;
+  private final Paces paces;
+  private final Crowding crowding;
   private final Durability durability;
   private final TacticalOverlay overlay;
   private final CommsManager comms;
@@ -180,20 +183,22 @@ public final class SwarmCore implements Timed {
                   monitorEvents.add(event);
                   events.emit(event);
                 }));
+    this.paces = new Paces(monitor, links, peers, problems);
+    this.paths =
+        new PathProblems(
+            monitor.unansweredAfterNanos(), peers, punctuality, paces::isCrowded, problems);
     this.connector =
         new Connector(
             self,
             random,
-            transport::dial,
+            transport,
             peers,
             monitor.members(),
             punctuality,
-            problems,
             protocols,
-            events);
-    this.upkeep = new Upkeep(monitor, connector, links, peers, punctuality, problems);
-    this.silentConnections =
-        new SilentConnections(monitor.unansweredAfterNanos(), punctuality, transport, problems);
+            new DialReports(monitor.members(), paces::isCrowded, problems, events),
+            paths);
+    this.crowding = new Crowding(monitor, paces, connector.budget(), links, punctuality);
     this.durability = new Durability(journal, this::image);
     this.majority =
         new WriteMajority(
@@ -380,12 +385,14 @@ public final class SwarmCore implements Timed {
     protocols
         .add(sessions)
         .add(monitor)
-        .add(upkeep, SessionMessage.Crowd.class, upkeep::handleCrowd)
+        .add(crowding, SessionMessage.Crowd.class, crowding::handleCrowd)
+        .add(paces)
         .add(sampler)
         .add(view, ViewMessage.class, view::handleMessage)
         .add(rosters, RosterMessage.class, rosters::handleMessage)
         .add(connector)
-        .add(silentConnections)
+        .add(connector.redials())
+        .add(paths)
         .add(locks, LockMessage.class, locks::handleMessage)
         .add(labels, LabelMessage.class, labels::handleMessage)
         .add(lifecycle)
@@ -494,11 +501,6 @@ public final class SwarmCore implements Timed {
   /** Returns the component that dials discovered nodes. */
   public Connector connector() {
     return connector;
-  }
-
-  /** Returns the component that dials again beside connections that do not answer. */
-  public SilentConnections silentConnections() {
-    return silentConnections;
   }
 
   /** Returns the component that knows which members are alive. */

@@ -18,7 +18,7 @@ class SilentConnectionsTest {
   private final CoreBench bench = new CoreBench();
 
   private void redialed(String node) {
-    bench.input((core, now) -> core.silentConnections().handleRedialed(now, node, false));
+    bench.input((core, now) -> core.connector().redials().handleRedialed(now, node, false));
   }
 
   @Test
@@ -44,6 +44,7 @@ class SilentConnectionsTest {
   void manySilentNodesTakeTurns() {
     for (int i = 0; i < 20; i++) {
       bench.join("n" + i + "@127.0.0.1", 1);
+      bench.pong("n" + i + "@127.0.0.1");
     }
     bench.advance(SUSPECT_AFTER);
     assertEquals(8, bench.redials.size());
@@ -82,7 +83,7 @@ class SilentConnectionsTest {
     for (int i = 0; i < 4; i++) {
       assertEquals(List.of(), bench.core.problems().all(), "smaller segments may still help");
       bench.advance(SECOND);
-      bench.input((core, now) -> core.silentConnections().handleRedialed(now, B, true));
+      bench.input((core, now) -> core.connector().redials().handleRedialed(now, B, true));
     }
 
     assertEquals("stalls", bench.core.problems().all().get(0).code());

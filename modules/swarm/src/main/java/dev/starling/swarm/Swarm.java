@@ -242,7 +242,8 @@ public interface Swarm extends AutoCloseable {
   }
 
   /**
-   * Connects to a node that discovery does not find.
+   * Connects to a node that discovery does not find. A leaf takes that node as a base, and keeps
+   * dialing it even if this call fails.
    *
    * @param node the full node name, {@code name@host}
    * @return completes when the node is connected and messages can be sent to it; fails with a

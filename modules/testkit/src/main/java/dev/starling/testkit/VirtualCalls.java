@@ -51,7 +51,7 @@ final class VirtualCalls {
     return () -> functions.remove(name, implementation);
   }
 
-  CompletableFuture<Void> connect(String node) {
+  CompletableFuture<Void> connect(String node, boolean asBase) {
     CompletableFuture<Void> connected = new OffloadedFuture<>(waits);
     if (node.equals(process.node())) {
       connected.completeExceptionally(
@@ -65,6 +65,9 @@ final class VirtualCalls {
           core.view().pin(node);
           if (!process.connectedTo().contains(node)) {
             core.connector().handleRequested(now, node);
+          }
+          if (asBase) {
+            core.connector().keepAsBase(now, node);
           }
         });
     return connected;
@@ -80,7 +83,7 @@ final class VirtualCalls {
           (core, now) -> run(node, function, arguments, (value, why) -> end(result, value, why)));
       return result;
     }
-    return connect(node)
+    return connect(node, false)
         .thenCompose(
             connected -> {
               add(calls, node, result, timeout);

@@ -37,7 +37,6 @@ import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.messaging.CommsView;
 import dev.starling.swarm.internal.state.OverlayView;
 import dev.starling.swarm.internal.state.SharedData;
-import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.Shutdown;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
@@ -46,7 +45,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -243,17 +241,7 @@ public final class VirtualNode implements Swarm {
 
   @Override
   public CompletionStage<Void> connect(String node) {
-    SimulatedProcess process = process();
-    CompletableFuture<Void> connected = hubs.callsOf(process).connect(node);
-    if (process.core().peers().isLeaf()) {
-      var unused =
-          connected.thenRun(
-              () ->
-                  process.input(
-                      CoreInput.of(CoreInput.Kind.SIGHTED, node),
-                      (core, now) -> core.connector().keepAsBase(node)));
-    }
-    return connected;
+    return hubs.callsOf(process()).connect(node, true);
   }
 
   @Override

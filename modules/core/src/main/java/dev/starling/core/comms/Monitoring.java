@@ -1,6 +1,6 @@
 package dev.starling.core.comms;
 
-import dev.starling.core.monitor.Connector;
+import dev.starling.core.dial.Connector;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.port.Now;
 

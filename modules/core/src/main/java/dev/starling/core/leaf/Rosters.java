@@ -6,11 +6,11 @@ import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.comms.Route;
+import dev.starling.core.dial.Connector;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.RosterEntry;
 import dev.starling.core.message.RosterEntry.State;
 import dev.starling.core.message.RosterMessage;
-import dev.starling.core.monitor.Connector;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.port.Contact;
 import dev.starling.core.port.Greeting;
@@ -271,7 +271,7 @@ public final class Rosters implements Protocol {
     }
     if (!peers.isConnected(entry.node())) {
       leaves.set(entry.node(), entry.creation(), entry.leaf());
-      connector.dropIfLeaf(entry.node());
+      connector.dropIfLeaf(now, entry.node());
     }
     return true;
   }

@@ -12,6 +12,12 @@ import org.jspecify.annotations.Nullable;
  * less means that it is due.
  */
 final class Deadlines {
+  private enum Source {
+    SETTINGS,
+    LEAF,
+    CROWD
+  }
+
   /** No interval is stretched beyond this. */
   private static final double LONGEST_NANOS = 30e9;
 
@@ -33,13 +39,15 @@ final class Deadlines {
   /** Whether these are the times of one link, and not the settings of this node. */
   final boolean paced;
 
+  private final Source source;
+
   Deadlines(HealthConfig config) {
     this(
         config.pingInterval().toNanos(),
         config.suspectAfter().toNanos(),
         config.downAfter().toNanos(),
         config.forgetAfter().toNanos(),
-        false);
+        Source.SETTINGS);
   }
 
   private Deadlines(
@@ -47,8 +55,9 @@ final class Deadlines {
       long suspectAfterNanos,
       long downAfterNanos,
       long forgetAfterNanos,
-      boolean paced) {
-    this.paced = paced;
+      Source source) {
+    this.source = source;
+    this.paced = source != Source.SETTINGS;
     this.intervalNanos = intervalNanos;
     this.suspectAfterNanos = suspectAfterNanos;
     this.probeAfterNanos = suspectAfterNanos - intervalNanos;
@@ -64,7 +73,7 @@ final class Deadlines {
         leaf.suspectAfter().toNanos(),
         leaf.downAfter().toNanos(),
         forgetAfterNanos,
-        true);
+        Source.LEAF);
   }
 
   /**
@@ -79,7 +88,11 @@ final class Deadlines {
         suspectAfterNanos + 3 * addedNanos,
         downAfterNanos + 6 * addedNanos,
         forgetAfterNanos,
-        true);
+        Source.CROWD);
+  }
+
+  boolean isStretched() {
+    return source == Source.CROWD;
   }
 
   @Nullable Pace pace() {
@@ -99,7 +112,7 @@ final class Deadlines {
     long untilNext = member.silence.untilProbeNanos(nowNanos);
     return member.status() == NodeStatus.SUSPECT
         ? untilNext
-        : Math.max(untilNext, probeAfterNanos - member.silence.nanos(nowNanos));
+        : Math.max(untilNext, member.silence.untilDoubtNanos(nowNanos));
   }
 
   /** Returns the time until the connection to a member counts as unanswered. */
@@ -113,18 +126,16 @@ final class Deadlines {
    * a late wake-up reveals that this process was delayed.
    */
   long untilAnyNanos(MonitoredNode member, long nowNanos) {
-    long silentNanos = member.silence.nanos(nowNanos);
     long untilPing = member.pings.untilNextNanos(nowNanos);
     if (member.isDown()) {
       return member.isConnected()
-          ? Math.min(untilPing, suspectAfterNanos - silentNanos)
+          ? Math.min(untilPing, member.silence.untilSuspectNanos(nowNanos))
           : forgetAfterNanos - (nowNanos - member.downSinceNanos());
     }
     long untilVerdict =
-        (member.status() == NodeStatus.HEALTHY
-                ? suspectAfterNanos
-                : downAfterNanos + member.silence.graceNanos())
-            - silentNanos;
+        member.status() == NodeStatus.HEALTHY
+            ? member.silence.untilSuspectNanos(nowNanos)
+            : member.silence.untilDownNanos(nowNanos);
     long wait = Math.min(untilVerdict, untilProbeNanos(member, nowNanos));
     if (member.contact() == Contact.ANSWERING) {
       wait = Math.min(wait, untilUnansweredNanos(member, nowNanos));

@@ -67,7 +67,7 @@ public final class IndirectHealth {
     Deadlines times = member != null && member.isConnected() ? member.deadlines() : deadlines;
     boolean steady =
         now.nanos() - sinceNanos >= times.suspectAfterNanos
-            || (peers.isLeaf() && (member == null || !member.isConnected()));
+            || (!peers.joinsMesh() && (member == null || !member.isConnected()));
     if (member != null && member.isConnected()) {
       // If the node has died, the relay notices that a moment later than this node.
       if (member.isUnanswered()
@@ -97,7 +97,7 @@ public final class IndirectHealth {
   /** Returns whether a member that is down was reported for so long that it must be alive. */
   private boolean mayReturn(Now now, MonitoredNode member, long reportedSinceNanos) {
     // The slow pace of a leaf does not delay the lists of its bases.
-    Deadlines times = peers.isLeaf() ? OF_A_BASE : deadlines;
+    Deadlines times = peers.joinsMesh() ? deadlines : OF_A_BASE;
     return now.nanos() - reportedSinceNanos >= times.suspectAfterNanos
         && now.nanos() - member.downSinceNanos()
             >= times.suspectAfterNanos + 2 * times.intervalNanos;
@@ -158,7 +158,7 @@ public final class IndirectHealth {
     if (!member.hasPath()
         || (member.isConnected()
             && member.status() == NodeStatus.HEALTHY
-            && member.silence.nanos(now.nanos()) < member.deadlines().probeAfterNanos)) {
+            && member.silence.untilDoubtNanos(now.nanos()) > 0)) {
       return;
     }
     member.heardBy(member.firstHop());

@@ -51,10 +51,11 @@ final class IndirectProbes {
           silent.status() == NodeStatus.HEALTHY
               && !silent.silence.isAlerted()
               && !slowness.isSlow();
-      if (peers.isLeaf() && !silent.isConnected()) {
+      if (!peers.joinsMesh() && !silent.isConnected()) {
         return; // Its bases report their links anyway.
       }
       ask(
+          now,
           silent,
           (schedule.isSparse() || silent.isAlwaysWatched()) && firstToNotice
               ? Integer.MAX_VALUE
@@ -62,12 +63,12 @@ final class IndirectProbes {
     }
   }
 
-  private void ask(MonitoredNode silent, int most) {
+  private void ask(Now now, MonitoredNode silent, int most) {
     List<String> helpers = new ArrayList<>();
     for (MonitoredNode other : members.connected()) {
       if (other != silent
-          && !other.pings.isJammed()
-          && !peers.isLeaf(other.node)
+          && !isClogged(now, other)
+          && peers.probesForOthers(other.node)
           && other.kind() == PeerKind.STARLING
           && other.status() == NodeStatus.HEALTHY) {
         helpers.add(other.node);
@@ -78,6 +79,13 @@ final class IndirectProbes {
       Collections.swap(helpers, i, i + random.nextInt(helpers.size() - i));
       effects.send(helpers.get(i), new SessionMessage.Probe(silent.node));
     }
+  }
+
+  /** Returns whether requests would pile up on the link to a helper, and prolong a jam. */
+  private static boolean isClogged(Now now, MonitoredNode helper) {
+    return helper.pings.isJammed()
+        || (helper.deadlines().isStretched()
+            && helper.silence.nanos(now.nanos()) > helper.deadlines().intervalNanos);
   }
 
   /**

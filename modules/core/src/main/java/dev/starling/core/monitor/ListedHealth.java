@@ -89,7 +89,7 @@ public final class ListedHealth {
   private void adopt(Now now, RosterEntry entry, String via, MonitoredNode member) {
     LeafPace pace = entry.pace();
     if (pace != null && !member.deadlines().paced) {
-      member.setDeadlines(monitor.deadlines().of(pace.capped()));
+      member.silence.setPace(monitor.deadlines().of(pace.capped()));
     }
     if (isHigher(entry, member)) {
       monitor.handleIdentified(member.node, PeerKind.STARLING, entry.incarnation());

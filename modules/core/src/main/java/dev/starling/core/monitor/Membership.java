@@ -1,6 +1,7 @@
 package dev.starling.core.monitor;
 
 import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Pace;
@@ -16,6 +17,12 @@ public final class Membership implements MembershipView {
   Membership(MemberList members, WatchSchedule schedule) {
     this.members = members;
     this.schedule = schedule;
+  }
+
+  @Override
+  public boolean isSuspect(String node) {
+    MonitoredNode member = members.get(node);
+    return member != null && member.status() == NodeStatus.SUSPECT;
   }
 
   @Override
@@ -79,7 +86,7 @@ public final class Membership implements MembershipView {
     }
     return member != null
         && member.isReachable()
-        && member.silence.nanos(now.nanos()) < member.deadlines().probeAfterNanos
+        && member.silence.untilDoubtNanos(now.nanos()) > 0
         && member.pings.isProven(now.nanos(), member.deadlines().suspectAfterNanos);
   }
 

@@ -13,6 +13,11 @@ public interface MembershipView {
   /** Returns whether a member is connected and answers this node's pings. */
   boolean isReachable(String node);
 
+  /** Returns whether a member is suspect. */
+  default boolean isSuspect(String node) {
+    return false;
+  }
+
   /** Returns all other members, sorted by name, including those that are down. */
   List<NodeHealth> snapshot(Now now);
 

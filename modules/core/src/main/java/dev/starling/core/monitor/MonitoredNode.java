@@ -35,7 +35,6 @@ final class MonitoredNode {
   final MemberList.Position position = new MemberList.Position();
 
   private PeerKind kind;
-  private Deadlines deadlines;
   private NodeStatus status = NodeStatus.HEALTHY;
   private Contact contact = Contact.ANSWERING;
 
@@ -61,14 +60,13 @@ final class MonitoredNode {
   private @Nullable NodeHealth snapshot;
 
   MonitoredNode(String node, long creation, PeerKind kind, Deadlines deadlines, Now now) {
-    this.deadlines = deadlines;
     this.kind = kind;
     this.node = node;
     this.creation = creation;
     this.joinedAtMillis = now.epochMillis();
     this.joinedNanos = now.nanos();
     this.pings = new Pings(now);
-    this.silence = new Silence(now);
+    this.silence = new Silence(now, deadlines);
   }
 
   PeerKind kind() {
@@ -80,11 +78,7 @@ final class MonitoredNode {
   }
 
   Deadlines deadlines() {
-    return deadlines;
-  }
-
-  void setDeadlines(Deadlines next) {
-    deadlines = next;
+    return silence.pace();
   }
 
   NodeStatus status() {

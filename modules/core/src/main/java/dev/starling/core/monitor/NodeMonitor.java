@@ -271,8 +271,7 @@ public final class NodeMonitor implements Protocol {
       member.address.distrust();
     }
     boolean isProof = member.address.handleRefusal(now, reason);
-    boolean isHeard =
-        member.hasPath() || member.silence.nanos(now.nanos()) < member.deadlines().probeAfterNanos;
+    boolean isHeard = member.hasPath() || member.silence.untilDoubtNanos(now.nanos()) > 0;
     if (isProof || (member.address.refusal() != null && !isHeard)) {
       declareDown(now, member, reason);
     } else {
@@ -365,7 +364,7 @@ public final class NodeMonitor implements Protocol {
     if (addedNanos < 0 && member.deadlines().paced && !member.pings.hasJustAnswered(now.nanos())) {
       return;
     }
-    member.setDeadlines(next);
+    member.silence.setPace(next);
     if (addedNanos < 0) {
       member.silence.beginAt(now.nanos());
       member.pings.sendNextNoLaterThan(now.nanos() + random.nextLong(next.intervalNanos));
@@ -481,10 +480,12 @@ public final class NodeMonitor implements Protocol {
 
   /**
    * Returns whether a ping waits for the answer to the last one. More would add to a jam, such as
-   * that of leaves that start together, or be most of the work in an overloaded large swarm.
+   * that after a fade or of leaves that start together, or be most of the work in an overloaded
+   * large swarm.
    */
   private boolean sparesPings(MonitoredNode member) {
     return member.pings.isJammed()
+        || member.deadlines().isStretched()
         || (member.deadlines().paced && !member.pings.isMeasured())
         || (slowness.isSlow() && hasPartialView.getAsBoolean());
   }
@@ -512,9 +513,9 @@ public final class NodeMonitor implements Protocol {
   private void judge(Now now, MonitoredNode member) {
     checkTraffic(now, member);
     indirect.relyOnPath(now, member);
-    long silentNanos = member.silence.nanos(now.nanos());
+    boolean isOverdue = member.silence.untilSuspectNanos(now.nanos()) <= 0;
     if (member.isDown()) {
-      if (member.isConnected() && silentNanos >= member.deadlines().suspectAfterNanos) {
+      if (member.isConnected() && isOverdue) {
         disconnectUnlessHeard(now, member);
       }
       if (!member.isConnected()
@@ -524,19 +525,18 @@ public final class NodeMonitor implements Protocol {
       return;
     }
     DownReason refusal = member.address.refusal();
-    if (refusal != null && silentNanos >= member.deadlines().suspectAfterNanos) {
+    if (refusal != null && isOverdue) {
       declareDown(now, member, refusal);
       return;
     }
     if (member.via() != null && member.status() == NodeStatus.SUSPECT) {
-      member.silence.grant(relayedDownAfterNanos - member.deadlines().downAfterNanos);
+      member.silence.allowForRelays(relayedDownAfterNanos);
     }
-    if (silentNanos >= member.deadlines().downAfterNanos + member.silence.graceNanos()) {
+    if (member.silence.untilDownNanos(now.nanos()) <= 0) {
       declareDown(now, member, DownReason.TIMEOUT);
       return;
     }
-    if (silentNanos >= member.deadlines().suspectAfterNanos
-        && member.status() == NodeStatus.HEALTHY) {
+    if (isOverdue && member.status() == NodeStatus.HEALTHY) {
       setStatus(now, member, NodeStatus.SUSPECT);
     }
     checkContact(now, member);
@@ -578,8 +578,7 @@ public final class NodeMonitor implements Protocol {
     if (!member.isConnected() || member.isDown()) {
       return;
     }
-    Silence.Traffic traffic =
-        member.silence.takeTraffic(now, peers.silentNanos(member.node), member.deadlines());
+    Silence.Traffic traffic = member.silence.takeTraffic(now, peers.silentNanos(member.node));
     if (traffic != Silence.Traffic.NONE) {
       changed(member);
     }
@@ -590,8 +589,7 @@ public final class NodeMonitor implements Protocol {
 
   private void ping(Now now, MonitoredNode member) {
     long sequence = ++lastSequence;
-    boolean leads =
-        peers.isLeaf() || (!peers.isLeaf(member.node) && self.compareTo(member.node) < 0);
+    boolean leads = peers.leadsPings(self, member.node);
     boolean vouches =
         member.deadlines().sharesPings() && leads && member.pings.awaitedSinceNanos() == null;
     member.pings.sendNextAt(schedule.nextPingNanos(now.nanos(), member, members));
@@ -618,12 +616,7 @@ public final class NodeMonitor implements Protocol {
     schedule.answered(now, member, members);
     long untilPing =
         member.isConnected() ? Math.max(member.pings.untilNextNanos(now.nanos()), 0) : 0;
-    untilPing =
-        isHearsay || member.deadlines().paced
-            ? Math.min(untilPing, member.deadlines().intervalNanos)
-            : untilPing;
-    long lastWait = Math.min(untilPing, member.deadlines().intervalNanos);
-    member.silence.beginAt(now.nanos() + untilPing - lastWait + lastWait / 2);
+    member.silence.awaitPing(now, untilPing, isHearsay);
     if (member.status() == NodeStatus.HEALTHY) {
       changed(member);
       return;

@@ -2,7 +2,18 @@ package dev.starling.core.monitor;
 
 import dev.starling.core.port.Now;
 
-/** For how long a member has given no sign of life; see {@link NodeMonitor}. */
+/**
+ * For how long a member has given no sign of life, and when that makes it suspect or down. These
+ * five things put the verdicts off:
+ *
+ * <ol>
+ *   <li>the pace of its link, from a leaf's settings or a crowded channel ({@link #setPace});
+ *   <li>the time until its next ping, before which it owes no sign ({@link #awaitPing});
+ *   <li>other bytes on its connection ({@link #takeTraffic});
+ *   <li>delays of this process ({@link #excuse});
+ *   <li>slow relays, through which it was last heard ({@link #allowForRelays}).
+ * </ol>
+ */
 final class Silence {
   /** What a look at the received bytes has found. */
   enum Traffic {
@@ -35,7 +46,10 @@ final class Silence {
   /** How much longer than {@code down-after} this silence may last. */
   private long graceNanos;
 
-  Silence(Now now) {
+  private Deadlines pace;
+
+  Silence(Now now, Deadlines pace) {
+    this.pace = pace;
     sinceNanos = now.nanos();
     lastSignNanos = now.nanos();
     lastSeenMillis = now.epochMillis();
@@ -46,6 +60,29 @@ final class Silence {
 
   long nanos(long nowNanos) {
     return nowNanos - sinceNanos;
+  }
+
+  /** Returns the time until the member is suspect; zero or less if it is. */
+  long untilSuspectNanos(long nowNanos) {
+    return pace.suspectAfterNanos - nanos(nowNanos);
+  }
+
+  /** Returns the time until the member is down; zero or less if it is. */
+  long untilDownNanos(long nowNanos) {
+    return pace.downAfterNanos + graceNanos - nanos(nowNanos);
+  }
+
+  /** Returns the time until others are asked about the member, an interval before it is suspect. */
+  long untilDoubtNanos(long nowNanos) {
+    return pace.probeAfterNanos - nanos(nowNanos);
+  }
+
+  Deadlines pace() {
+    return pace;
+  }
+
+  void setPace(Deadlines next) {
+    pace = next;
   }
 
   long lastSeenMillis() {
@@ -68,8 +105,16 @@ final class Silence {
     return graceNanos;
   }
 
-  void grant(long nanos) {
-    graceNanos = Math.max(graceNanos, nanos);
+  /** News of the member come through relays, for which that time replaces a shorter one. */
+  void allowForRelays(long downAfterNanos) {
+    graceNanos = Math.max(graceNanos, downAfterNanos - pace.downAfterNanos);
+  }
+
+  /** Lets the next silence begin in the middle of the last interval before the next ping. */
+  void awaitPing(Now now, long untilPingNanos, boolean isHearsay) {
+    long lastWait = Math.min(untilPingNanos, pace.intervalNanos);
+    long earlierWait = isHearsay || pace.paced ? 0 : untilPingNanos - lastWait;
+    sinceNanos = now.nanos() + earlierWait + lastWait / 2;
   }
 
   void beginAt(long nanos) {
@@ -106,16 +151,16 @@ final class Silence {
   }
 
   /** Takes the time since the last bytes arrived on its connection. */
-  Traffic takeTraffic(Now now, long quietNanos, Deadlines deadlines) {
+  Traffic takeTraffic(Now now, long quietNanos) {
     long heardNanos = now.nanos() - quietNanos;
     // The transport reads its clock later than the core, so the same bytes seem to arrive at
     // slightly different times. They never seem to arrive after a check that has seen them.
     boolean isNew = heardNanos - trafficCheckedNanos >= 0;
     trafficCheckedNanos = now.nanos();
-    if (quietNanos >= deadlines.downAfterNanos || heardNanos - trafficNanos <= 0) {
+    if (quietNanos >= pace.downAfterNanos || heardNanos - trafficNanos <= 0) {
       return Traffic.NONE;
     }
-    boolean goesOn = isNew && heardNanos - trafficNanos < deadlines.suspectAfterNanos;
+    boolean goesOn = isNew && heardNanos - trafficNanos < pace.suspectAfterNanos;
     trafficNanos = heardNanos;
     if (heardNanos - sinceNanos <= 0) {
       return Traffic.NONE;

@@ -14,9 +14,9 @@ import java.util.TreeSet;
  * it. So all nodes have equally many watchers, and the watchers of a node are unlikely to fail
  * together with it.
  */
-final class WatchRing {
+public final class WatchRing {
   /** Up to this number of nodes, including this one, each node watches all others. */
-  static final int MESH = 64;
+  public static final int MESH = 64;
 
   /** Number of watchers of each node in a larger swarm. */
   static final int WATCHERS = 5;

@@ -1,4 +1,4 @@
-/** Failure detection: which members are alive, and which nodes to connect to. */
+/** Failure detection: which members are alive, and how often to ping them. */
 @NullMarked
 package dev.starling.core.monitor;
 

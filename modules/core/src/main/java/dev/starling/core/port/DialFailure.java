@@ -23,6 +23,11 @@ public enum DialFailure {
     this.confirmsDeath = confirmsDeath;
   }
 
+  /** Returns whether the end of an outage may cure it. */
+  public boolean mayBeOutage() {
+    return this == TIMEOUT || this == STALLED || this == UNREACHABLE;
+  }
+
   /** Returns whether the previous process with that node name has certainly ended. */
   public boolean confirmsDeath() {
     return confirmsDeath;

@@ -56,6 +56,26 @@ public interface PeerView {
     return false;
   }
 
+  /** Returns whether this node seeks connections to all members, and not only to its bases. */
+  default boolean joinsMesh() {
+    return !isLeaf();
+  }
+
+  /** Returns whether others dial a node without being asked to. */
+  default boolean expectsDials(String node) {
+    return !isLeaf(node);
+  }
+
+  /** Returns whether a node has links to other members, and pings them on request. */
+  default boolean probesForOthers(String node) {
+    return !isLeaf(node);
+  }
+
+  /** Returns whether this node, named {@code self}, pings for both ends of a link with a pace. */
+  default boolean leadsPings(String self, String node) {
+    return isLeaf() || (!isLeaf(node) && self.compareTo(node) < 0);
+  }
+
   /**
    * Returns the intervals of the link to a node: those of this node if it is a leaf, and otherwise
    * those that a connected leaf has announced, capped. Null if neither is a leaf.

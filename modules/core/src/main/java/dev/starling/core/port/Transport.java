@@ -17,7 +17,7 @@ public interface Transport {
    * Dials a node beside its connection, and moves the connection to the new socket if that works
    * while the old one still does not. Nothing is lost then. A peer that cannot do that keeps its
    * socket for {@code down-after}, before a new connection replaces it. The result is exactly one
-   * call of {@code SilentConnections.handleRedialed}.
+   * call of {@code Redials.handleRedialed}.
    *
    * @param quietNanos a connection that has received bytes within this time counts as working,
    *     unless its own bytes are known not to arrive

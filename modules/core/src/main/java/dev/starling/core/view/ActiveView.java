@@ -2,11 +2,11 @@ package dev.starling.core.view;
 
 import dev.starling.core.comms.DistantMembers;
 import dev.starling.core.comms.Route;
+import dev.starling.core.dial.DialSelection;
 import dev.starling.core.message.LongList;
 import dev.starling.core.message.MemberRecord;
 import dev.starling.core.message.NameHash;
 import dev.starling.core.message.ViewMessage;
-import dev.starling.core.monitor.DialSelection;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.overlay.ForwardingTree;
 import dev.starling.core.overlay.TacticalOverlay;

@@ -2,7 +2,7 @@ package dev.starling.core.view;
 
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.comms.CommsManager;
-import dev.starling.core.monitor.Connector;
+import dev.starling.core.dial.Connector;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.TopologyManager;

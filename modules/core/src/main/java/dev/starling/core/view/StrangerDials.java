@@ -1,6 +1,6 @@
 package dev.starling.core.view;
 
-import dev.starling.core.monitor.DialSelection;
+import dev.starling.core.dial.DialSelection;
 import dev.starling.core.port.Now;
 
 /**

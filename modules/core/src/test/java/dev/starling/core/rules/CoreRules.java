@@ -30,6 +30,7 @@ final class CoreRules {
           "dev.starling.core.time",
           "dev.starling.core.link",
           "dev.starling.core.monitor",
+          "dev.starling.core.dial",
           "dev.starling.core.overlay.store",
           "dev.starling.core.overlay.peer",
           "dev.starling.core.overlay.catchup",

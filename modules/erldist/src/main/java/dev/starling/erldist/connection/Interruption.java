@@ -26,6 +26,7 @@ final class Interruption {
   private final Future<?> deadline;
   private int brokenHandshakes;
   private long pauseNanos;
+  private boolean awaitsOwner;
 
   /**
    * @param cause how the socket has ended
@@ -79,6 +80,14 @@ final class Interruption {
     deadline.cancel(false);
   }
 
+  /** Makes the attempt that has waited for the owner, if there is one. */
+  void retry() {
+    if (awaitsOwner) {
+      awaitsOwner = false;
+      dial();
+    }
+  }
+
   private void dial() {
     if (!deadline.isDone() && connection.mayDial()) {
       table.dialBeside(connection).whenComplete((resumed, error) -> dialed(error));
@@ -96,7 +105,11 @@ final class Interruption {
       // With a handshake, a peer behind NAT may be about to resume, although its address refuses.
       connection.end(cause);
     } else {
-      dialAfter(PAUSE_NANOS);
+      awaitsOwner = true;
+      if (!connection.askForRetry()) {
+        awaitsOwner = false;
+        dialAfter(PAUSE_NANOS);
+      }
     }
   }
 

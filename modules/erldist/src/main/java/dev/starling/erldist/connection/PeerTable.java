@@ -141,11 +141,14 @@ final class PeerTable implements TcpConnection.Table {
   }
 
   CompletionStage<Connection> reconnect(String node, Duration quiet) {
+    TcpConnection old = connections.get(node);
+    if (old != null) {
+      old.retry();
+    }
     Dial inProgress = dials.get(node);
     if (inProgress != null) {
       return inProgress.result();
     }
-    TcpConnection old = connections.get(node);
     if (old == null || !recovery.needsNewSocket(old, quiet) || !old.mayDial()) {
       return CompletableFuture.failedStage(
           new ConnectException(node, ConnectFailure.LOCAL, "has no stalled connection"));

@@ -86,6 +86,8 @@ final class TcpConnection implements Connection, PacedConnection {
   private final AtomicBoolean atItsAddress = new AtomicBoolean(true);
   private long allowedSilenceNanos;
   private boolean mayDial = true;
+  private Runnable interrupted = () -> {};
+  private @Nullable Runnable notResumed;
   private boolean overflowed;
   private boolean ended;
 
@@ -226,6 +228,7 @@ final class TcpConnection implements Connection, PacedConnection {
     interruption =
         new Interruption(this, table, settings.eventLoop(), reason, Duration.ofNanos(leftNanos));
     interruption.dialAfter(waitNanos);
+    settings.eventLoop().execute(interrupted);
     if (isSudden) {
       interruption.expectHandshakeWithin(promptDial());
     }
@@ -349,6 +352,27 @@ final class TcpConnection implements Connection, PacedConnection {
   @Override
   public void leaveDialsToPeer() {
     mayDial = false;
+  }
+
+  @Override
+  public void leaveRetriesToOwner(Runnable interrupted, Runnable notResumed) {
+    this.interrupted = interrupted;
+    this.notResumed = notResumed;
+  }
+
+  /** Asks the owner for another attempt to resume. Returns false if it does not space them. */
+  boolean askForRetry() {
+    if (notResumed != null) {
+      notResumed.run();
+    }
+    return notResumed != null;
+  }
+
+  /** The owner allows an attempt to resume. */
+  void retry() {
+    if (interruption != null) {
+      interruption.retry();
+    }
   }
 
   boolean mayDial() {

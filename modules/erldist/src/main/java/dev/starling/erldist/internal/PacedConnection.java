@@ -42,6 +42,15 @@ public interface PacedConnection {
    */
   BooleanSupplier isAtItsAddress();
 
+  /**
+   * Lets the owner space the attempts to resume. The first one after the loss of a socket does not
+   * wait for it, because the peer gives up soon. Neither action may call the connection.
+   *
+   * @param interrupted runs when the socket is lost
+   * @param notResumed runs after each failed attempt; the next one waits for {@code reconnect}
+   */
+  void leaveRetriesToOwner(Runnable interrupted, Runnable notResumed);
+
   /** The peer must not be dialed. The connection still resumes if the peer dials. */
   void leaveDialsToPeer();
 }

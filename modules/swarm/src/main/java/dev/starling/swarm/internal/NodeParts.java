@@ -354,7 +354,17 @@ final class NodeParts {
 
     @Override
     public void redialed(String to, boolean succeeded) {
-      loop.input((core, now) -> core.silentConnections().handleRedialed(now, to, succeeded));
+      loop.input((core, now) -> core.connector().redials().handleRedialed(now, to, succeeded));
+    }
+
+    @Override
+    public void interrupted(String to) {
+      loop.input((core, now) -> core.connector().redials().handleInterrupted(now, to));
+    }
+
+    @Override
+    public void notResumed(String to) {
+      loop.input((core, now) -> core.connector().redials().handleNotResumed(now, to));
     }
 
     @Override

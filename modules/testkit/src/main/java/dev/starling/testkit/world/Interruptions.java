@@ -2,9 +2,8 @@ package dev.starling.testkit.world;
 
 import dev.starling.core.port.DialFailure;
 
-/** Dials for connections whose socket has failed, as {@code erldist} does without the core. */
+/** Makes the first dial for a connection whose socket has failed. The core asks for later ones. */
 final class Interruptions {
-  private static final long PAUSE_NANOS = 500_000_000;
   private static final long PROMPT_DIAL_NANOS = 2_400_000_000L;
 
   private final World world;
@@ -35,6 +34,18 @@ final class Interruptions {
     }
   }
 
+  /** A dial has ended. If its connection still has no socket, the core decides on the next. */
+  void handleDialEnded(VirtualDial dial) {
+    SimulatedProcess end = dial.dialer;
+    VirtualConnection connection = end.connections.get(dial.target);
+    if (connection != null && connection.isInterruptedAt(end)) {
+      after(
+          0,
+          new Use(connection, connection.socketAt(end), end),
+          () -> end.core.connector().redials().handleNotResumed(end.now(), dial.target));
+    }
+  }
+
   private record Use(VirtualConnection connection, VirtualSocket socket, SimulatedProcess end) {
     boolean lasts() {
       return connection.isOpenAt(end) && connection.socketAt(end) == socket;
@@ -51,7 +62,12 @@ final class Interruptions {
         after(PROMPT_DIAL_NANOS, use, () -> endUnlessAnswered(use));
       }
       use.connection.interruptAt(use.end);
-      keepDialing(use);
+      after(
+          Math.max(0, use.connection.untilTooLateNanos(use.end)),
+          use,
+          () -> Network.dropNow(use.connection, use.end));
+      use.end.core.connector().redials().handleInterrupted(use.end.now(), use.peer());
+      network.dialToResume(use.end, use.connection);
     }
   }
 
@@ -60,15 +76,6 @@ final class Interruptions {
     VirtualDial dial = use.end.dials.get(use.peer());
     if (dial == null || !dial.answered) {
       Network.dropNow(use.connection, use.end);
-    }
-  }
-
-  private void keepDialing(Use use) {
-    if (use.connection.untilTooLateNanos(use.end) <= 0) {
-      Network.dropNow(use.connection, use.end);
-    } else {
-      network.dialToResume(use.end, use.connection);
-      after(PAUSE_NANOS, use, () -> keepDialing(use));
     }
   }
 

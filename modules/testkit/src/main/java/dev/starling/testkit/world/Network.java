@@ -235,7 +235,8 @@ final class Network {
             () ->
                 dialer.input(
                     CoreInput.dialFailed(target, DialFailure.SUPERSEDED),
-                    (core, now) -> core.silentConnections().handleRedialed(now, target, resumed)));
+                    (core, now) ->
+                        core.connector().redials().handleRedialed(now, target, resumed)));
   }
 
   /** Returns the dial in progress, which is started if there is none. */
@@ -430,6 +431,7 @@ final class Network {
       dial.settled = true;
       dial.dialer.dials.remove(dial.target);
       dial.lanes.forEach(Wire.Lane::abort);
+      interruptions.handleDialEnded(dial);
       if (dial.isRedial) {
         reportRedialed(dial.dialer, dial.target, dial.resumed);
       }

@@ -61,6 +61,12 @@ public final class ErlTransport implements Transport {
     /** A call of {@link #redial} has ended, with a new socket or without. */
     void redialed(String node, boolean succeeded);
 
+    /** A connection has lost its socket. */
+    void interrupted(String node);
+
+    /** A connection without a socket waits for {@link #redial}. */
+    void notResumed(String node);
+
     void beamAnswered(String node, long sequence);
 
     /** See {@link Transport#checkListener}. */
@@ -153,6 +159,7 @@ public final class ErlTransport implements Transport {
   public LinkWriter writer(String to, LinkWriter.Format format) {
     if (node.connection(to) instanceof PacedConnection paced) {
       atItsAddress.put(to, paced.isAtItsAddress());
+      paced.leaveRetriesToOwner(() -> outcomes.interrupted(to), () -> outcomes.notResumed(to));
     }
     return format == LinkWriter.Format.BUNDLES
         ? bundles.begin(to, senders)

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.messaging;
 
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Problem;
+import dev.starling.core.port.Now;
 import dev.starling.erldist.connection.DistFlags;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.node.ErlNode;
@@ -39,12 +40,9 @@ public final class UserConnector {
     NodeName.parse(to);
     CompletableFuture<Void> call = calls.open();
     var unused =
-        dial(to, calls.open(Runnable::run))
+        dial(to, true, calls.open(Runnable::run))
             .whenComplete(
                 (connected, failure) -> {
-                  if (failure == null) {
-                    loop.input((core, now) -> core.connector().keepAsBase(to));
-                  }
                   if (failure != null) {
                     call.completeExceptionally(failure);
                   } else if (isUsable(to)) {
@@ -66,10 +64,10 @@ public final class UserConnector {
       connected.complete(null);
       return connected;
     }
-    return dial(to, connected);
+    return dial(to, false, connected);
   }
 
-  private CompletableFuture<Void> dial(String to, CompletableFuture<Void> call) {
+  private CompletableFuture<Void> dial(String to, boolean asBase, CompletableFuture<Void> call) {
     boolean accepted =
         loop.input(
             (core, now) -> {
@@ -79,25 +77,32 @@ public final class UserConnector {
               core.view().pin(to);
               if (isConnected(to)) {
                 call.complete(null);
-                return;
+              } else {
+                request(core, now, to, call);
               }
-              transport.rejoin(to);
-              if (connecting.add(to, call) && !core.connector().handleRequested(now, to)) {
-                core.view().unpin(to);
-                connecting.failed(
-                    to,
-                    "connect: "
-                        + to
-                        + (to.equals(node.name())
-                            ? " is this node itself"
-                            : " is not tried because too many connection attempts are pending; try"
-                                + " again later"));
+              if (asBase) {
+                core.connector().keepAsBase(now, to);
               }
             });
     if (!accepted) {
       calls.fail(call);
     }
     return call;
+  }
+
+  private void request(SwarmCore core, Now now, String to, CompletableFuture<Void> call) {
+    transport.rejoin(to);
+    if (connecting.add(to, call) && !core.connector().handleRequested(now, to)) {
+      core.view().unpin(to);
+      connecting.failed(
+          to,
+          "connect: "
+              + to
+              + (to.equals(node.name())
+                  ? " is this node itself"
+                  : " is not tried because too many connection attempts are pending; try"
+                      + " again later"));
+    }
   }
 
   private void completeWhenJoined(String other, CompletableFuture<Void> call) {

@@ -1,13 +1,17 @@
-package dev.starling.core.monitor;
+package dev.starling.core.dial;
 
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.monitor.FakeMembers;
+import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.FakePeers;
 import dev.starling.core.port.HealthListener;
+import dev.starling.core.port.LinkWriter;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.Transport;
 import dev.starling.core.problem.Problems;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,9 +21,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** A {@link Connector} in virtual time. The test plays the network. */
-final class ConnectorBench {
+final class ConnectorBench implements Transport {
   final Connector connector;
   final List<String> dials = new ArrayList<>();
+  final List<String> redials = new ArrayList<>();
   final List<SwarmEvent> events = new ArrayList<>();
   private final Problems problems = new Problems();
 
@@ -29,22 +34,46 @@ final class ConnectorBench {
   private long nanos = Long.MAX_VALUE - Duration.ofSeconds(1).toNanos() - 7;
 
   ConnectorBench(long seed) {
+    FakePeers peers = new FakePeers();
+    FakeMembers members = new FakeMembers();
+    Punctuality slowness = new Punctuality(HealthConfig.DEFAULT, problems, node -> false);
     connector =
         new Connector(
             "self",
             new Random(seed),
-            this::dial,
-            new FakePeers(),
-            new FakeMembers(),
-            new Punctuality(HealthConfig.DEFAULT, problems, node -> false),
-            problems,
+            this,
+            peers,
+            members,
+            slowness,
             new HealthListener() {},
-            events::add);
+            new DialReports(members, () -> false, problems, events::add),
+            new PathProblems(4_000_000_000L, peers, slowness, () -> false, problems));
   }
 
-  private void dial(String node) {
+  @Override
+  public void dial(String node) {
     dials.add(node);
     dialing.add(node);
+  }
+
+  @Override
+  public void redial(String node, long quietNanos) {
+    redials.add(node);
+  }
+
+  @Override
+  public void disconnect(String node) {
+    throw new AssertionError("the connector closes " + node);
+  }
+
+  @Override
+  public LinkWriter writer(String node, LinkWriter.Format format) {
+    throw new AssertionError("the connector writes to " + node);
+  }
+
+  @Override
+  public void pingBeam(String node, long sequence) {
+    throw new AssertionError("the connector pings " + node);
   }
 
   Set<String> failing() {

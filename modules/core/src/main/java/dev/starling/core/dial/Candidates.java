@@ -1,5 +1,6 @@
-package dev.starling.core.monitor;
+package dev.starling.core.dial;
 
+import dev.starling.core.dial.Candidate.Standing;
 import dev.starling.core.port.Now;
 import java.util.Collections;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The nodes that the {@link Connector} knows, and the limits on their number. */
@@ -21,14 +23,21 @@ final class Candidates {
   /** Candidates that need a connection and have none. Usually small, even in a large swarm. */
   private final Set<Candidate> unconnected = new LinkedHashSet<>();
 
+  private final Set<Candidate> connected = new LinkedHashSet<>();
+
   /** Former members that this node still dials, oldest first. */
   private final Set<Candidate> remembered = new LinkedHashSet<>();
+
+  /** Configured hosts that have turned out to be leaves. They do not count as candidates. */
+  private final Map<String, Candidate> setAside = new HashMap<>();
 
   private final DialQueue queue;
   private final Consumer<String> dropped;
 
   /** When unwanted candidates were last removed. */
   private long sweptNanos;
+
+  private long changesOfUntried;
 
   /**
    * Creates an empty table.
@@ -44,9 +53,9 @@ final class Candidates {
     return byName.get(node);
   }
 
-  /** Returns the candidate with that name. The caller has to {@link #place} a new one. */
-  Candidate getOrAdd(String node) {
-    return byName.computeIfAbsent(node, Candidate::new);
+  /** Returns the candidate with that name. A new one needs a change of its phase or standing. */
+  Candidate getOrAdd(Now now, String node) {
+    return byName.computeIfAbsent(node, name -> new Candidate(now, name, queue, this::place));
   }
 
   int size() {
@@ -58,29 +67,54 @@ final class Candidates {
     return Collections.unmodifiableSet(unconnected);
   }
 
+  Stream<Candidate> connected() {
+    return connected.stream();
+  }
+
+  long changesOfUntried() {
+    return changesOfUntried;
+  }
+
   /** Puts a candidate into the collections that fit its state. */
-  void place(Candidate candidate) {
-    queue.update(candidate);
-    if (candidate.state == Candidate.State.CONNECTED || candidate.unneeded) {
-      unconnected.remove(candidate);
-    } else {
-      unconnected.add(candidate);
+  private void place(Candidate candidate) {
+    if (candidate.isUntriedStranger() && !candidate.isDialing()) {
+      changesOfUntried++;
     }
-  }
-
-  /** Keeps dialing a former member. Evicts the oldest one if the limit is exceeded. */
-  void remember(Candidate candidate) {
-    candidate.remembered = true;
-    remembered.add(candidate);
+    keepIf(candidate.isConnected(), connected, candidate);
+    keepIf(!candidate.isConnected() && !candidate.is(Standing.UNNEEDED), unconnected, candidate);
+    keepIf(candidate.is(Standing.REMEMBERED), remembered, candidate);
     if (remembered.size() > Connector.MAX_REMEMBERED) {
-      stopRemembering(remembered.iterator().next());
+      remembered.iterator().next().become(Standing.STRANGER);
     }
   }
 
-  void stopRemembering(Candidate candidate) {
-    candidate.remembered = false;
-    remembered.remove(candidate);
-    queue.update(candidate);
+  private static void keepIf(boolean belongs, Set<Candidate> set, Candidate candidate) {
+    if (belongs) {
+      set.add(candidate);
+    } else {
+      set.remove(candidate);
+    }
+  }
+
+  /**
+   * Lets a dropped host wait for {@link Reason#LEAF}. The more there are, the longer each waits.
+   */
+  void setAside(Now now, Candidate host) {
+    takeBack(host.node);
+    if (setAside.size() < Connector.MAX_CANDIDATES) {
+      long rounds = 1L + setAside.size() / Reason.LEAF.maxDials;
+      setAside.put(host.node, host);
+      queue.put(host.ticket, Reason.LEAF, now.nanos() + rounds * Reason.LEAF.firstPauseNanos);
+    }
+  }
+
+  /** Returns a host that was set aside, which ends that; null if there is none. */
+  @Nullable Candidate takeBack(String node) {
+    Candidate host = setAside.remove(node);
+    if (host != null) {
+      queue.remove(host.ticket);
+    }
+    return host;
   }
 
   /**
@@ -96,14 +130,13 @@ final class Candidates {
     int strangers = 0;
     Candidate failedMost = null;
     for (Candidate candidate : unconnected) {
-      boolean idle = candidate.state == Candidate.State.IDLE;
-      if (candidate.isStranger()
-          && which.test(candidate)
-          && (!idle || candidate.isWanted(now.nanos()))) {
+      boolean idle = candidate.isIdle();
+      if (candidate.isStranger() && which.test(candidate) && (!idle || candidate.isWanted(now))) {
         strangers++;
         if (idle
-            && !candidate.sightedForever
-            && candidate.attempts > (failedMost == null ? 0 : failedMost.attempts)) {
+            && !candidate.sighting.isConfigured()
+            && candidate.attempts.count()
+                > (failedMost == null ? 0 : failedMost.attempts.count())) {
           failedMost = candidate;
         }
       }
@@ -122,14 +155,14 @@ final class Candidates {
   /** Returns whether there is room for another request of the application. */
   boolean hasRoomForRequest() {
     return unconnected.size() < Connector.MAX_CANDIDATES
-        || unconnected.stream().filter(c -> c.urgent).count() < Connector.MAX_CANDIDATES;
+        || unconnected.stream().filter(c -> c.isUrgent()).count() < Connector.MAX_CANDIDATES;
   }
 
   /** Returns whether at least this many candidates wait for their first dial, or for its result. */
   boolean hasUntried(int count) {
     int untried = 0;
     for (Candidate candidate : unconnected) {
-      if (candidate.attempts == 0 && ++untried == count) {
+      if (candidate.attempts.count() == 0 && ++untried == count) {
         return true;
       }
     }
@@ -154,7 +187,7 @@ final class Candidates {
 
   /** Removes an idle stranger whose discovery report has expired. Returns whether it did. */
   boolean dropIfUnwanted(Now now, Candidate candidate) {
-    boolean unwanted = candidate.state == Candidate.State.IDLE && !candidate.isWanted(now.nanos());
+    boolean unwanted = candidate.isIdle() && !candidate.isWanted(now);
     if (unwanted) {
       drop(candidate);
     }
@@ -163,14 +196,9 @@ final class Candidates {
 
   void drop(Candidate candidate) {
     unconnected.remove(candidate);
-    queue.remove(candidate);
+    remembered.remove(candidate);
+    queue.remove(candidate.ticket);
     byName.remove(candidate.node);
     dropped.accept(candidate.node);
-  }
-
-  /** Returns whether any node of a fixed list of hosts is connected. */
-  boolean isAnyHostConnected() {
-    return byName.values().stream()
-        .anyMatch(each -> each.sightedForever && each.state == Candidate.State.CONNECTED);
   }
 }

@@ -1,4 +1,4 @@
-package dev.starling.core.monitor;
+package dev.starling.core.dial;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -40,7 +40,7 @@ class ConnectorTest {
     bench.advance();
 
     for (int ended = 0; ended < 20; ended++) {
-      assertEquals(Math.min(ended + FirstDial.AT_ONCE, 20), bench.dials.size());
+      assertEquals(Math.min(ended + DialPolicy.UNTRIED_AT_ONCE, 20), bench.dials.size());
       if (ended % 2 == 0) {
         bench.connected(bench.dials.get(ended));
       } else {

@@ -1,4 +1,4 @@
-package dev.starling.core.monitor;
+package dev.starling.core.dial;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -23,7 +23,7 @@ class FirstDialTest {
   }
 
   private boolean waits(int self, int other) {
-    return FirstDial.delayNanos("n" + self + "@host", "n" + other + "@host", random)
-        > FirstDial.MAX_DELAY_NANOS / 2;
+    return DialPolicy.firstDelayNanos("n" + self + "@host", "n" + other + "@host", random)
+        > DialPolicy.LONGEST_FIRST_DELAY_NANOS / 2;
   }
 }

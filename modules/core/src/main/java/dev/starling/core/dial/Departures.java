@@ -1,4 +1,4 @@
-package dev.starling.core.monitor;
+package dev.starling.core.dial;
 
 import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.Now;

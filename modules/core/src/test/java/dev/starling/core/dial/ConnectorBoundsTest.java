@@ -1,4 +1,4 @@
-package dev.starling.core.monitor;
+package dev.starling.core.dial;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -125,7 +125,7 @@ class ConnectorBoundsTest {
     nodes.forEach(node -> bench.connector.handleRequested(bench.now(), "other-" + node));
     bench.advance();
 
-    assertEquals(Connector.MAX_DIALS, bench.dials.size());
+    assertEquals(DialBudget.MAX_DIALS, bench.dials.size());
     assertEquals(
         Long.MAX_VALUE,
         bench.connector.untilNextNanos(bench.now()),
@@ -133,7 +133,7 @@ class ConnectorBoundsTest {
     for (int ended = 0; ended < bench.dials.size(); ended++) {
       bench.fail(bench.dials.get(ended), DialFailure.REFUSED);
       bench.advance();
-      assertTrue(bench.dials.size() - ended - 1 <= Connector.MAX_DIALS);
+      assertTrue(bench.dials.size() - ended - 1 <= DialBudget.MAX_DIALS);
     }
     assertTrue(new HashSet<>(bench.dials).containsAll(nodes));
   }
@@ -158,7 +158,7 @@ class ConnectorBoundsTest {
       nodes.add("n" + i + "@host");
       bench.sighted("epmd", 1_024, "n" + i + "@host", FOREVER);
     }
-    bench.advanceWithTimeouts(Duration.ofSeconds(7 * (1_024 / Connector.MAX_STRANGER_DIALS + 1)));
+    bench.advanceWithTimeouts(Duration.ofSeconds(7 * (1_024 / Reason.STRANGER.maxDials + 1)));
 
     assertEquals(nodes, new HashSet<>(bench.dials), "each was dialed in the first round");
   }

@@ -1,10 +1,9 @@
-package dev.starling.core.monitor;
+package dev.starling.core.dial;
 
+import dev.starling.core.dial.Candidate.Standing;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -16,17 +15,11 @@ public final class DialSelection {
   private static final int MIN_GROUP = 8;
 
   private final Candidates candidates;
-  private final boolean isLeaf;
   private final Consumer<String> noLongerFailing;
 
-  /** Avoids a scan of all candidates in {@link #joiningStrangers}. */
-  private final Set<Candidate> connected = new LinkedHashSet<>();
-
   private boolean defersStrangers;
-  private long changesOfUntried;
 
-  DialSelection(Candidates candidates, boolean isLeaf, Consumer<String> noLongerFailing) {
-    this.isLeaf = isLeaf;
+  DialSelection(Candidates candidates, Consumer<String> noLongerFailing) {
     this.candidates = candidates;
     this.noLongerFailing = noLongerFailing;
   }
@@ -35,50 +28,32 @@ public final class DialSelection {
     return defersStrangers;
   }
 
-  /** Returns whether this node has no connection. On a leaf, only those to bases count. */
-  boolean isAlone() {
-    return isLeaf ? connected.stream().noneMatch(Candidate::isNamed) : connected.isEmpty();
-  }
-
-  /** A candidate is about to enter a state. */
-  void entering(Candidate candidate, Candidate.State state) {
-    if (candidate.isUntriedStranger() && state != Candidate.State.DIALING) {
-      changesOfUntried++;
-    }
-    candidate.deferred &= state == Candidate.State.IDLE;
-    if (state == Candidate.State.CONNECTED) {
-      connected.add(candidate);
-    } else {
-      connected.remove(candidate);
-    }
-  }
-
   /** From now on, the first dial of each stranger waits for {@link #dialDeferred}. */
   public void deferStrangers() {
     defersStrangers = true;
     for (Candidate candidate : candidates.unconnected()) {
-      candidate.deferred = candidate.state == Candidate.State.IDLE && candidate.isUntriedStranger();
-      candidates.place(candidate);
+      if (candidate.isIdle() && candidate.isUntriedStranger()) {
+        candidate.become(Standing.DEFERRED);
+      }
     }
   }
 
   /** Dials a stranger whose first dial was deferred. */
   public void dialDeferred(String node) {
     Candidate candidate = candidates.get(node);
-    if (candidate != null && candidate.deferred) {
-      candidate.deferred = false;
-      candidates.place(candidate);
+    if (candidate != null && candidate.is(Standing.DEFERRED)) {
+      candidate.become(Standing.STRANGER);
     }
   }
 
   /**
-   * Dials a stranger without the delay of a {@link FirstDial}. That delay avoids connections that a
+   * Dials a stranger without the delay of a first dial. That delay avoids connections that a
    * partial view does not need.
    */
   public void dialNeighbor(Now now, String node) {
     Candidate candidate = candidates.get(node);
-    if (candidate != null && candidate.deferred) {
-      candidate.nextDialNanos = now.nanos();
+    if (candidate != null && candidate.is(Standing.DEFERRED)) {
+      candidate.dialAt(now.nanos());
       dialDeferred(node);
     }
   }
@@ -88,7 +63,7 @@ public final class DialSelection {
     int dialed = 0;
     for (Candidate candidate : candidates.unconnected()) {
       if (dialed < most
-          && candidate.deferred
+          && candidate.is(Standing.DEFERRED)
           && now.nanos() - candidate.addedNanos >= waitedNanos) {
         dialDeferred(candidate.node);
         dialed++;
@@ -99,8 +74,7 @@ public final class DialSelection {
 
   /** Returns whether the first dial of a stranger is in progress. */
   public boolean isDialingStrangers() {
-    return candidates.unconnected().stream()
-        .anyMatch(c -> c.state == Candidate.State.DIALING && c.isUntriedStranger());
+    return candidates.unconnected().stream().anyMatch(c -> c.isDialing() && c.isUntriedStranger());
   }
 
   /** Returns a new list of the strangers whose first dial has no result yet. */
@@ -116,33 +90,29 @@ public final class DialSelection {
 
   /** Returns the nodes that have connected but are not members yet. */
   public List<String> joiningStrangers() {
-    List<String> nodes = new ArrayList<>();
-    for (Candidate candidate : connected) {
-      if (candidate.isStranger()) {
-        nodes.add(candidate.node);
-      }
-    }
-    return nodes;
+    return candidates.connected().filter(Candidate::isStranger).map(each -> each.node).toList();
   }
 
   /** Returns how many unknown nodes have connected, and have not said yet what they are. */
   int possibleLeaves() {
-    return (int) connected.stream().filter(each -> each.isStranger() && !each.isNamed()).count();
+    return (int)
+        candidates
+            .connected()
+            .filter(each -> each.isStranger() && !each.sighting.isNamed())
+            .count();
   }
 
   /** Returns the modification count of {@link #untriedStrangers}. */
   public long changesOfUntried() {
-    return changesOfUntried;
+    return candidates.changesOfUntried();
   }
 
   /** This node reaches a member through others. It is not dialed until {@link #handleNeeded}. */
   public void handleUnneeded(Now now, String node) {
     Candidate candidate = member(now, node);
-    if (!candidate.unneeded) {
-      candidate.unneeded = true;
-      candidate.lostInGroup = false;
-      candidate.attempts = 0;
-      candidates.place(candidate);
+    if (!candidate.is(Standing.UNNEEDED)) {
+      candidate.attempts.countAnew();
+      candidate.become(Standing.UNNEEDED);
       noLongerFailing.accept(node);
     }
   }
@@ -150,8 +120,8 @@ public final class DialSelection {
   /** This node needs a connection to a member. */
   public void handleNeeded(Now now, String node) {
     Candidate candidate = member(now, node);
-    if (candidate.attempts == 0) {
-      candidate.nextDialNanos = now.nanos(); // It may wait for its turn in handleLost.
+    if (candidate.attempts.count() == 0) {
+      candidate.dialAt(now.nanos()); // It may wait for its turn in handleLost.
     }
     need(now, candidate, 0, false);
   }
@@ -167,52 +137,50 @@ public final class DialSelection {
     for (String node : nodes) {
       Candidate candidate = member(now, node);
       long delayNanos = random.nextLong(1 + (nodes.size() - 1) * SPREAD_NANOS + patienceNanos);
-      need(now, candidate, delayNanos, candidate.lostInGroup || nodes.size() >= MIN_GROUP);
+      need(
+          now,
+          candidate,
+          delayNanos,
+          candidate.is(Standing.LOST_IN_GROUP) || nodes.size() >= MIN_GROUP);
     }
   }
 
   private void need(Now now, Candidate candidate, long delayNanos, boolean lostInGroup) {
-    candidate.lostInGroup = lostInGroup;
-    if (candidate.unneeded) {
-      candidate.unneeded = false;
-      candidate.nextDialNanos = now.nanos() + delayNanos;
+    if (candidate.is(Standing.UNNEEDED)) {
+      candidate.dialAt(now.nanos() + delayNanos);
     }
-    candidates.place(candidate);
+    candidate.become(lostInGroup ? Standing.LOST_IN_GROUP : Standing.MEMBER);
   }
 
   /** Returns whether this node reaches a member through others, and does not dial it. */
   public boolean isUnneeded(String node) {
     Candidate candidate = candidates.get(node);
-    return candidate != null && candidate.unneeded;
+    return candidate != null && candidate.is(Standing.UNNEEDED);
   }
 
   /** Returns whether a node is connected or is being dialed. */
   public boolean isInContact(String node) {
     Candidate candidate = candidates.get(node);
-    return candidate != null && candidate.state != Candidate.State.IDLE;
+    return candidate != null && !candidate.isIdle();
   }
 
   /** Returns whether there is a connection to a node, which need not be a member yet. */
   public boolean isConnected(String node) {
     Candidate candidate = candidates.get(node);
-    return candidate != null && candidate.state == Candidate.State.CONNECTED;
+    return candidate != null && candidate.isConnected();
   }
 
   /** Returns when the last dial to a node began; the current time if there was none. */
   public long dialedNanos(Now now, String node) {
     Candidate candidate = candidates.get(node);
-    return candidate == null || candidate.dialedNanos == null ? now.nanos() : candidate.dialedNanos;
+    return candidate == null ? now.nanos() : candidate.attempts.dialedNanos(now);
   }
 
   private Candidate member(Now now, String node) {
-    Candidate candidate = candidates.getOrAdd(node);
-    if (!candidate.listed) {
-      candidate.listed = true;
-      candidate.deferred = false;
-      candidate.nextDialNanos = now.nanos();
-      if (candidate.remembered) {
-        candidates.stopRemembering(candidate);
-      }
+    Candidate candidate = candidates.getOrAdd(now, node);
+    if (!candidate.isListed()) {
+      candidate.become(Standing.MEMBER);
+      candidate.dialAt(now.nanos());
     }
     return candidate;
   }

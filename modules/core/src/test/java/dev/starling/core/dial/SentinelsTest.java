@@ -1,4 +1,4 @@
-package dev.starling.core.monitor;
+package dev.starling.core.dial;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -42,7 +42,7 @@ class SentinelsTest {
 
     assertEquals(100, dialsTo("base"));
     assertEquals(100, dialsTo("n49"));
-    assertEquals(100 * (2 + DialQueue.MAX_ABSENT_DIALS), bench.dials.size());
+    assertEquals(100 * (2 + Reason.ABSENT.maxDials), bench.dials.size());
     assertEquals(51, Set.copyOf(bench.dials).size(), "each has its turn");
   }
 

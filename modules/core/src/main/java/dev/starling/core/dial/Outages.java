@@ -1,5 +1,7 @@
-package dev.starling.core.monitor;
+package dev.starling.core.dial;
 
+import dev.starling.core.dial.Candidate.Standing;
+import dev.starling.core.monitor.WatchRing;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -14,15 +16,12 @@ import org.jspecify.annotations.Nullable;
  * When any node returns, those that were lost together with it are dialed at once.
  */
 final class Outages {
-  /** Minimum time between the starts of two dials to a sentinel. */
-  static final long SENTINEL_INTERVAL_NANOS = 2_000_000_000L;
-
   /** Nodes whose last answers are at most this far apart were lost in the same outage. */
   private static final long TOGETHER_NANOS = 15_000_000_000L;
 
   private static final Comparator<Candidate> BY_LAST_ANSWER =
       Comparator.comparing(
-          candidate -> candidate.answeredNanos,
+          candidate -> candidate.attempts.answeredNanos(),
           Comparator.nullsFirst((Long a, Long b) -> Long.signum(a - b)));
 
   private Outages() {}
@@ -35,7 +34,8 @@ final class Outages {
     }
     List<Candidate> lost =
         candidates.unconnected().stream().filter(each -> mayBeSentinel(each, isAlone)).toList();
-    Candidate configured = latest(lost.stream().filter(each -> each.sightedForever).toList());
+    Candidate configured =
+        latest(lost.stream().filter(each -> each.sighting.isConfigured()).toList());
     return failed == configured
         || failed == latest(lost.stream().filter(each -> each != configured).toList());
   }
@@ -43,8 +43,11 @@ final class Outages {
   /** A node that has other connections only waits for those that it once had. */
   private static boolean mayBeSentinel(Candidate candidate, boolean isAlone) {
     boolean isMissed =
-        candidate.answeredNanos != null && (candidate.listed || candidate.sightedForever);
-    return candidate.isOutOfReach() && !candidate.unneeded && (isAlone || isMissed);
+        candidate.attempts.answeredNanos() != null
+            && (candidate.isListed() || candidate.sighting.isConfigured());
+    return candidate.attempts.isOutOfReach()
+        && !candidate.is(Standing.UNNEEDED)
+        && (isAlone || isMissed);
   }
 
   private static @Nullable Candidate latest(List<Candidate> candidates) {
@@ -55,13 +58,17 @@ final class Outages {
 
   /** Returns the candidates that went out of reach together with one that connects now. */
   static List<Candidate> lostWith(Candidate returned, Set<Candidate> unconnected) {
-    Long lostNanos = returned.answeredNanos;
-    if (lostNanos == null || !returned.isOutOfReach()) {
+    Long lostNanos = returned.attempts.answeredNanos();
+    if (lostNanos == null || !returned.attempts.isOutOfReach()) {
       return List.of();
     }
     return unconnected.stream()
-        .filter(each -> each != returned && each.isOutOfReach() && !each.lostInGroup)
-        .filter(each -> isNear(each.answeredNanos, lostNanos))
+        .filter(
+            each ->
+                each != returned
+                    && each.attempts.isOutOfReach()
+                    && !each.is(Standing.LOST_IN_GROUP))
+        .filter(each -> isNear(each.attempts.answeredNanos(), lostNanos))
         .toList();
   }
 

@@ -1,0 +1,59 @@
+package dev.starling.core.dial;
+
+import dev.starling.core.api.Problem;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.monitor.MembershipView;
+import dev.starling.core.port.DialFailure;
+import dev.starling.core.port.EventSink;
+import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
+import java.util.function.BooleanSupplier;
+
+/** Tells users of the dials that fail, unless that is to be expected. */
+public final class DialReports {
+  private static final String CROWDED_TEXT =
+      "no connection in time; it is out of reach, or the channel is too crowded for a handshake";
+
+  final Departures departures = new Departures();
+  private final MembershipView members;
+  private final BooleanSupplier isCrowded;
+  private final Problems problems;
+  private final EventSink events;
+
+  /** Creates the reports. {@code isCrowded} tells whether the channel may explain a timeout. */
+  public DialReports(
+      MembershipView members, BooleanSupplier isCrowded, Problems problems, EventSink events) {
+    this.members = members;
+    this.isCrowded = isCrowded;
+    this.problems = problems;
+    this.events = events;
+  }
+
+  /** A dial has failed, and the candidate has not counted that yet. */
+  void handleFailed(Now now, Candidate candidate, DialFailure failure, String detail) {
+    String node = candidate.node;
+    boolean expected = failure == DialFailure.SUPERSEDED || departures.explains(now, node, failure);
+    String strategy = candidate.sighting.strategy();
+    if (strategy != null && failure != candidate.attempts.failure() && !expected) {
+      events.emit(new SwarmEvent.DiscoveryFailed(now.epochMillis(), strategy, node, detail));
+    }
+    boolean isStranger = candidate.isStranger() && !candidate.sighting.isConfigured();
+    if (!candidate.sighting.holds(now) && members.isReplaced(node)) {
+      solved(node);
+    } else if (!expected
+        && !candidate.is(Candidate.Standing.REMEMBERED)
+        && !candidate.is(Candidate.Standing.UNNEEDED)
+        && (!isStranger || candidate.attempts.keepFailing())) {
+      problems.report(
+          now.epochMillis(),
+          isStranger ? Problem.Kind.CANDIDATE : Problem.Kind.PEER,
+          node,
+          failure.mayBeOutage() && isCrowded.getAsBoolean() ? CROWDED_TEXT : detail);
+    }
+  }
+
+  void solved(String node) {
+    problems.solved(Problem.Kind.PEER, node);
+    problems.solved(Problem.Kind.CANDIDATE, node);
+  }
+}

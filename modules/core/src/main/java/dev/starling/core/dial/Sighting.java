@@ -1,0 +1,50 @@
+package dev.starling.core.dial;
+
+import dev.starling.core.port.Now;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Who says that a node exists, and for how long that counts. */
+final class Sighting {
+  static final Duration FOREVER = Duration.ofDays(36_525);
+
+  private @Nullable String strategy;
+  private @Nullable Long untilNanos;
+  private boolean configured;
+
+  /** Takes a report of a strategy, or with null that of a member or the program. */
+  void add(Now now, @Nullable String by, Duration holds) {
+    strategy = strategy == null ? by : strategy;
+    if (holds.compareTo(FOREVER) >= 0) {
+      configured = true;
+      return;
+    }
+    long nanos = now.nanos() + (holds.isNegative() ? 0 : holds.toNanos());
+    if (untilNanos == null || nanos - untilNanos > 0) {
+      untilNanos = nanos;
+    }
+  }
+
+  /** Ends the reports that do not hold for ever. */
+  void expire() {
+    untilNanos = null;
+  }
+
+  /** Returns the strategy that found it first; null if none has. */
+  @Nullable String strategy() {
+    return strategy;
+  }
+
+  boolean holds(Now now) {
+    return configured || (untilNanos != null && untilNanos - now.nanos() > 0);
+  }
+
+  /** Returns whether it is in a fixed list of hosts, or the program has made it a base. */
+  boolean isConfigured() {
+    return configured;
+  }
+
+  boolean isNamed() {
+    return strategy != null || configured;
+  }
+}
