@@ -52,6 +52,7 @@ import dev.starling.swarm.internal.security.Permissions;
 import dev.starling.swarm.internal.security.WatchedIdentity;
 import dev.starling.swarm.internal.topic.TopicHub;
 import dev.starling.swarm.internal.topic.Topics;
+import dev.starling.swarm.internal.wire.Compressors;
 import dev.starling.swarm.internal.wire.MessageCodec;
 import java.time.Duration;
 import java.util.List;
@@ -121,7 +122,8 @@ final class NodeParts {
             .callbackExecutor(Runnable::run)
             .build();
     this.executor = new ListenerExecutor(settings.listenerExecutor(), node.name());
-    Bundles bundles = new Bundles(node, memory.largestMessageBytes());
+    Bundles bundles =
+        new Bundles(node, memory.largestMessageBytes(), new Compressors(memory.compressionBytes()));
     ErlTransport transport = new ErlTransport(node, bundles, new TransportOutcomes());
     this.leases = leaseCalls();
     this.loop =

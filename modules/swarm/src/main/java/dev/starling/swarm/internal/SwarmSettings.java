@@ -62,7 +62,7 @@ public record SwarmSettings(
     Map<String, String> tags,
     Deployment deployment) {
 
-  BufferMemory memory() {
+  public BufferMemory memory() {
     return bufferBytes == 0 ? BufferMemory.ofHeap() : new BufferMemory(bufferBytes);
   }
 

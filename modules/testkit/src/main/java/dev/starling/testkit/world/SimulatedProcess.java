@@ -14,8 +14,10 @@ import dev.starling.core.port.Pace;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
 import dev.starling.swarm.discovery.DiscoveryContext;
+import dev.starling.swarm.internal.wire.Compressors;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -59,6 +61,7 @@ public final class SimulatedProcess implements Transport {
   /** Whether it has ended without closing its connections. */
   boolean hasLostPower;
 
+  final Compressors compressors;
   private final World world;
   private final @Nullable NodeSetup setup;
   private final CoreConfig config;
@@ -74,6 +77,7 @@ public final class SimulatedProcess implements Transport {
   private final Queue<PendingInput> inbox = new ArrayDeque<>();
   private final Queue<PendingInput> turn = new ArrayDeque<>();
   private final Set<VirtualWriter> unflushed = new LinkedHashSet<>();
+  private final Map<String, VirtualWriter> writers = new HashMap<>();
   private boolean gathering;
   private boolean handling;
   private boolean turning;
@@ -100,6 +104,8 @@ public final class SimulatedProcess implements Transport {
     this.host = host;
     this.node = world.nodeOn(host);
     this.setup = setup;
+    this.compressors =
+        new Compressors(setup == null ? 0 : setup.settings().memory().compressionBytes());
     this.visible = !(setup == null ? world.isHidden(host) : setup.settings().hidden());
     this.creation = creation;
     this.clock = world.clockOf(host);
@@ -385,6 +391,7 @@ public final class SimulatedProcess implements Transport {
 
   /** Closes this end of the connection to a node, and returns it; null if there is none. */
   @Nullable VirtualConnection closeEnd(String other) {
+    endWriter(other);
     VirtualConnection connection = connections.remove(other);
     if (connection != null) {
       connection.setOpenAt(this, false);
@@ -539,7 +546,17 @@ public final class SimulatedProcess implements Transport {
 
   @Override
   public LinkWriter writer(String target, LinkWriter.Format format) {
-    return new VirtualWriter(this, target, format);
+    endWriter(target);
+    VirtualWriter writer = new VirtualWriter(this, target, format);
+    writers.put(target, writer);
+    return writer;
+  }
+
+  private void endWriter(String target) {
+    VirtualWriter writer = writers.remove(target);
+    if (writer != null) {
+      writer.end();
+    }
   }
 
   /** Shows a message to the observers, and returns what is sent in its place; null if nothing. */

@@ -28,12 +28,14 @@ final class VirtualWriter implements LinkWriter {
   private final Map<Lane, Queue<Codec.Frame>> written = new EnumMap<>(Lane.class);
 
   private long singleBytes;
+  private boolean ended;
 
   VirtualWriter(SimulatedProcess process, String target, Format format) {
     this.process = process;
     this.target = target;
     this.connection = process.connections.get(target);
-    this.bundles = format == Format.BUNDLES ? new BundleWriter(this::send, false) : null;
+    this.bundles =
+        format == Format.BUNDLES ? new BundleWriter(this::send, false, process.compressors) : null;
   }
 
   @Override
@@ -106,10 +108,16 @@ final class VirtualWriter implements LinkWriter {
     return connection == null ? 0 : connection.pendingBytes(process);
   }
 
+  /** Returns the memory for compression to the node. */
+  void end() {
+    setSlow(false);
+    ended = true;
+  }
+
   /** Bytes cost nothing on other wires, and thousands of them would need too much memory. */
   @Override
   public void setSlow(boolean slow) {
-    if (bundles != null && connection != null) {
+    if (bundles != null && connection != null && !ended) {
       Wire wire = process.world().network().wire(process.host, connection.other(process).host);
       bundles.setCompressing(slow && wire.isShaped());
     }

@@ -46,6 +46,11 @@ public record BufferMemory(long bytes) {
     return (int) Math.max(MIN_MESSAGE_BYTES, Math.min(share(), MAX_MESSAGE_BYTES));
   }
 
+  /** Returns what the compression of slow links may take outside the heap. */
+  public long compressionBytes() {
+    return 2 * share();
+  }
+
   public void applyTo(DistEndpointBuilder connections) {
     int largest = largestMessageBytes();
     connections

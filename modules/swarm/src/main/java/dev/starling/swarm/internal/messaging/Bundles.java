@@ -14,6 +14,7 @@ import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.swarm.internal.wire.BundleReader;
 import dev.starling.swarm.internal.wire.BundleWriter;
+import dev.starling.swarm.internal.wire.Compressors;
 import dev.starling.swarm.internal.wire.MessageCodec;
 import dev.starling.swarm.internal.wire.MessageEncoder;
 import io.netty.buffer.ByteBuf;
@@ -26,8 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The connections that carry bundles. Used only on the event loop. */
 public final class Bundles {
-  /** Bounds the memory for compression. Further slow links go without. */
-  static final int MAX_COMPRESSING = 64;
 
   /** After such a handshake, a link counts as slow until it is measured. */
   private static final long SLOW_HANDSHAKE_MILLIS = 200;
@@ -42,6 +41,7 @@ public final class Bundles {
   private final MessageEncoder encoder = new MessageEncoder();
   private final int maxMessageBytes;
   private final MemoryBudget unfinished;
+  private final Compressors compressors;
   private final Map<String, Stream> streams = new HashMap<>();
 
   /** Streams with a bundle that leaves at the end of this turn. */
@@ -49,7 +49,6 @@ public final class Bundles {
 
   private final Runnable endOfTurn = this::endOfTurn;
   private boolean endScheduled;
-  private int compressing;
 
   /** The bytes of the last term, which several members often get in a row. */
   private ByteBuf encoded = Unpooled.buffer();
@@ -62,7 +61,8 @@ public final class Bundles {
    * @param maxMessageBytes a larger message of a peer is dropped. The unfinished messages of all
    *     peers may take twice as much
    */
-  public Bundles(ErlNode node, int maxMessageBytes) {
+  public Bundles(ErlNode node, int maxMessageBytes, Compressors compressors) {
+    this.compressors = compressors;
     this.node = node;
     this.maxMessageBytes = maxMessageBytes;
     this.unfinished = new MemoryBudget(2L * maxMessageBytes);
@@ -154,7 +154,9 @@ public final class Bundles {
       LocalProcess sender = senders.of(Lane.SIGNAL); // It has sent the hello.
       this.writer =
           new BundleWriter(
-              bundle -> sender.send(MessageCodec.NAME, peer, BinaryTerm.wrap(bundle)), encrypted);
+              bundle -> sender.send(MessageCodec.NAME, peer, BinaryTerm.wrap(bundle)),
+              encrypted,
+              compressors);
     }
 
     @Override
@@ -210,8 +212,7 @@ public final class Bundles {
     @Override
     public void setSlow(boolean slow) {
       terms.setSlow(slow);
-      if (!ended && slow != writer.isCompressing() && (!slow || compressing < MAX_COMPRESSING)) {
-        compressing += slow ? 1 : -1;
+      if (!ended) {
         writer.setCompressing(slow);
       }
     }

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.wire;
 
 import dev.starling.core.message.Lane;
 import io.netty.buffer.ByteBuf;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
@@ -46,12 +47,18 @@ public final class BundleWriter {
 
   private final Consumer<byte[]> out;
   private final boolean encrypted;
+  private final Compressors compressors;
   private final Map<Lane, ByteBuf> unfinished = new EnumMap<>(Lane.class);
   private byte[] bundle = EMPTY;
   private int length;
   private int lastLength;
   private long writtenBytes;
-  private @Nullable Deflater deflater;
+  private Compressors.@Nullable Compressor compressor;
+
+  /** Creates a writer that shares its memory with no other. */
+  public BundleWriter(Consumer<byte[]> out, boolean encrypted) {
+    this(out, encrypted, new Compressors(0));
+  }
 
   /**
    * Creates a writer that does not compress.
@@ -60,24 +67,20 @@ public final class BundleWriter {
    * @param encrypted whether data of users must stay uncompressed. Otherwise the size of a packet
    *     would tell whether it repeats text of an earlier one
    */
-  public BundleWriter(Consumer<byte[]> out, boolean encrypted) {
+  public BundleWriter(Consumer<byte[]> out, boolean encrypted, Compressors compressors) {
+    this.compressors = compressors;
     this.out = out;
     this.encrypted = encrypted;
   }
 
-  /** Sets whether pieces are compressed, which takes 270 KiB outside the heap. */
+  /** Sets whether pieces are compressed. */
   public void setCompressing(boolean compressing) {
-    if (compressing && deflater == null) {
-      // It continues the stream of an earlier one, since each piece ends on a whole block.
-      deflater = new Deflater(Deflater.DEFAULT_COMPRESSION, true);
-    } else if (!compressing && deflater != null) {
-      deflater.end();
-      deflater = null;
+    if (compressing && compressor == null) {
+      compressor = compressors.open();
+    } else if (!compressing && compressor != null) {
+      compressor.close();
+      compressor = null;
     }
-  }
-
-  public boolean isCompressing() {
-    return deflater != null;
   }
 
   /**
@@ -127,7 +130,7 @@ public final class BundleWriter {
       int guess = Math.min(Math.max(2 * bundle.length, lastLength), MAX_BUNDLE_BYTES);
       bundle = Arrays.copyOf(bundle, Math.max(needed, guess));
     }
-    boolean deflated = isCompressing() && (!encrypted || lane == Lane.SIGNAL);
+    boolean deflated = compressor != null && (!encrypted || lane == Lane.SIGNAL);
     int start = length + HEAD_BYTES;
     int size = bytes;
     if (deflated) {
@@ -144,9 +147,10 @@ public final class BundleWriter {
   }
 
   private int deflate(ByteBuf message, int bytes, int start) {
-    Deflater stream = Objects.requireNonNull(deflater);
+    ByteBuffer piece = message.readSlice(bytes).nioBuffer();
+    Deflater stream = Objects.requireNonNull(compressor).prepare(piece);
     ZlibBuffers buffers = ZlibBuffers.get();
-    stream.setInput(buffers.input().put(message.readSlice(bytes).nioBuffer()).flip());
+    stream.setInput(buffers.input().put(piece).flip());
     int size = stream.deflate(buffers.output(), Deflater.SYNC_FLUSH) - FLUSH_END.length;
     buffers.output().get(0, bundle, start, size);
     return size;

@@ -1,0 +1,92 @@
+package dev.starling.swarm.internal.wire;
+
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.zip.Deflater;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compresses the slow links of one node. As many as the memory allows get a {@link Deflater} of
+ * their own. The others share one, and give it their last bytes before each piece, which takes more
+ * processor time. A receiver reads both kinds of stream in the same way. Not thread-safe.
+ */
+public final class Compressors {
+  /** What a {@link Deflater} takes outside the heap. */
+  static final int DEFLATER_BYTES = 270 << 10;
+
+  /** So many links get their own with any memory. */
+  static final int MIN_OWN = 64;
+
+  private static final int HISTORY_BYTES = 8 << 10;
+
+  private long freeDeflaters;
+  private int sharing;
+  private @Nullable Deflater shared;
+
+  public Compressors(long memoryBytes) {
+    this.freeDeflaters = Math.max(MIN_OWN, memoryBytes / DEFLATER_BYTES);
+  }
+
+  /** Can continue the stream of an earlier one, since each piece ends on a whole block. */
+  interface Compressor {
+    /** Returns the deflater that must compress this piece next. Does not consume the piece. */
+    Deflater prepare(ByteBuffer piece);
+
+    void close();
+  }
+
+  Compressor open() {
+    if (freeDeflaters > 0) {
+      freeDeflaters--;
+      return new Own();
+    }
+    if (sharing++ == 0) {
+      shared = newDeflater();
+    }
+    return new Sharing();
+  }
+
+  private static Deflater newDeflater() {
+    return new Deflater(Deflater.DEFAULT_COMPRESSION, true);
+  }
+
+  private final class Own implements Compressor {
+    private final Deflater deflater = newDeflater();
+
+    @Override
+    public Deflater prepare(ByteBuffer piece) {
+      return deflater;
+    }
+
+    @Override
+    public void close() {
+      deflater.end();
+      freeDeflaters++;
+    }
+  }
+
+  private final class Sharing implements Compressor {
+    private final Deflater deflater = Objects.requireNonNull(shared);
+    private final byte[] history = new byte[HISTORY_BYTES];
+    private int length;
+
+    @Override
+    public Deflater prepare(ByteBuffer piece) {
+      deflater.reset();
+      deflater.setDictionary(ZlibBuffers.get().input().put(history, 0, length).flip());
+      int added = Math.min(piece.remaining(), HISTORY_BYTES);
+      int kept = Math.min(length, HISTORY_BYTES - added);
+      System.arraycopy(history, length - kept, history, 0, kept);
+      piece.get(piece.limit() - added, history, kept, added);
+      length = kept + added;
+      return deflater;
+    }
+
+    @Override
+    public void close() {
+      if (--sharing == 0) {
+        deflater.end();
+      }
+    }
+  }
+}
