@@ -16,6 +16,7 @@ import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -51,6 +52,8 @@ public final class LabelExchange implements Protocol {
   /** Later messages could overtake a hello of several fragments. */
   private static final int MAX_HELLO_WEIGHT = 4 << 10;
 
+  private static final int MAX_MISSING = 1_024;
+
   private static final class Peer {
     final String node;
 
@@ -66,6 +69,9 @@ public final class LabelExchange implements Protocol {
     boolean followed;
 
     boolean follows;
+
+    /** The nodes whose whole record it was asked for and has not sent yet, and since when. */
+    final Map<String, Long> missingSinceNanos = new HashMap<>();
 
     Peer(String node, boolean forwards) {
       this.node = node;
@@ -83,6 +89,9 @@ public final class LabelExchange implements Protocol {
 
   /** The nodes whose records the next round sends. */
   private final Set<String> unsent = new LinkedHashSet<>();
+
+  /** The records as of the last round, from which the changes of the next one start. */
+  private LabelSnapshot sent;
 
   private boolean roundWanted;
   private boolean memberCameUp;
@@ -109,6 +118,7 @@ public final class LabelExchange implements Protocol {
     this.members = members;
     this.table = new LabelTable(LabelRecord.empty(self, creation), members, sessions.isLeaf());
     this.sessions = sessions;
+    this.sent = table.snapshot();
     this.effects = effects;
     // A member behind a relay is listed after suspect-after.
     HealthConfig times = sessions.isLeaf() ? HealthConfig.DEFAULT : health;
@@ -207,6 +217,13 @@ public final class LabelExchange implements Protocol {
     }
     if (message instanceof LabelMessage.Records records) {
       handleRecords(now, peer, records);
+    } else if (message instanceof LabelMessage.Change change) {
+      handleChange(now, peer, change);
+    } else if (message instanceof LabelMessage.Missing missing) {
+      LabelRecord record = sent.of(missing.node());
+      if (record != null && record.version() > 0) {
+        send(peer, List.of(record));
+      }
     } else if (message instanceof LabelMessage.Follow follow) {
       peer.follows = true;
       send(peer, table.differing(follow.known()));
@@ -215,8 +232,24 @@ public final class LabelExchange implements Protocol {
     }
   }
 
+  private void handleChange(Now now, Peer peer, LabelMessage.Change change) {
+    String node = change.changed().node();
+    if (!(peer.forwards || node.equals(peer.node)) || table.apply(now, change)) {
+      return;
+    }
+    Long sinceNanos = peer.missingSinceNanos.get(node);
+    if (sinceNanos == null || now.nanos() - sinceNanos >= patienceNanos) {
+      if (peer.missingSinceNanos.size() >= MAX_MISSING) {
+        peer.missingSinceNanos.clear();
+      }
+      peer.missingSinceNanos.put(node, now.nanos());
+      effects.send(peer.node, new LabelMessage.Missing(node));
+    }
+  }
+
   private void handleRecords(Now now, Peer peer, LabelMessage.Records message) {
     for (LabelRecord record : message.records()) {
+      peer.missingSinceNanos.remove(record.node());
       if (peer.forwards || record.node().equals(peer.node)) {
         table.put(now, record);
       }
@@ -270,9 +303,12 @@ public final class LabelExchange implements Protocol {
     List<LabelRecord> all =
         snapshot().all().stream().filter(record -> unsent.contains(record.node())).toList();
     List<LabelRecord> onlyOwn = unsent.contains(own.node()) ? List.of(own) : List.of();
+    Map<String, LabelMessage.Change> changes =
+        changesOf(peers.values().stream().anyMatch(peer -> peer.follows) ? all : onlyOwn);
+    sent = snapshot();
     for (Peer peer : peers.values()) {
       if (peer.greeted) {
-        send(peer, peer.follows ? all : onlyOwn);
+        sendNews(peer, peer.follows ? all : onlyOwn, changes);
       } else if (!unsent.isEmpty()) {
         greet(now, peer);
       }
@@ -325,11 +361,37 @@ public final class LabelExchange implements Protocol {
       if (wanted && (again || !peer.followed)) {
         follow = follow == null ? new LabelMessage.Follow(table.hashes()) : follow;
         effects.send(peer.node, follow);
+        peer.missingSinceNanos.clear();
       } else if (!wanted && peer.followed) {
         effects.send(peer.node, new LabelMessage.Unfollow());
       }
       peer.followed = wanted;
     }
+  }
+
+  private Map<String, LabelMessage.Change> changesOf(List<LabelRecord> records) {
+    Map<String, LabelMessage.Change> changes = new HashMap<>();
+    for (LabelRecord record : records) {
+      LabelMessage.Change change = LabelChanges.between(sent.of(record.node()), record);
+      if (change != null) {
+        changes.put(record.node(), change);
+      }
+    }
+    return changes;
+  }
+
+  private void sendNews(
+      Peer peer, List<LabelRecord> records, Map<String, LabelMessage.Change> changes) {
+    List<LabelRecord> whole = new ArrayList<>();
+    for (LabelRecord record : records) {
+      LabelMessage.Change change = changes.get(record.node());
+      if (change == null || !sessions.supports(peer.node, Feature.RELABEL)) {
+        whole.add(record);
+      } else if (!record.node().equals(peer.node)) {
+        effects.send(peer.node, change);
+      }
+    }
+    send(peer, whole);
   }
 
   private void send(Peer peer, List<LabelRecord> records) {

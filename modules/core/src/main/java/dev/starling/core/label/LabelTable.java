@@ -92,6 +92,24 @@ final class LabelTable {
     }
   }
 
+  /** Returns false if the whole record is needed. */
+  boolean apply(Now now, LabelMessage.Change change) {
+    LabelRecord changed = change.changed();
+    LabelRecord known = records.get(changed.node());
+    if (known == null || known.creation() != changed.creation()) {
+      known = early.get(changed.node());
+    }
+    if (known == null || known.creation() != changed.creation()) {
+      return false;
+    }
+    LabelRecord latest =
+        known.version() >= changed.version() ? known : LabelChanges.apply(known, change);
+    if (latest != null) {
+      put(now, latest);
+    }
+    return latest != null;
+  }
+
   private void keepEarly(LabelRecord record) {
     if (early.size() >= MAX_EARLY) {
       early.clear();

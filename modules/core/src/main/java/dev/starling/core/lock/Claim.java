@@ -262,7 +262,9 @@ public final class Claim {
       limit = Deadline.after(exchange.sent(), terms.maxMillis());
     }
     phase = isAwaited() ? Phase.INHERITING : Phase.HELD;
-    token = answer.locks().entries().get(0).token();
+    if (!answer.locks().entries().isEmpty()) {
+      token = answer.locks().entries().get(0).token();
+    }
     hold(limit == null ? until : until.orEarlier(now, limit));
     if (tenure != null) {
       tenure.refresh(now);

@@ -3,9 +3,10 @@ package dev.starling.core.lock;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Right;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.LockMessage.Action;
-import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Request;
+import dev.starling.core.message.Stamps;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.SlownessView;
@@ -20,7 +21,7 @@ final class CommanderLink {
   private final PeerView peers;
   private final SlownessView slowness;
   private final LockManager.Connections connections;
-  private final BiConsumer<String, Request> send;
+  private final BiConsumer<String, LockMessage> send;
 
   /** The commander that has the last request of each claim. */
   private @Nullable Commander asked;
@@ -39,7 +40,7 @@ final class CommanderLink {
       PeerView peers,
       SlownessView slowness,
       LockManager.Connections connections,
-      BiConsumer<String, Request> send) {
+      BiConsumer<String, LockMessage> send) {
     this.mandate = mandate;
     this.peers = peers;
     this.slowness = slowness;
@@ -73,8 +74,8 @@ final class CommanderLink {
     return asked != null && mandate.isSelf(asked.node()) ? predecessor : null;
   }
 
-  void handleAnswer(String from, Answer answer) {
-    if (answer.stamps() != null && !mandate.isSelf(from)) {
+  void handleAnswer(String from, @Nullable Stamps stamps) {
+    if (stamps != null && !mandate.isSelf(from)) {
       stamping = from;
     }
   }
@@ -129,11 +130,15 @@ final class CommanderLink {
         && (commander == null || !mandate.isSelf(commander.node()));
   }
 
-  void send(Now now, Commander commander, Request request) {
+  void send(Now now, Commander commander, LockMessage request) {
     if (mandate.ownTerm(now) == 0) {
       connections.toCommander().accept(now, commander.node());
     }
     send.accept(commander.node(), request);
+  }
+
+  boolean renewsTogether(Commander commander) {
+    return mandate.isSelf(commander.node()) || peers.supports(commander.node(), Feature.RENEWALS);
   }
 
   /** Opens connections to the voters, or keeps them open. */

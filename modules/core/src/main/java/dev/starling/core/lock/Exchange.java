@@ -18,6 +18,7 @@ final class Exchange {
   private int unanswered;
 
   private Now sent;
+  private long ownNanos;
   private long term;
   private long sendNanos;
 
@@ -30,6 +31,17 @@ final class Exchange {
 
   /** A request leaves for the commander of a term. Returns its number. */
   long next(Now now, long toTerm) {
+    ownNanos = now.nanos();
+    return nextInRound(now, toTerm);
+  }
+
+  /** Returns the time since the last request that was not part of a round of {@link Renewals}. */
+  long sinceOwnNanos(Now now) {
+    return now.nanos() - ownNanos;
+  }
+
+  /** The same as {@link #next} for a request that other claims share. */
+  long nextInRound(Now now, long toTerm) {
     sent = now;
     unanswered = term == toTerm ? unanswered + 1 : 1;
     term = toTerm;

@@ -8,6 +8,7 @@ import dev.starling.core.api.LockException.Reason;
 import dev.starling.core.api.Token;
 import dev.starling.core.lock.Claim.Phase;
 import dev.starling.core.message.LockEntry;
+import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Result;
@@ -55,7 +56,8 @@ public final class LockClient {
   private final LockProblems problems;
   private final LongSupplier ids;
   private final Map<Long, Claim> claims = new LinkedHashMap<>();
-  private final Alarm alarm = new Alarm();
+  private final Agenda agenda = new Agenda();
+  private final Renewals renewals;
 
   private final Lobby lobby = new Lobby();
 
@@ -73,6 +75,7 @@ public final class LockClient {
     this.link = link;
     this.mandate = link.mandate;
     this.ids = ids;
+    this.renewals = new Renewals(link, claims.values(), ids);
   }
 
   /**
@@ -94,7 +97,7 @@ public final class LockClient {
       if (taken != null) {
         claim.handleTaken(taken);
       }
-      alarm.setWithin(now, claim.untilNextNanos(now));
+      schedule(now, claim);
     }
     return claim;
   }
@@ -167,6 +170,7 @@ public final class LockClient {
 
   private void remove(Now now, Claim claim) {
     claims.remove(claim.id);
+    agenda.remove(claim);
     claim.handleRemoved();
     tellOutcome(now, claim, false);
     leaveLobby(now, claim);
@@ -288,6 +292,23 @@ public final class LockClient {
       return;
     }
     advance(now, claim);
+  }
+
+  void handleRenewed(Now now, LockMessage.Renewed round) {
+    renewals
+        .handleAnswer(now, round, (claim, answer) -> prolong(now, claim, answer))
+        .forEach(claim -> advance(now, claim));
+  }
+
+  private void prolong(Now now, Claim claim, Answer answer) {
+    if (!claims.containsKey(claim.id) || expire(now, claim)) {
+      return;
+    }
+    if (claim.is(Phase.HELD)) {
+      handleHeld(now, claim, answer);
+    } else if (claim.is(Phase.SECURING)) {
+      handleResult(now, claim, answer);
+    }
   }
 
   private void handleResult(Now now, Claim claim, Answer answer) {
@@ -417,20 +438,15 @@ public final class LockClient {
    * @param changed whether the commander may lack the last requests
    */
   void update(Now now, boolean changed) {
-    if (alarm.take(now) || (!claims.isEmpty() && (changed || mandate.isHopeless()))) {
-      boolean all = changed || mandate.isHopeless();
-      for (Claim claim : List.copyOf(claims.values())) {
-        if (!all && claim.is(Phase.QUEUED) && claim.exchange.patienceLeftNanos(now) > 0) {
-          // Many that end one after the other share a pass, which takes time for each of them.
-          alarm.setWithin(
-              now, claim.exchange.patienceLeftNanos(now) + lobby.queued() * SLACK_NANOS);
-          continue;
-        }
-        if (changed) {
-          claim.exchange.sendAt(now.nanos());
-        }
-        advance(now, claim);
-      }
+    if (changed) {
+      renewals.forget();
+      claims.values().forEach(claim -> claim.exchange.sendAt(now.nanos()));
+    }
+    if (!claims.isEmpty() && (changed || mandate.isHopeless())) {
+      List.copyOf(claims.values()).forEach(claim -> advance(now, claim));
+    }
+    if (agenda.untilNanos(now) <= 0) {
+      agenda.takeDue(now).forEach(claim -> advance(now, claim));
     }
     for (Claim next = admitted.poll(); next != null; next = admitted.poll()) {
       advance(now, next);
@@ -452,7 +468,11 @@ public final class LockClient {
     if (!claim.isSilent() && claim.exchange.isDue(now)) {
       send(now, claim);
     }
-    alarm.setWithin(now, claim.untilNextNanos(now));
+    schedule(now, claim);
+  }
+
+  private void schedule(Now now, Claim claim) {
+    agenda.set(now, claim, claim.is(Phase.QUEUED) ? lobby.queued() * SLACK_NANOS : 0);
   }
 
   /** Returns whether the claim still has something to ask. */
@@ -485,7 +505,9 @@ public final class LockClient {
       claim.exchange.ignoreAnswer();
       return;
     }
-    link.send(now, commander, claim.nextRequest(now, commander.token().term(), leaseMillis()));
+    if (!renewals.renew(now, commander, claim, leaseMillis())) {
+      link.send(now, commander, claim.nextRequest(now, commander.token().term(), leaseMillis()));
+    }
   }
 
   /** Returns why the callers cannot wait any longer; null if they can. */
@@ -639,6 +661,6 @@ public final class LockClient {
   }
 
   long untilNextNanos(Now now) {
-    return admitted.isEmpty() ? alarm.untilNanos(now) : 0;
+    return admitted.isEmpty() ? agenda.untilNanos(now) : 0;
   }
 }

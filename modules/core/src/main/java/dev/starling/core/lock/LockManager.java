@@ -93,7 +93,7 @@ public final class LockManager implements Protocol, LockKeeper {
   private final Map<String, LockMessage.Stored> stored = new TreeMap<>();
 
   /** Requests of members that have read in a lease store that this node commands before it has. */
-  private final Queue<Map.Entry<String, LockMessage.Request>> premature = new ArrayDeque<>();
+  private final Queue<Map.Entry<String, LockMessage>> premature = new ArrayDeque<>();
 
   /** The table from the journal, until the first input gives it a time to count from. */
   private LockChanges kept;
@@ -348,16 +348,35 @@ public final class LockManager implements Protocol, LockKeeper {
       } else if (server != null) {
         server.handleRequest(from, request);
       } else if (!request.action().isErrand() && request.term() > table.term()) {
-        if (premature.size() >= MAX_PREMATURE) {
-          premature.remove();
-        }
-        premature.add(Map.entry(from, request));
+        keep(request);
+      }
+    }
+
+    private void keep(LockMessage request) {
+      if (premature.size() >= MAX_PREMATURE) {
+        premature.remove();
+      }
+      premature.add(Map.entry(from, request));
+    }
+
+    @Override
+    public void handle(LockMessage.Renew renew) {
+      if (server != null) {
+        server.handleRenew(from, renew);
+      } else if (renew.term() > table.term()) {
+        keep(renew);
       }
     }
 
     @Override
+    public void handle(LockMessage.Renewed renewed) {
+      clients(now).link().handleAnswer(from, renewed.stamps());
+      client(now).handleRenewed(now, renewed);
+    }
+
+    @Override
     public void handle(LockMessage.Answer answer) {
-      clients(now).link().handleAnswer(from, answer);
+      clients(now).link().handleAnswer(from, answer.stamps());
       client(now).handleAnswer(now, answer);
       shards(now).handleAnswer(now, answer);
       clients(now).data().handleAnswer(answer);
@@ -419,7 +438,7 @@ public final class LockManager implements Protocol, LockKeeper {
               node -> peers.supports(node, Feature.EARLY_RELEASE),
               this::send);
       for (var next = premature.poll(); next != null; next = premature.poll()) {
-        server.handleRequest(next.getKey(), next.getValue());
+        next.getValue().passTo(new Received(now, next.getKey()));
       }
     }
     succession(now).update(now, term);

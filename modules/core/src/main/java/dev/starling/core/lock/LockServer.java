@@ -5,6 +5,7 @@ import static dev.starling.core.lock.LockTable.NANOS_PER_MILLI;
 import dev.starling.core.api.Token;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
+import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Request;
@@ -39,16 +40,17 @@ final class LockServer {
   /** How long they wait for a voter that does not answer. */
   private static final long SWEEP_NANOS = 1_000_000_000;
 
-  private record Received(String from, Request request) {}
+  private record Received(String from, LockMessage request) {}
 
-  private record Decided(String to, long version, Answer answer) {}
+  private record Decided(String to, long version, LockMessage answer) {}
 
   final Replication replication;
   private final LockTable table;
   private final Predicate<LockEntry> fits;
   private final Predicate<String> releasesEarly;
-  private final BiConsumer<String, Answer> send;
+  private final BiConsumer<String, LockMessage> send;
   private final ShardServer shards;
+  private final RenewalServer renewals;
   private final LeaseStamps stamps;
   private final LockQueues queues = new LockQueues();
   private final ReleasedWrites releasedWrites = new ReleasedWrites();
@@ -74,26 +76,36 @@ final class LockServer {
       LeaseStamps stamps,
       Predicate<LockEntry> fits,
       Predicate<String> releasesEarly,
-      BiConsumer<String, Answer> send) {
+      BiConsumer<String, LockMessage> send) {
     this.replication = replication;
     this.table = table;
     this.stamps = stamps;
     this.fits = fits;
     this.releasesEarly = releasesEarly;
     this.send = send;
-    this.shards = new ShardServer(table, stamps, replication.term, this::write, send);
+    this.shards = new ShardServer(table, stamps, replication.term, this::write, send::accept);
+    this.renewals = new RenewalServer(table, stamps);
     this.rewrittenNanos = now.nanos();
     expiry.setWithin(now, 0);
   }
 
   void handleRequest(String from, Request request) {
-    if (request.term() == replication.term && received.size() + decided.size() < MAX_PENDING) {
+    receive(from, request.term(), request);
+  }
+
+  void handleRenew(String from, LockMessage.Renew request) {
+    receive(from, request.term(), request);
+  }
+
+  private void receive(String from, long term, LockMessage request) {
+    if (term == replication.term && received.size() + decided.size() < MAX_PENDING) {
       received.add(new Received(from, request));
     }
   }
 
   void handleDisconnected(Now now, String node) {
     replication.handleDisconnected(node);
+    renewals.handleDisconnected(node);
     queues.removeIf(place -> place.node.equals(node));
     shards.handleAway(now, node::equals);
     expiry.setWithin(now, 0);
@@ -116,7 +128,10 @@ final class LockServer {
     }
     if (expired || !received.isEmpty()) {
       for (Received next = received.poll(); next != null; next = received.poll()) {
-        Answer answer = decide(now, next.from(), next.request());
+        LockMessage answer =
+            next.request() instanceof LockMessage.Renew renew
+                ? renewals.decide(now, next.from(), renew)
+                : decide(now, next.from(), (Request) next.request());
         if (answer != null) {
           queue(now, next.from(), answer);
         }
@@ -132,14 +147,14 @@ final class LockServer {
     }
   }
 
-  private void queue(Now now, String to, Answer answer) {
-    if (answer.result() == Result.FREED) {
+  private void queue(Now now, String to, LockMessage message) {
+    if (message instanceof Answer answer && answer.result() == Result.FREED) {
       send.accept(to, answer);
       Answer done = new Answer(answer.claim(), answer.number(), Result.DONE, 0, answer.locks());
       decided.add(new Decided(to, replication.latest(), done));
     } else {
       replication.writeFreed(now);
-      decided.add(new Decided(to, table.version(), answer));
+      decided.add(new Decided(to, table.version(), message));
     }
   }
 

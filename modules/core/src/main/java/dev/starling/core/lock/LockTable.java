@@ -5,7 +5,9 @@ import dev.starling.core.message.LockEntry;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.TreeMap;
@@ -48,6 +50,9 @@ final class LockTable {
   private final NavigableSet<Slot> ends =
       new TreeSet<>(
           Comparator.comparingLong(Slot::endNanos).thenComparing(slot -> slot.entry().name()));
+
+  /** The slots of the locks by their claims. */
+  private final Map<Long, Slot> claims = new HashMap<>();
 
   private long term;
   private long version;
@@ -160,6 +165,12 @@ final class LockTable {
     return slot == null ? null : slot.at(clock(now));
   }
 
+  /** Returns the entry of a lock with this claim; null if there is none. */
+  @Nullable LockEntry ofClaim(Now now, long claim) {
+    Slot slot = claims.get(claim);
+    return slot == null ? null : slot.at(clock(now));
+  }
+
   /**
    * Returns how long the holder of a lock may count on it by its own clock. Any other copy of the
    * entry may have run 10 % faster ever since it was written or restated.
@@ -244,6 +255,7 @@ final class LockTable {
     if (changes.whole()) {
       slots.clear();
       ends.clear();
+      claims.clear();
       lockBytes = 0;
       shardBytes = 0;
       runningDown = 0;
@@ -301,8 +313,10 @@ final class LockTable {
     runningDown += entry.minMillis() > 0 || entry.leaseMillis() == 0 ? sign : 0;
     if (sign > 0) {
       ends.add(slot);
+      claims.put(entry.claim(), slot);
     } else {
       ends.remove(slot);
+      claims.remove(entry.claim());
     }
   }
 }

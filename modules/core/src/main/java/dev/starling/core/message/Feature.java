@@ -53,8 +53,12 @@ public enum Feature {
   EARLY_RELEASE,
   /** Keeps a {@linkplain LockChanges#large large} table of locks, and follows its clock. */
   LARGE_TABLES,
+  /** {@linkplain LockMessage.Renew Renews} the locks of a node together. */
+  RENEWALS,
   /** Announces and forwards the labels of processes. */
   LABELS,
+  /** Reads {@linkplain LabelMessage.Change changes} of labels. */
+  RELABEL,
   /**
    * Knows leaves, exchanges {@linkplain RosterMessage rosters}, and receives the {@linkplain
    * StoredMessage messages of an outbox}. Also says when it begins to rely on casual changes that

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** What a label of a process means. Each kind has names and limits of its own. */
 public enum LabelKind {
@@ -36,8 +37,8 @@ public enum LabelKind {
   public void check(Map<String, String> labels) {
     long bytes = 0;
     for (Map.Entry<String, String> label : labels.entrySet()) {
-      bytes += size(key, label.getKey(), 1, MAX_NAME_BYTES);
-      bytes += size("value of \"" + label.getKey() + "\"", label.getValue(), 0, MAX_VALUE_BYTES);
+      bytes += size(null, label.getKey(), 1, MAX_NAME_BYTES);
+      bytes += size(label.getKey(), label.getValue(), 0, MAX_VALUE_BYTES);
     }
     if (labels.size() > maxCount) {
       throw new IllegalArgumentException(
@@ -57,16 +58,26 @@ public enum LabelKind {
     return more;
   }
 
-  private int size(String part, String text, int least, int most) {
-    if (text.codePoints().anyMatch(c -> Character.getType(c) == Character.SURROGATE)) {
-      throw new IllegalArgumentException(
-          noun + ": the " + part + " has half of a surrogate pair; accepted: Unicode text");
+  /** Measures the value of the label {@code valueOf}, or a name if that is null. */
+  private int size(@Nullable String valueOf, String text, int least, int most) {
+    int bytes = hasHalfAPair(text) ? -1 : text.getBytes(UTF_8).length;
+    if (bytes >= least && bytes <= most) {
+      return bytes;
     }
-    int bytes = text.getBytes(UTF_8).length;
-    if (bytes < least || bytes > most) {
-      throw new IllegalArgumentException(
-          noun + ": the " + part + " has " + bytes + " bytes; accepted: " + least + " to " + most);
+    String part = valueOf == null ? key : "value of \"" + valueOf + "\"";
+    String fault =
+        bytes < 0
+            ? "half of a surrogate pair; accepted: Unicode text"
+            : bytes + " bytes; accepted: " + least + " to " + most;
+    throw new IllegalArgumentException(noun + ": the " + part + " has " + fault);
+  }
+
+  private static boolean hasHalfAPair(String text) {
+    for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
+      if (Character.getType(text.codePointAt(i)) == Character.SURROGATE) {
+        return true;
+      }
     }
-    return bytes;
+    return false;
   }
 }

@@ -48,6 +48,43 @@ public sealed interface LabelMessage extends Message {
   }
 
   /**
+   * Carries what differs from the record that the sender has sent before.
+   *
+   * @param changed the new version, with only the labels that are new or have another value
+   * @param removed the labels that are gone
+   * @param hash of all labels of the new version
+   */
+  record Change(LabelRecord changed, List<Name> removed, long hash) implements LabelMessage {
+    /** Identifies a label within a record. */
+    public record Name(LabelKind kind, String name) {}
+
+    public Change {
+      removed = List.copyOf(removed);
+    }
+
+    @Override
+    public Feature feature() {
+      return Feature.RELABEL;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      changed.check(check);
+    }
+  }
+
+  /** Asks for the whole record of a node, because a {@link Change} did not lead to it. */
+  record Missing(String node) implements LabelMessage {
+    @Override
+    public Feature feature() {
+      return Feature.RELABEL;
+    }
+
+    @Override
+    public void check(MessageCheck check) {}
+  }
+
+  /**
    * Asks for the records of other members, now and when they change.
    *
    * @param known a hash of the sender's records for each group of names; groups without one differ

@@ -30,6 +30,10 @@ public sealed interface LockMessage extends Message {
 
     void handle(Answer answer);
 
+    void handle(Renew renew);
+
+    void handle(Renewed renewed);
+
     void handle(Fetch fetch);
 
     void handle(Copy copy);
@@ -265,6 +269,69 @@ public sealed interface LockMessage extends Message {
         check.range("floor", stamps.floor(), 0, stamps.ceiling());
       }
       locks.check(check);
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /**
+   * A member renews a set of its locks, which it describes by the difference to its last round.
+   *
+   * @param round names this request; not 0
+   * @param since the round whose renewed claims are meant again; 0 for none
+   * @param validMillis how long the sender will count on each lease
+   */
+  record Renew(
+      long term, long round, long since, long validMillis, LongList added, LongList removed)
+      implements LockMessage {
+    public static final int MAX_CLAIMS = 4_096;
+
+    @Override
+    public Feature feature() {
+      return Feature.RENEWALS;
+    }
+
+    @Override
+    public Right right() {
+      return Right.WRITE;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.term("term", term);
+      check.range("valid", validMillis, 1, 3 * MessageCheck.MAX_LEASE_MILLIS);
+      check.range("the number of added claims", added.size(), 0, MAX_CLAIMS);
+      check.range("the number of removed claims", removed.size(), 0, MAX_CLAIMS);
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /**
+   * The commander answers a {@link Renew}.
+   *
+   * @param stamps null if it has renewed nothing, because it does not know the earlier round
+   * @param refused the claims that have ended, or do not last as long as was asked
+   */
+  record Renewed(long round, @Nullable Stamps stamps, LongList refused) implements LockMessage {
+    @Override
+    public Feature feature() {
+      return Feature.RENEWALS;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.range("the number of refused claims", refused.size(), 0, Renew.MAX_CLAIMS);
+      if (stamps != null) {
+        check.stamp("ceiling", stamps.ceiling());
+        check.range("floor", stamps.floor(), 0, stamps.ceiling());
+      }
     }
 
     @Override

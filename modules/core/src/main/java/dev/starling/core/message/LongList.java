@@ -1,6 +1,8 @@
 package dev.starling.core.message;
 
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable list of numbers that needs no object for each element. */
@@ -16,6 +18,16 @@ public final class LongList {
   /** Returns a list that uses this array. The caller must not change the array afterwards. */
   public static LongList wrap(long... values) {
     return values.length == 0 ? EMPTY : new LongList(values);
+  }
+
+  public static LongList copyOf(Collection<Long> values) {
+    return wrap(values.stream().mapToLong(Long::longValue).toArray());
+  }
+
+  public void forEach(Consumer<Long> action) {
+    for (long value : values) {
+      action.accept(value);
+    }
   }
 
   public int size() {

@@ -35,6 +35,16 @@ final class LabelCodec {
               },
               LabelCodec::records),
           MessageType.of(
+              LabelMessage.Change.class,
+              "labels_change",
+              LabelCodec::encodeChange,
+              LabelCodec::change),
+          MessageType.of(
+              LabelMessage.Missing.class,
+              "labels_missing",
+              (missing, out) -> out.put("node", missing.node()),
+              in -> new LabelMessage.Missing(in.text("node"))),
+          MessageType.of(
               LabelMessage.Follow.class,
               "labels_follow",
               (follow, out) -> out.put("known", ViewCodec.pack(follow.known())),
@@ -71,6 +81,30 @@ final class LabelCodec {
       records.add(record(element));
     }
     return new LabelMessage.Records(records, in.integer("members"));
+  }
+
+  private static void encodeChange(LabelMessage.Change change, FieldWriter out) {
+    List<Term> removed = new ArrayList<>();
+    for (LabelMessage.Change.Name label : change.removed()) {
+      removed.add(TupleTerm.of(FieldWriter.atom(label.kind()), BinaryTerm.utf8(label.name())));
+    }
+    out.put("record", encode(change.changed()));
+    out.put("removed", new ListTerm(removed));
+    out.put("hash", change.hash());
+  }
+
+  private static LabelMessage.Change change(FieldReader in) throws FieldException {
+    List<LabelMessage.Change.Name> removed = new ArrayList<>();
+    for (Term element : in.list("removed")) {
+      TupleTerm label = FieldReader.tuple("removed", element, 2);
+      for (LabelKind kind : LabelKind.values()) {
+        if (FieldWriter.atom(kind).equals(label.get(0))) {
+          removed.add(new LabelMessage.Change.Name(kind, FieldReader.text("name", label.get(1))));
+        }
+      }
+    }
+    return new LabelMessage.Change(
+        record(FieldReader.tuple("record", in.get("record"), 4)), removed, in.integer("hash"));
   }
 
   static LabelRecord record(Term term) throws FieldException {

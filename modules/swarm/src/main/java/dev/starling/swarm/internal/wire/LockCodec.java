@@ -8,6 +8,7 @@ import dev.starling.core.message.Stamps;
 import dev.starling.crdt.VersionVector;
 import dev.starling.swarm.internal.wire.FieldReader.FieldException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The format of the messages of named locks, which {@code docs/protocols/locks.md} describes. */
 final class LockCodec {
@@ -24,6 +25,21 @@ final class LockCodec {
               LockCodec::request),
           MessageType.of(
               LockMessage.Answer.class, "lock_answer", LockCodec::encodeAnswer, LockCodec::answer),
+          MessageType.of(
+              LockMessage.Renew.class, "lock_renew", LockCodec::encodeRenew, LockCodec::renew),
+          MessageType.of(
+              LockMessage.Renewed.class,
+              "lock_renewed",
+              (renewed, out) -> {
+                out.put("round", renewed.round());
+                putStamps(out, renewed.stamps());
+                out.put("refused", ViewCodec.pack(renewed.refused()));
+              },
+              in ->
+                  new LockMessage.Renewed(
+                      in.integer("round"),
+                      stamps(in),
+                      ViewCodec.unpack("refused", in.get("refused")))),
           MessageType.of(
               LockMessage.Fetch.class,
               "lock_fetch",
@@ -119,11 +135,7 @@ final class LockCodec {
       out.put("failure", named.failure());
       OverlayCodec.putVector(out, named.writes());
     }
-    Stamps stamps = answer.stamps();
-    if (stamps != null) {
-      out.put("floor", stamps.floor());
-      out.put("ceiling", stamps.ceiling());
-    }
+    putStamps(out, answer.stamps());
     if (answer.wanted()) {
       out.put("wanted", true);
     }
@@ -139,8 +151,38 @@ final class LockCodec {
         in.get("failure") == null
             ? null
             : new NamedWrites(in.integer("failure"), OverlayCodec.readVector(in)),
-        in.get("floor") == null ? null : new Stamps(in.integer("floor"), in.integer("ceiling")),
+        stamps(in),
         in.get("wanted") != null && in.bool("wanted"));
+  }
+
+  private static void encodeRenew(LockMessage.Renew renew, FieldWriter out) {
+    out.put(TERM, renew.term());
+    out.put("round", renew.round());
+    out.put("since", renew.since());
+    out.put("valid", renew.validMillis());
+    out.put("added", ViewCodec.pack(renew.added()));
+    out.put("removed", ViewCodec.pack(renew.removed()));
+  }
+
+  private static LockMessage.Renew renew(FieldReader in) throws FieldException {
+    return new LockMessage.Renew(
+        in.integer(TERM),
+        in.integer("round"),
+        in.integer("since"),
+        in.integer("valid"),
+        ViewCodec.unpack("added", in.get("added")),
+        ViewCodec.unpack("removed", in.get("removed")));
+  }
+
+  private static void putStamps(FieldWriter out, @Nullable Stamps stamps) {
+    if (stamps != null) {
+      out.put("floor", stamps.floor());
+      out.put("ceiling", stamps.ceiling());
+    }
+  }
+
+  private static @Nullable Stamps stamps(FieldReader in) throws FieldException {
+    return in.get("floor") == null ? null : new Stamps(in.integer("floor"), in.integer("ceiling"));
   }
 
   private static LockChanges locks(FieldReader in) throws FieldException {

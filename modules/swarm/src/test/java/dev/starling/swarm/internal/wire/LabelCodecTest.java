@@ -30,6 +30,11 @@ class LabelCodecTest {
         Map.of(
             "labels",
             new LabelMessage.Records(List.of(ZONE.with(LabelKind.TOPIC, "news", "")), 3),
+            "labels_change",
+            new LabelMessage.Change(
+                ZONE, List.of(new LabelMessage.Change.Name(LabelKind.TOPIC, "news")), 7),
+            "labels_missing",
+            new LabelMessage.Missing("a@h"),
             "labels_follow",
             new LabelMessage.Follow(LongList.EMPTY),
             "labels_unfollow",

@@ -9,8 +9,10 @@ import dev.starling.core.api.Token;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.LockMessage;
+import dev.starling.core.message.LongList;
 import dev.starling.core.message.MessageCheck;
 import dev.starling.core.message.ShardSet;
+import dev.starling.core.message.Stamps;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +33,10 @@ class LockCodecTest {
             new LockMessage.Request(7, 5, 1, LockMessage.Action.TRY, "job", "", 15_000, 0, 0),
             "lock_answer",
             new LockMessage.Answer(5, 1, LockMessage.Result.DONE, 13_636, CHANGE),
+            "lock_renew",
+            new LockMessage.Renew(7, 9, 3, 13_636, LongList.wrap(5), LongList.EMPTY),
+            "lock_renewed",
+            new LockMessage.Renewed(9, new Stamps(10, 20), LongList.wrap(5)),
             "lock_fetch",
             new LockMessage.Fetch(7),
             "lock_copy",

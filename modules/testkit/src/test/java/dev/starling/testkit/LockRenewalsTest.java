@@ -1,0 +1,155 @@
+package dev.starling.testkit;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Quorum;
+import dev.starling.core.lock.Claim;
+import dev.starling.core.message.LockMessage;
+import dev.starling.swarm.Lease;
+import dev.starling.testkit.world.CoreInput;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** The node {@code b} holds many locks, and {@code a} commands. */
+class LockRenewalsTest {
+  private final VirtualSwarm swarm = new VirtualSwarm(1, true, Quorum.majorityOf(3));
+  private final List<Lease> leases = new ArrayList<>();
+  private final VirtualLink link;
+
+  LockRenewalsTest() {
+    swarm.add("a", "b", "c");
+
+    link = swarm.link("a", "b").rate(1_000_000_000).roundTrip(ofMillis(1));
+    swarm.start("a", "b", "c");
+    swarm.advance(ofSeconds(20));
+    assertTrue(swarm.world().requireProcess("a").core().topology().commands());
+  }
+
+  private Lease await(CompletableFuture<Lease> lease) {
+    assertTrue(swarm.advanceUntil(lease::isDone, ofSeconds(60)));
+    return lease.join();
+  }
+
+  private Lease acquire(String node, String name) {
+    return await(swarm.node(node).lock(name).acquireAsync(ofSeconds(30)));
+  }
+
+  private void hold(int count) {
+    while (leases.size() < count) {
+      leases.add(acquire("b", "device-" + leases.size()));
+    }
+    swarm.advance(ofSeconds(10));
+  }
+
+  private long bytesWhileAllLast(Duration time) {
+    long before = link.bytes();
+    swarm.advance(time);
+    assertTrue(leases.stream().allMatch(Lease::isCurrent));
+    return link.bytes() - before;
+  }
+
+  @Test
+  void tenTimesTheLocksCostTheSameBytes() {
+    hold(100);
+    long few = bytesWhileAllLast(ofSeconds(30));
+    hold(1_000);
+    long many = bytesWhileAllLast(ofSeconds(30));
+    assertTrue(many <= 1.2 * few, many + " bytes instead of " + few);
+  }
+
+  /** The kit fails if a node wakes for each of them. */
+  @Test
+  void locksThatWereTakenInARowShareOneTimer() {
+    for (int i = 0; i < 1_000; i++) {
+      var unused =
+          swarm.node("b").lock("device-" + i).acquireAsync(ofSeconds(5)).thenAccept(leases::add);
+      swarm.advance(ofMillis(2));
+    }
+    bytesWhileAllLast(ofSeconds(20));
+    assertEquals(1_000, leases.size());
+  }
+
+  @Test
+  void locksOutlastLostMessagesAndTheirCommander() {
+    hold(50);
+    for (String node : List.of("a", "b")) {
+      swarm.world().requireProcess(node).lose((to, message) -> message instanceof LockMessage);
+      bytesWhileAllLast(ofSeconds(3));
+      swarm.world().requireProcess(node).lose((to, message) -> false);
+      bytesWhileAllLast(ofSeconds(20));
+    }
+    swarm.kill("a");
+    bytesWhileAllLast(ofSeconds(40));
+  }
+
+  @Test
+  void locksOutlastARoundTripOfMoreThanTheirInterval() {
+    hold(50);
+    link.roundTrip(ofSeconds(3));
+    for (int i = 0; i < 10; i++) {
+      leases.add(acquire("b", "late-" + i));
+    }
+    bytesWhileAllLast(ofSeconds(30));
+  }
+
+  @Test
+  void theLocksOfAFrozenNodeAreFreeAfterThreeLeases() {
+    hold(50);
+    swarm.stop("b");
+    Duration since = swarm.elapsed();
+    acquire("c", "device-7");
+    assertTrue(swarm.elapsed().minus(since).toMillis() <= 15_100);
+    assertTrue(leases.stream().noneMatch(Lease::isCurrent));
+  }
+
+  @Test
+  void aLockWhoseReleaseIsLostIsNotRenewedWithTheOthers() {
+    hold(5);
+    swarm.world().requireProcess("b").lose((to, message) -> message instanceof LockMessage.Request);
+    var unused = leases.remove(0).closeAsync();
+    assertTrue(acquire("c", "device-0").isCurrent());
+    bytesWhileAllLast(ofSeconds(20));
+  }
+
+  @Test
+  void aHolderThatMissesAForcedReleaseLearnsOfItWithTheNextRound() {
+    hold(5);
+    swarm
+        .world()
+        .requireProcess("a")
+        .lose(
+            (to, message) -> message instanceof LockMessage.Answer answer && answer.number() == 0);
+    Lease forced = leases.remove(0);
+    swarm
+        .world()
+        .requireProcess("c")
+        .input(
+            CoreInput.of(CoreInput.Kind.CALL, "force"),
+            (core, now) ->
+                core.locks()
+                    .client(now)
+                    .force(now, forced.name(), forced.token().sortable(), Claim.Caller.NONE));
+    bytesWhileAllLast(ofSeconds(3));
+    assertFalse(forced.isCurrent());
+  }
+
+  @Test
+  void aLeaseBesideOthersGetsNearlyAllOfItsMaximumAndNoMore() {
+    hold(5);
+    Lease limited =
+        await(swarm.node("b").lock("job").atMost(ofSeconds(600)).acquireAsync(ofSeconds(5)));
+    swarm.advance(ofSeconds(500));
+    assertTrue(limited.remaining().toSeconds() >= 88, limited.remaining()::toString);
+    swarm.advance(ofSeconds(98));
+    assertTrue(limited.isCurrent());
+    bytesWhileAllLast(ofSeconds(2));
+    assertFalse(limited.isCurrent());
+  }
+}
