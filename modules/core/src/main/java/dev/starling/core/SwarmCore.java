@@ -460,6 +460,7 @@ public final class SwarmCore implements Timed {
     protocols.settle(now);
     StoreMemory memory = overlay.memory();
     memoryWarning.update(now, memory);
+    memoryWarning.updateStarts(now, overlay.unretiredWarning());
     memoryWarning.updateWriters(now, overlay.staged().vector().size(), memory.limits());
   }
 

@@ -74,6 +74,7 @@ class SwarmCoreTest {
                     "packed_ranges",
                     "checksums",
                     "follows",
+                    "outlines",
                     "comms",
                     "batches",
                     "topics",

@@ -91,13 +91,19 @@ public record Delta<K, V>(List<Span> spans, List<Entry<K, V>> entries) {
    */
   public @Nullable VersionVector vectorAfter(VersionVector before) {
     VersionVector vector = before;
-    for (Span span : spans) {
+    int applied = 0;
+    for (int i = 0; i < spans.size(); i++) {
+      Span span = spans.get(i);
       if (vector.get(span.replica()) < span.after()) {
-        return null;
+        // An earlier span may close the gap.
+        vector = vector.withAll(spans.subList(applied, i));
+        applied = i;
+        if (vector.get(span.replica()) < span.after()) {
+          return null;
+        }
       }
-      vector = vector.with(span.replica(), span.upTo());
     }
-    return vector;
+    return vector.withAll(spans);
   }
 
   /** Returns a delta that contains one change. */

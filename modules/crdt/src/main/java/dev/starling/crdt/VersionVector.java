@@ -1,7 +1,9 @@
 package dev.starling.crdt;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -22,19 +24,21 @@ import java.util.TreeMap;
  * <p><b>Convergence.</b> {@link #join} is the maximum for each replica, with {@link #ALL} above
  * every counter. It is commutative, associative and idempotent.
  *
+ * <p><b>Cost.</b> Time and memory follow the number of nodes, and the entries in which two vectors
+ * differ. Vectors share the entries of earlier incarnations, and compare them by a 64-bit digest.
+ *
  * <p>Source: D. S. Parker et al., Detection of Mutual Inconsistency in Distributed Systems, 1983.
  */
 public final class VersionVector {
-  public static final VersionVector EMPTY = new VersionVector(new Replica[0], new long[0]);
+  public static final VersionVector EMPTY =
+      new VersionVector(new Replica[0], new long[0], new History[0], 0);
 
   /**
    * The counter of a retired incarnation: all of its changes are known. Above every other counter.
    */
   public static final long ALL = Long.MAX_VALUE;
 
-  /** Largest size at which linear search is faster than binary search. */
-  private static final int SMALL = 16;
-
+  /** The latest incarnation of each node, ascending by node. */
   private final Replica[] replicas;
 
   /**
@@ -43,12 +47,24 @@ public final class VersionVector {
    */
   private final long[] counters;
 
+  /** The other entries of the node at the same index. */
+  private final History[] earlier;
+
+  private final int size;
+
   /** 0 until it is known. */
   private volatile long digest;
 
-  private VersionVector(Replica[] replicas, long[] counters) {
+  private VersionVector(Replica[] replicas, long[] counters, History[] earlier, int size) {
     this.replicas = replicas;
     this.counters = counters;
+    this.earlier = earlier;
+    this.size = size;
+  }
+
+  private static VersionVector single(Replica latest, long counter, History before) {
+    return new VersionVector(
+        new Replica[] {latest}, new long[] {counter}, new History[] {before}, 1 + before.size);
   }
 
   /** Same as {@link #of(Map, Map)}, without retired incarnations. */
@@ -77,22 +93,15 @@ public final class VersionVector {
         given[size++] = entry.getKey();
       }
     }
-    Replica[] known = Arrays.copyOf(given, size);
-    Arrays.sort(known);
-    long[] sorted = new long[size];
-    Arrays.setAll(sorted, i -> counters.getOrDefault(known[i], 0L));
-    VersionVector result = new VersionVector(known, sorted);
-    if (retired.isEmpty()) {
-      return result;
+    Arrays.sort(given, 0, size);
+    Rows known = new Rows(0);
+    for (int i = 0; i < size; i++) {
+      known.add(given[i], counters.getOrDefault(given[i], 0L), History.NONE);
     }
-    Replica[] last =
-        retired.entrySet().stream()
-            .map(entry -> Replica.of(entry.getKey(), entry.getValue()))
-            .sorted()
-            .toArray(Replica[]::new);
-    long[] all = new long[last.length];
-    Arrays.fill(all, ALL);
-    return result.join(new VersionVector(last, all));
+    Rows ended = new Rows(retired.size());
+    new TreeMap<String, Long>(retired)
+        .forEach((node, last) -> ended.add(Replica.of(node, last), ALL, History.NONE));
+    return known.toVector().join(ended.toVector());
   }
 
   /**
@@ -100,19 +109,17 @@ public final class VersionVector {
    * for it, {@link #ALL} if it is retired.
    */
   public long get(Replica replica) {
-    int index = indexOf(replica);
-    return index >= 0 ? counters[index] : counterOfAbsent(-index - 1, replica);
-  }
-
-  /**
-   * Returns whether {@code replica}, which has no entry, is retired.
-   *
-   * @param index of the first entry after {@code replica}
-   */
-  private boolean isRetiredAt(int index, Replica replica) {
-    return index < replicas.length
-        && counters[index] == ALL
-        && replicas[index].node().equals(replica.node());
+    int index = indexOf(replica.node());
+    if (index < 0) {
+      return 0;
+    }
+    long latest = replicas[index].incarnation();
+    if (replica.incarnation() > latest) {
+      return 0;
+    }
+    return replica.incarnation() == latest || counters[index] == ALL
+        ? counters[index]
+        : earlier[index].get(replica.incarnation());
   }
 
   public boolean contains(Dot dot) {
@@ -128,7 +135,7 @@ public final class VersionVector {
    * node.
    */
   public int size() {
-    return replicas.length;
+    return size;
   }
 
   public boolean isEmpty() {
@@ -144,90 +151,125 @@ public final class VersionVector {
     if (counter == ALL) {
       throw new IllegalArgumentException("the counter of " + replica + " must be below " + ALL);
     }
-    int index = indexOf(replica);
-    if (index >= 0) {
-      if (counters[index] >= counter) {
-        return this;
-      }
-      long[] raised = Arrays.copyOf(counters, counters.length);
-      raised[index] = counter;
-      return new VersionVector(replicas, raised);
-    }
-    int at = -index - 1;
-    if (counter <= 0 || isRetiredAt(at, replica)) {
+    int index = indexOf(replica.node());
+    if (index < 0 || !replicas[index].equals(replica)) {
+      return counter <= get(replica) ? this : join(single(replica, counter, History.NONE));
+    } else if (counters[index] >= counter) {
       return this;
     }
-    Replica[] more = Arrays.copyOf(replicas, replicas.length + 1);
-    System.arraycopy(replicas, at, more, at + 1, replicas.length - at);
-    more[at] = replica;
-    long[] moreCounters = Arrays.copyOf(counters, counters.length + 1);
-    System.arraycopy(counters, at, moreCounters, at + 1, counters.length - at);
-    moreCounters[at] = counter;
-    return new VersionVector(more, moreCounters);
+    long[] raised = counters.clone();
+    raised[index] = counter;
+    return new VersionVector(replicas, raised, earlier, size);
+  }
+
+  /** Same as {@link #with} for the end of each span, without a vector for each step. */
+  public VersionVector withAll(List<Delta.Span> spans) {
+    long[] raised = counters;
+    List<VersionVector> others = null;
+    for (Delta.Span span : spans) {
+      int index = indexOf(span.replica().node());
+      if (index >= 0 && replicas[index].equals(span.replica())) {
+        if (raised[index] < span.upTo()) {
+          raised = raised == counters ? counters.clone() : raised;
+          raised[index] = span.upTo();
+        }
+      } else if (get(span.replica()) < span.upTo()) {
+        others = others == null ? new ArrayList<>() : others;
+        others.add(single(span.replica(), span.upTo(), History.NONE));
+      }
+    }
+    VersionVector result =
+        raised == counters ? this : new VersionVector(replicas, raised, earlier, size);
+    return others == null ? result : result.join(joinAll(others));
   }
 
   /** Retires all incarnations of {@code node} up to and including {@code through}. */
   public VersionVector withRetired(String node, long through) {
-    Replica last = Replica.of(node, through);
-    return get(last) == ALL
-        ? this
-        : join(new VersionVector(new Replica[] {last}, new long[] {ALL}));
+    return join(single(Replica.of(node, through), ALL, History.NONE));
   }
 
   /** Returns a vector without the entry of {@code replica}. Has no effect on a retired replica. */
   public VersionVector without(Replica replica) {
-    int index = indexOf(replica);
-    return index < 0 || counters[index] == ALL ? this : withoutAt(index);
+    long counter = get(replica);
+    return counter == 0 || counter == ALL
+        ? this
+        : withoutEntry(replica.node(), replica.incarnation());
   }
 
   /** Returns a vector in which no incarnation of {@code node} is retired. */
   public VersionVector withoutRetired(String node) {
-    int index = firstOf(node);
-    boolean found = isUpTo(index, node, Long.MAX_VALUE) && counters[index] == ALL;
-    return found ? withoutAt(index) : this;
+    History oldest = historyOf(node).oldest;
+    return oldest.counter == ALL ? withoutEntry(node, oldest.incarnation) : this;
   }
 
-  private VersionVector withoutAt(int index) {
-    Replica[] others = new Replica[replicas.length - 1];
-    System.arraycopy(replicas, 0, others, 0, index);
-    System.arraycopy(replicas, index + 1, others, index, others.length - index);
-    long[] theirCounters = new long[others.length];
-    System.arraycopy(counters, 0, theirCounters, 0, index);
-    System.arraycopy(counters, index + 1, theirCounters, index, others.length - index);
-    return new VersionVector(others, theirCounters);
+  private VersionVector withoutEntry(String node, long incarnation) {
+    Rows rows = new Rows(replicas.length);
+    for (int i = 0; i < replicas.length; i++) {
+      if (replicas[i].node().equals(node)) {
+        rows.add(replicas[i], history(i).without(incarnation));
+      } else {
+        rows.copy(this, i);
+      }
+    }
+    return rows.toVector();
+  }
+
+  /** Returns a vector for each node with only its entries, ascending by node. A copy. */
+  public Map<String, VersionVector> byNode() {
+    Map<String, VersionVector> parts = new LinkedHashMap<>();
+    for (int i = 0; i < replicas.length; i++) {
+      parts.put(replicas[i].node(), single(replicas[i], counters[i], earlier[i]));
+    }
+    return parts;
+  }
+
+  /**
+   * Returns a vector with at most {@code count} entries of each node: those of its oldest
+   * incarnations.
+   */
+  public VersionVector oldest(int count) {
+    Rows rows = new Rows(replicas.length);
+    for (int i = 0; i < replicas.length && count > 0; i++) {
+      rows.add(replicas[i], history(i).first(count));
+    }
+    return rows.toVector();
   }
 
   /** Returns the last retired incarnation of each node that has one. A copy, ascending by node. */
   public Map<String, Long> retired() {
     Map<String, Long> retired = new TreeMap<>();
     for (int i = 0; i < replicas.length; i++) {
-      if (counters[i] == ALL) {
-        retired.put(replicas[i].node(), replicas[i].incarnation());
+      if (hasRetired(i)) {
+        retired.put(replicas[i].node(), oldestIncarnation(i));
       }
     }
     return retired;
   }
 
-  /** Returns the latest incarnation of a node that has an entry, retired ones included. */
-  public OptionalLong latestIncarnation(String node) {
-    int index = Arrays.binarySearch(replicas, Replica.of(node, Long.MAX_VALUE));
-    int last = index >= 0 ? index : -index - 2;
-    return last >= 0 && replicas[last].node().equals(node)
-        ? OptionalLong.of(replicas[last].incarnation())
-        : OptionalLong.empty();
+  private boolean hasRetired(int index) {
+    return counters[index] == ALL || earlier[index].oldest.counter == ALL;
   }
 
-  /** Returns the index of the first entry of a node, or the index at which it would be inserted. */
-  private int firstOf(String node) {
-    int index = Arrays.binarySearch(replicas, Replica.of(node, Long.MIN_VALUE));
-    return index >= 0 ? index : -index - 1;
+  private long oldestIncarnation(int index) {
+    return earlier[index].isEmpty()
+        ? replicas[index].incarnation()
+        : earlier[index].oldest.incarnation;
+  }
+
+  /** Returns the latest incarnation of a node that has an entry, retired ones included. */
+  public OptionalLong latestIncarnation(String node) {
+    int index = indexOf(node);
+    return index < 0 ? OptionalLong.empty() : OptionalLong.of(replicas[index].incarnation());
   }
 
   /** Returns whether every incarnation that is retired in {@code that} is also retired here. */
   public boolean coversRetired(VersionVector that) {
     for (int i = 0; i < that.replicas.length; i++) {
-      if (that.counters[i] == ALL && get(that.replicas[i]) != ALL) {
-        return false;
+      if (that.hasRetired(i)) {
+        int ours = indexOf(that.replicas[i].node(), i);
+        if (ours < 0 || !hasRetired(ours) || oldestIncarnation(ours) < that.oldestIncarnation(i)) {
+          return false;
+        }
       }
     }
     return true;
@@ -238,28 +280,14 @@ public final class VersionVector {
    * and including {@code through}. Ignores the counters of incarnations that are retired here.
    */
   public boolean isSameUpTo(VersionVector that, String node, long through) {
-    Replica last = Replica.of(node, through);
-    if (that.get(last) == ALL && get(last) != ALL) {
-      return false;
+    History ours = historyOf(node);
+    History theirs = that.historyOf(node);
+    if (ours.get(through) == ALL || theirs.get(through) == ALL) {
+      return ours.get(through) == ALL;
     }
-    for (int i = firstOf(node); isUpTo(i, node, through); i++) {
-      if (counters[i] != ALL && counters[i] != that.get(replicas[i])) {
-        return false;
-      }
-    }
-    for (int i = that.firstOf(node); that.isUpTo(i, node, through); i++) {
-      long ours = get(that.replicas[i]);
-      if (ours != ALL && ours != that.counters[i]) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private boolean isUpTo(int index, String node, long through) {
-    return index < replicas.length
-        && replicas[index].node().equals(node)
-        && replicas[index].incarnation() <= through;
+    History onlyOurs = ours.upTo(through).latestBeyond(theirs);
+    return (onlyOurs.isEmpty() || onlyOurs.counter == ALL)
+        && theirs.upTo(through).latestBeyond(ours).isEmpty();
   }
 
   /**
@@ -273,55 +301,60 @@ public final class VersionVector {
     if (that.covers(this)) {
       return that;
     }
-    Replica[] all = new Replica[replicas.length + that.replicas.length];
-    long[] highest = new long[all.length];
-    int size = 0;
-    int ours = 0;
+    Rows rows = new Rows(Math.max(replicas.length, that.replicas.length));
     int theirs = 0;
-    while (ours < replicas.length || theirs < that.replicas.length) {
-      int order = order(ours, that, theirs);
-      long counter = order <= 0 ? counters[ours] : 0;
-      if (order >= 0) {
-        counter = Math.max(counter, that.counters[theirs]);
+    for (int i = 0; i < replicas.length; i++) {
+      while (theirs < that.replicas.length
+          && that.replicas[theirs].node().compareTo(replicas[i].node()) <= 0) {
+        rows.copy(that, theirs++);
       }
-      Replica replica = order <= 0 ? replicas[ours] : that.replicas[theirs];
-      while (counter == ALL && size > 0 && all[size - 1].node().equals(replica.node())) {
-        size--;
-      }
-      all[size] = replica;
-      highest[size++] = counter;
-      ours += order <= 0 ? 1 : 0;
-      theirs += order >= 0 ? 1 : 0;
+      rows.copy(this, i);
     }
-    return new VersionVector(Arrays.copyOf(all, size), Arrays.copyOf(highest, size));
+    while (theirs < that.replicas.length) {
+      rows.copy(that, theirs++);
+    }
+    return rows.toVector();
   }
 
-  /** Compares two entries by replica. An index past the end compares as greatest. */
-  private int order(int ours, VersionVector that, int theirs) {
-    if (ours == replicas.length) {
-      return 1;
+  /** Returns the {@link #join} of any number of vectors. */
+  public static VersionVector joinAll(List<VersionVector> vectors) {
+    if (vectors.size() <= 1) {
+      return vectors.isEmpty() ? EMPTY : vectors.get(0);
     }
-    if (theirs == that.replicas.length) {
-      return -1;
-    }
-    return replicas[ours].compareTo(that.replicas[theirs]);
+    int half = vectors.size() / 2;
+    return joinAll(vectors.subList(0, half)).join(joinAll(vectors.subList(half, vectors.size())));
   }
 
   /** Returns whether this vector knows every change that {@code that} knows. */
   public boolean covers(VersionVector that) {
-    // Vectors share their counters only if they have equal replicas, too.
+    // Vectors share their counters only if all their entries are equal.
     if (counters == that.counters) {
       return true;
     }
-    for (int i = 0, ours = 0; i < that.replicas.length; i++) {
-      Replica replica = that.replicas[i];
-      ours = nextFrom(ours, replica);
-      long known = isAt(ours, replica) ? counters[ours++] : counterOfAbsent(ours, replica);
-      if (known < that.counters[i]) {
+    for (int i = 0, ours = -1; i < that.replicas.length; i++) {
+      ours = indexOf(that.replicas[i].node(), ours + 1);
+      if (ours < 0) {
+        return false;
+      }
+      boolean lacks =
+          that.isSettledIn(i, this, ours)
+              ? counters[ours] < that.counters[i]
+              : !that.history(i).latestBeyond(history(ours)).isEmpty();
+      if (lacks) {
         return false;
       }
     }
     return true;
+  }
+
+  /**
+   * Returns whether a node can exceed {@code that} only in the counter of their common latest
+   * incarnation.
+   */
+  private boolean isSettledIn(int index, VersionVector that, int theirs) {
+    return theirs >= 0
+        && replicas[index].incarnation() == that.replicas[theirs].incarnation()
+        && (earlier[index].isEmpty() || earlier[index].isSame(that.earlier[theirs]));
   }
 
   /** Receives the changes of one replica that one vector knows and another does not. */
@@ -335,14 +368,17 @@ public final class VersionVector {
    * that}, ascending. Skips replicas that are retired here; for those see {@link #coversRetired}.
    */
   public void forEachNewerThan(VersionVector that, NewerChanges action) {
-    for (int i = 0, theirs = 0; i < replicas.length; i++) {
-      theirs = that.nextFrom(theirs, replicas[i]);
-      long known =
-          that.isAt(theirs, replicas[i])
-              ? that.counters[theirs++]
-              : that.counterOfAbsent(theirs, replicas[i]);
-      if (known < counters[i] && counters[i] != ALL) {
-        action.accept(replicas[i], known, counters[i]);
+    for (int i = 0, theirs = -1; i < replicas.length; i++) {
+      theirs = that.indexOf(replicas[i].node(), theirs + 1);
+      if (!isSettledIn(i, that, theirs)) {
+        History known = that.history(theirs);
+        for (History entry : history(i).beyond(known)) {
+          if (entry.counter != ALL) {
+            action.accept(sibling(replicas[i], entry), known.get(entry.incarnation), entry.counter);
+          }
+        }
+      } else if (that.counters[theirs] < counters[i] && counters[i] != ALL) {
+        action.accept(replicas[i], that.counters[theirs], counters[i]);
       }
     }
   }
@@ -352,41 +388,18 @@ public final class VersionVector {
    * they give the join of both vectors.
    */
   public VersionVector newerThan(VersionVector that) {
-    Replica[] more = new Replica[replicas.length];
-    long[] moreCounters = new long[replicas.length];
-    int size = 0;
-    for (int i = 0, theirs = 0; i < replicas.length; i++) {
-      theirs = that.nextFrom(theirs, replicas[i]);
-      long known =
-          that.isAt(theirs, replicas[i])
-              ? that.counters[theirs++]
-              : that.counterOfAbsent(theirs, replicas[i]);
-      if (known < counters[i]) {
-        more[size] = replicas[i];
-        moreCounters[size++] = counters[i];
+    Rows rows = new Rows(0);
+    for (int i = 0, theirs = -1; i < replicas.length; i++) {
+      theirs = that.indexOf(replicas[i].node(), theirs + 1);
+      if (theirs < 0) {
+        rows.copy(this, i);
+      } else if (!isSettledIn(i, that, theirs)) {
+        rows.add(replicas[i], History.NONE.plusAll(history(i).beyond(that.history(theirs))));
+      } else if (that.counters[theirs] < counters[i]) {
+        rows.add(replicas[i], counters[i], History.NONE);
       }
     }
-    return new VersionVector(Arrays.copyOf(more, size), Arrays.copyOf(moreCounters, size));
-  }
-
-  /**
-   * Returns the first index, from {@code index} on, whose replica is not less than {@code replica}.
-   */
-  private int nextFrom(int index, Replica replica) {
-    int next = index;
-    while (next < replicas.length && replicas[next].compareTo(replica) < 0) {
-      next++;
-    }
-    return next;
-  }
-
-  private boolean isAt(int index, Replica replica) {
-    return index < replicas.length && replicas[index].equals(replica);
-  }
-
-  /** Returns the counter of a replica without an entry, given the index of the next entry. */
-  private long counterOfAbsent(int index, Replica replica) {
-    return isRetiredAt(index, replica) ? ALL : 0;
+    return rows.toVector();
   }
 
   /**
@@ -394,20 +407,28 @@ public final class VersionVector {
    * memory.
    */
   public VersionVector sharing(VersionVector that) {
-    if (Arrays.equals(replicas, that.replicas)) {
+    if (differsOnlyInCounters(that)) {
       return Arrays.equals(counters, that.counters)
           ? that
-          : new VersionVector(that.replicas, counters);
+          : new VersionVector(that.replicas, counters, that.earlier, size);
     }
-    Replica[] shared = replicas.clone();
-    int theirs = 0;
-    for (int i = 0; i < shared.length; i++) {
-      theirs = that.nextFrom(theirs, shared[i]);
-      if (that.isAt(theirs, shared[i])) {
-        shared[i] = that.replicas[theirs++];
+    Replica[] latest = replicas.clone();
+    History[] shared = earlier.clone();
+    for (int i = 0, theirs = -1; i < latest.length; i++) {
+      theirs = that.indexOf(latest[i].node(), theirs + 1);
+      if (theirs >= 0) {
+        latest[i] = latest[i].equals(that.replicas[theirs]) ? that.replicas[theirs] : latest[i];
+        shared[i] = shared[i].sharing(that.earlier[theirs]);
       }
     }
-    return new VersionVector(shared, counters);
+    return new VersionVector(latest, counters, shared, size);
+  }
+
+  private boolean differsOnlyInCounters(VersionVector that) {
+    return size == that.size
+        && Arrays.equals(replicas, that.replicas)
+        && (earlier == that.earlier
+            || Arrays.equals(earlier, that.earlier, (a, b) -> Long.compare(a.digest, b.digest)));
   }
 
   /**
@@ -418,7 +439,7 @@ public final class VersionVector {
     long sum = digest;
     if (sum == 0) {
       for (int i = 0; i < replicas.length; i++) {
-        sum += Digests.finish(Digests.step(replicas[i].digest(), counters[i]));
+        sum += History.digestOf(replicas[i], counters[i]) + earlier[i].digest;
       }
       digest = sum;
     }
@@ -428,24 +449,46 @@ public final class VersionVector {
   /** Returns the counters of all replicas that are not {@link #retired}. A copy, ascending. */
   public Map<Replica, Long> toMap() {
     Map<Replica, Long> map = new LinkedHashMap<>();
-    for (int i = 0; i < replicas.length; i++) {
-      if (counters[i] != ALL) {
-        map.put(replicas[i], counters[i]);
-      }
-    }
+    forEachNewerThan(EMPTY, (replica, none, counter) -> map.put(replica, counter));
     return map;
   }
 
-  /** Returns the index of {@code replica}, or (-(insertion point) - 1) if it has no entry. */
-  private int indexOf(Replica replica) {
-    if (replicas.length <= SMALL) {
-      for (int i = 0; i < replicas.length; i++) {
-        if (replicas[i].equals(replica)) {
-          return i;
-        }
+  /** Returns the index of a node; -1 if it has no entry. */
+  private int indexOf(String node) {
+    int low = 0;
+    int high = replicas.length - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      int order = replicas[middle].node().compareTo(node);
+      if (order == 0) {
+        return middle;
+      } else if (order < 0) {
+        low = middle + 1;
+      } else {
+        high = middle - 1;
       }
     }
-    return Arrays.binarySearch(replicas, replica);
+    return -1;
+  }
+
+  private int indexOf(String node, int likely) {
+    return likely < replicas.length && replicas[likely].node().equals(node)
+        ? likely
+        : indexOf(node);
+  }
+
+  /** Returns all entries of the node at an index; none for -1. */
+  private History history(int index) {
+    return index < 0 ? History.NONE : earlier[index].plus(replicas[index], counters[index]);
+  }
+
+  private History historyOf(String node) {
+    return history(indexOf(node));
+  }
+
+  /** Returns the replica of an entry, given any replica of its node. */
+  private static Replica sibling(Replica any, History entry) {
+    return any.incarnation() == entry.incarnation ? any : Replica.of(any.node(), entry.incarnation);
   }
 
   @Override
@@ -453,17 +496,74 @@ public final class VersionVector {
     return this == other
         || (other instanceof VersionVector that
             && Arrays.equals(counters, that.counters)
-            && Arrays.equals(replicas, that.replicas));
+            && differsOnlyInCounters(that));
   }
 
   @Override
   public int hashCode() {
-    return 31 * Arrays.hashCode(replicas) + Arrays.hashCode(counters);
+    return Long.hashCode(digest());
   }
 
   @Override
   public String toString() {
     Map<String, Long> retired = retired();
     return retired.isEmpty() ? toMap().toString() : toMap() + ", all up to " + retired;
+  }
+
+  /** Collects the entries of a new vector, ascending by node. Those of the same node are joined. */
+  private static final class Rows {
+    private Replica[] replicas;
+    private long[] counters;
+    private History[] earlier;
+    private int nodes;
+    private int size;
+
+    Rows(int expected) {
+      replicas = new Replica[expected];
+      counters = new long[expected];
+      earlier = new History[expected];
+    }
+
+    void copy(VersionVector from, int index) {
+      add(from.replicas[index], from.counters[index], from.earlier[index]);
+    }
+
+    void add(Replica any, History entries) {
+      if (!entries.isEmpty()) {
+        add(sibling(any, entries), entries.counter, entries.earlier);
+      }
+    }
+
+    void add(Replica latest, long counter, History before) {
+      int last = nodes - 1;
+      if (last < 0 || !replicas[last].node().equals(latest.node())) {
+        resize(nodes == replicas.length ? 2 * nodes + 1 : replicas.length);
+        replicas[nodes] = latest;
+        counters[nodes] = counter;
+        earlier[nodes++] = before;
+        size += 1 + before.size;
+      } else if (replicas[last].equals(latest) && earlier[last].isSame(before)) {
+        counters[last] = Math.max(counters[last], counter);
+      } else {
+        nodes--;
+        size -= 1 + earlier[last].size;
+        add(
+            latest.incarnation() >= replicas[last].incarnation() ? latest : replicas[last],
+            before.plus(latest, counter).join(earlier[last].plus(replicas[last], counters[last])));
+      }
+    }
+
+    private void resize(int length) {
+      if (length != replicas.length) {
+        replicas = Arrays.copyOf(replicas, length);
+        counters = Arrays.copyOf(counters, length);
+        earlier = Arrays.copyOf(earlier, length);
+      }
+    }
+
+    VersionVector toVector() {
+      resize(nodes);
+      return new VersionVector(replicas, counters, earlier, size);
+    }
   }
 }

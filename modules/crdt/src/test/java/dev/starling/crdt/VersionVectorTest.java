@@ -153,7 +153,37 @@ class VersionVectorTest {
           one.vector().equals(other.vector()));
       assertEquals(one.vector(), VersionVector.of(one.vector().toMap(), one.vector().retired()));
       checkBeyond(one, other);
+      checkParts(one.vector(), other.vector());
       checkSame(one, other, NODES.get(random.nextInt(NODES.size())), random.nextInt(INCARNATIONS));
+    }
+  }
+
+  private static void checkParts(VersionVector one, VersionVector other) {
+    assertEquals(one.toMap().size() + one.retired().size(), one.size());
+    assertEquals(one.toString(), one.sharing(other).toString());
+    assertEquals(one, VersionVector.joinAll(List.copyOf(one.byNode().values())));
+    List<Delta.Span> spans = new ArrayList<>();
+    other.toMap().forEach((replica, counter) -> spans.add(new Delta.Span(replica, 0, counter)));
+    assertEquals(one.join(VersionVector.of(other.toMap())), one.withAll(spans));
+    for (Replica replica : universe()) {
+      Map<Replica, Long> rest = one.toMap();
+      rest.remove(replica);
+      assertEquals(VersionVector.of(rest, one.retired()), one.without(replica));
+    }
+  }
+
+  @Test
+  void findsEachEntryOfALongHistory() {
+    VersionVector vector = VersionVector.EMPTY.withRetired("a", 0);
+    for (int start = 1; start <= 1_000; start++) {
+      vector = vector.with(Replica.of("a", 2L * start), start);
+    }
+    for (int start = 1; start <= 1_000; start++) {
+      assertEquals(start, vector.get(Replica.of("a", 2L * start)));
+      assertEquals(0, vector.get(Replica.of("a", 2L * start - 1)));
+      assertEquals(OptionalLong.of(2L * start), vector.oldest(start + 1).latestIncarnation("a"));
+      VersionVector raised = vector.with(Replica.of("a", 2L * start), 5_000).sharing(vector);
+      assertEquals(Map.of(Replica.of("a", 2L * start), 5_000L), raised.newerThan(vector).toMap());
     }
   }
 

@@ -100,8 +100,8 @@ enum PlantedBug implements LongFunction<@Nullable String> {
           "started ? MIN_ROUND_NANOS - (now"),
       new Patch(
           "overlay/retirement/IncarnationRetirement",
-          "!isDue(now, replica, counter, peers, complete)",
-          "false")),
+          "open.subList(0, retired).clear();",
+          "open.forEach(hold -> due.put(node.getKey(), hold.last.incarnation()));")),
 
   /** A local write is acknowledged before it is on disk. */
   ACKNOWLEDGED_BEFORE_STORED(

@@ -35,6 +35,11 @@ public enum Feature {
    */
   FOLLOWS,
 
+  /**
+   * Exchanges long version vectors as {@linkplain OverlayMessage.Abridged differences}, and marks
+   * {@linkplain OverlayMessage.State#unadoptable unadoptable} retirements.
+   */
+  OUTLINES,
   /** Receives and relays messages of users. */
   COMMS,
   /** Reads several {@linkplain CommsMessage.Critical critical messages} in one. */

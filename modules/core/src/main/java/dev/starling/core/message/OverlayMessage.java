@@ -60,6 +60,10 @@ public sealed interface OverlayMessage extends Message {
     default void handle(Follow follow) {}
 
     default void handle(Supplier supplier) {}
+
+    default void handle(Outline outline) {}
+
+    default void handle(Abridged abridged) {}
   }
 
   /**
@@ -72,6 +76,7 @@ public sealed interface OverlayMessage extends Message {
    *     confirmed time of the swarm
    * @param survey the number in the {@link StateRequest} that this answers; 0 for none
    * @param copy how much the answer to a survey proves
+   * @param unadoptable whether the sender may have retired more changes than it has reported before
    */
   record State(
       boolean full,
@@ -79,8 +84,20 @@ public sealed interface OverlayMessage extends Message {
       long digest,
       long clockMillis,
       long survey,
-      Completeness copy)
+      Completeness copy,
+      boolean unadoptable)
       implements OverlayMessage {
+    /** Creates a state whose retirements may be adopted. */
+    public State(
+        boolean full,
+        VersionVector vector,
+        long digest,
+        long clockMillis,
+        long survey,
+        Completeness copy) {
+      this(full, vector, digest, clockMillis, survey, copy, false);
+    }
+
     /** Creates a state that answers no survey. */
     public State(boolean full, VersionVector vector, long digest, long clockMillis) {
       this(full, vector, digest, clockMillis, 0, Completeness.PARTIAL);
@@ -123,6 +140,77 @@ public sealed interface OverlayMessage extends Message {
     @Override
     public @Nullable Right right() {
       return null;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /**
+   * Requests the complete {@link State}, without the parts of its vector that the sender has.
+   *
+   * @param groups the digests of the entries of groups of names
+   * @param beginnings the digests of the oldest entries of single names
+   */
+  record Outline(List<Long> groups, List<Long> beginnings) implements OverlayMessage {
+    public static final int MAX_DIGESTS = 65_536;
+
+    public Outline {
+      groups = List.copyOf(groups);
+      beginnings = List.copyOf(beginnings);
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.range("groups", groups.size(), 0, MAX_DIGESTS);
+      check.range("beginnings", beginnings.size(), 0, MAX_DIGESTS);
+    }
+
+    @Override
+    public Feature feature() {
+      return Feature.OUTLINES;
+    }
+
+    @Override
+    public @Nullable Right right() {
+      return null;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /**
+   * A {@link State}, {@link Fetch}, {@link Range} or {@link News} with short forms of its vectors.
+   *
+   * @param message the message with empty vectors
+   * @param vectors one for each of those, in their order
+   */
+  record Abridged(OverlayMessage message, List<VectorPatch> vectors) implements OverlayMessage {
+    public Abridged {
+      vectors = List.copyOf(vectors);
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      message.check(check);
+      int expected = message instanceof Fetch fetch ? fetch.held().size() : 1;
+      check.range("vectors", vectors.size(), expected, expected);
+      vectors.forEach(patch -> check.vector(patch.news()));
+    }
+
+    @Override
+    public Feature feature() {
+      return Feature.OUTLINES;
+    }
+
+    @Override
+    public @Nullable Right right() {
+      return message.right();
     }
 
     @Override
@@ -245,7 +333,8 @@ public sealed interface OverlayMessage extends Message {
 
   /**
    * The changes with that number depend on others that are missing. {@code vector} says which ones
-   * were applied.
+   * were applied. For a receiver with {@link Feature#OUTLINES}, a long one has only the news since
+   * the last state.
    */
   record Nack(long number, VersionVector vector) implements OverlayMessage {
     @Override

@@ -4,6 +4,7 @@ import dev.starling.core.api.OverlayMemory;
 import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
+import org.jspecify.annotations.Nullable;
 
 /** Shows a problem while the shared state has hardly any memory left. */
 public final class MemoryWarning {
@@ -26,7 +27,11 @@ public final class MemoryWarning {
   private static final int MIN_WRITERS = 20_000;
   private static final int MAX_WRITERS = 250_000;
 
+  private static final Problems.Cause UNRETIRED =
+      new Problems.Cause(Problem.Kind.STATE, "unretired-starts");
+
   private final Problems problems;
+  private @Nullable String startsWarning;
   private boolean manyWriters;
   private Level level = Level.ENOUGH;
 
@@ -84,7 +89,17 @@ public final class MemoryWarning {
             + " node names have written shared data, and each stays in its history; writes become"
             + " slower, and nodes cannot join once the history exceeds one message; reuse names,"
             + " or move the data to a new swarm with \"starling restore --values-only\". Each restart"
-            + " counts as a name, too, for as long as no node is connected to all members");
+            + " counts as a name, too, until it is retired");
+  }
+
+  /** Shows a problem while there is a warning about old incarnations. */
+  public void updateStarts(Now now, @Nullable String warning) {
+    if (warning != null && !warning.equals(startsWarning)) {
+      problems.report(now.epochMillis(), UNRETIRED, WRITERS, warning);
+    } else if (warning == null && startsWarning != null) {
+      problems.solved(UNRETIRED, WRITERS);
+    }
+    startsWarning = warning;
   }
 
   private Level level(StoreMemory memory) {

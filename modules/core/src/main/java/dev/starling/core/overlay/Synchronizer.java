@@ -15,6 +15,7 @@ import dev.starling.core.overlay.repair.MissingChanges;
 import dev.starling.core.overlay.repair.OverdueChanges;
 import dev.starling.core.overlay.repair.ReceivedSummaries;
 import dev.starling.core.overlay.repair.Suppliers;
+import dev.starling.core.overlay.repair.VectorExchange;
 import dev.starling.core.overlay.repair.VectorSender;
 import dev.starling.core.overlay.retirement.Incarnations;
 import dev.starling.core.overlay.sending.AckSender;
@@ -48,6 +49,7 @@ final class Synchronizer {
   private final Feed feed;
   private final DeltaSender deltas;
   private final AckSender acks;
+  private final VectorExchange exchange;
   private final VectorSender vectors;
   private final ReceivedSummaries summaries = new ReceivedSummaries();
   private final SnapshotTransfer transfer;
@@ -82,8 +84,10 @@ final class Synchronizer {
     this.feed = new Feed(replica, peers, fanout, snapshots, output);
     this.deltas = feed.deltas();
     this.acks = new AckSender(output, syncNanos);
-    this.vectors = new VectorSender(config, replica, peers, deltas, fanout, output, members);
-    this.transfer = new SnapshotTransfer(replica, random, output, members, vectors::send);
+    this.exchange = new VectorExchange(replica, output, members);
+    this.vectors =
+        new VectorSender(config, replica, peers, deltas, fanout, exchange, output, members);
+    this.transfer = new SnapshotTransfer(replica, random, exchange::send, members, vectors::send);
     this.followed = new FollowedWriters(replica, fanout, transfer, output, members);
     this.missing = new MissingChanges(replica, fanout, vectors, followed, transfer);
     this.overdue = new OverdueChanges(replica, vectors, transfer, output);
@@ -106,7 +110,7 @@ final class Synchronizer {
     if (!lives.isEmpty()) {
       output.send(node, new OverlayMessage.RemainingLives(lives));
     }
-    vectors.handleConnected(now, node);
+    vectors.handleConnected(now, peer);
     suppliers.review(now);
   }
 
@@ -167,6 +171,13 @@ final class Synchronizer {
 
   // Messages
 
+  /** See {@link VectorExchange#restore}. Each received message passes this first. */
+  @Nullable OverlayMessage restore(String from, OverlayMessage message) {
+    OverlayMessage whole = exchange.restore(from, message);
+    contradictions += whole == null ? 1 : 0;
+    return whole;
+  }
+
   void handleMessage(Now now, String from, OverlayMessage message) {
     SyncPeer peer = peers.get(from);
     if (peer == null) {
@@ -218,10 +229,15 @@ final class Synchronizer {
       if (request.survey() != 0) {
         replica.sync();
       }
-      vectors.answer(now, peer.node(), request);
+      vectors.answer(now, peer, request);
       if (peer.isLeafLink()) {
         deltas.repair(now, peer);
       }
+    }
+
+    @Override
+    public void handle(OverlayMessage.Outline outline) {
+      vectors.handleOutline(now, peer, outline);
     }
 
     @Override
@@ -321,7 +337,8 @@ final class Synchronizer {
 
   /** See {@link TacticalOverlay#poll}. */
   @Nullable OverlayMessage poll(Now now, String node, int maxBytes) {
-    return feed.poll(now, peers.get(node), maxBytes);
+    OverlayMessage message = feed.poll(now, peers.get(node), maxBytes);
+    return message == null ? null : exchange.abridge(node, message);
   }
 
   /** See {@link DeltaSender#hurryOwnWrites}. */
@@ -375,7 +392,7 @@ final class Synchronizer {
     boolean casual = changes.casual() && peers.allAskToSync() && peers.hasDataOf(peer.node());
     if (!replica.receive(now, delta, casual)) {
       nacks++;
-      output.send(peer.node(), new OverlayMessage.Nack(changes.number(), replica.vector()));
+      exchange.send(peer.node(), new OverlayMessage.Nack(changes.number(), replica.vector()));
       return;
     }
     boolean unique = changes.more() && isOwnAndNew(peer, delta, before);
@@ -425,12 +442,14 @@ final class Synchronizer {
     VersionVector heardBefore = peer.theirVector();
     boolean isFirst = !peer.isKnown();
     peer.reported(now, theirs, state.full());
+    vectors.open(now, peer);
     if (!isFirst && mayWrite) {
-      incarnations.adopt(now, heardBefore, theirs);
+      incarnations.adopt(now, peer, heardBefore, state);
     }
     snapshots.handleState(peer);
     checkDigest(peer, state);
     deltas.handleState(now, peer, isFirst, snapshots.isRunning(peer));
+    peer.share(replica.vector());
     if (mayWrite) {
       missing.handleState(now, peer);
       if (peer.isLeafLink()) {
@@ -490,6 +509,11 @@ final class Synchronizer {
 
   // Retiring old incarnations
 
+  /** See {@link Incarnations#warning}. */
+  @Nullable String unretiredWarning() {
+    return incarnations.warning();
+  }
+
   boolean awaitsConfirmations() {
     return incarnations.awaitsConfirmations();
   }
@@ -517,6 +541,7 @@ final class Synchronizer {
     if (peer == null) {
       return;
     }
+    vectors.handleLost(now, peer);
     transfer.abandon(now, from);
     missing.pullFrom(now, peer);
   }

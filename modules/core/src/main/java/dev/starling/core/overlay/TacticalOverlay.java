@@ -567,10 +567,20 @@ public final class TacticalOverlay implements Protocol {
     return synchronizer.awaitsConfirmations();
   }
 
+  /**
+   * Returns the text of a problem if very many old incarnations are not retired; otherwise null.
+   */
+  public @Nullable String unretiredWarning() {
+    return synchronizer.unretiredWarning();
+  }
+
   /** A message of a connected member. */
   public void handleMessage(Now now, String from, OverlayMessage message) {
-    synchronizer.handleMessage(now, from, message);
-    if (message instanceof OverlayMessage.State state) {
+    OverlayMessage whole = synchronizer.restore(from, message);
+    if (whole != null) {
+      synchronizer.handleMessage(now, from, whole);
+    }
+    if (whole instanceof OverlayMessage.State state) {
       copies.handleState(from, state);
     }
   }

@@ -3,12 +3,12 @@ package dev.starling.core.overlay.catchup;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.peer.OverlayMembers;
-import dev.starling.core.overlay.peer.OverlayOutput;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ public final class SnapshotTransfer {
 
   private final OverlayReplica replica;
   private final RandomGenerator random;
-  private final OverlayOutput output;
+  private final BiConsumer<String, OverlayMessage> output;
   private final OverlayMembers members;
   private final StateSender states;
 
@@ -75,7 +75,7 @@ public final class SnapshotTransfer {
   public SnapshotTransfer(
       OverlayReplica replica,
       RandomGenerator random,
-      OverlayOutput output,
+      BiConsumer<String, OverlayMessage> output,
       OverlayMembers members,
       StateSender states) {
     this.replica = replica;
@@ -139,7 +139,7 @@ public final class SnapshotTransfer {
       pull = current;
     }
     awaitRanges(now, from);
-    output.send(from, current.request());
+    output.accept(from, current.request());
   }
 
   private void awaitRanges(Now now, String from) {
@@ -193,10 +193,10 @@ public final class SnapshotTransfer {
 
   private void askForMore(SnapshotReceiver current) {
     if (!current.fetches) {
-      output.send(current.source, current.request());
+      output.accept(current.source, current.request());
     }
     for (var next = current.pollInspection(); next != null; next = current.pollInspection()) {
-      output.send(current.source, next);
+      output.accept(current.source, next);
     }
   }
 
@@ -223,7 +223,7 @@ public final class SnapshotTransfer {
   /** Lets the source stop sending, and drop its snapshot. */
   private void endFetch() {
     if (pull != null && pull.fetches && members.supports(pull.source, Feature.CHECKSUMS)) {
-      output.send(pull.source, new OverlayMessage.Fetch(pull.exchange(), List.of()));
+      output.accept(pull.source, new OverlayMessage.Fetch(pull.exchange(), List.of()));
     }
   }
 

@@ -133,6 +133,14 @@ public final class SyncPeer {
     }
   }
 
+  /** Lets its vectors share their memory with that of this node. */
+  public void share(VersionVector ours) {
+    theirVector = theirVector.sharing(ours);
+    confirmedVector = confirmedVector.sharing(ours);
+    expectedVector = expectedVector.sharing(ours);
+    firstVector = isLoadedInto(ours) ? VersionVector.EMPTY : firstVector.sharing(ours);
+  }
+
   /** It has rejected a delta, so it will get no more than this vector from the sent messages. */
   public void rejected(VersionVector vector) {
     expectedVector = vector;
@@ -158,20 +166,21 @@ public final class SyncPeer {
 
   /** The member has these changes, or is about to receive them. */
   public void expect(Delta<?, ?> delta, VersionVector ours) {
-    for (Delta.Span span : delta.spans()) {
-      expectedVector = expectedVector.with(span.replica(), span.upTo());
-    }
+    expectedVector = expectedVector.withAll(delta.spans());
     // Comparing a vector with itself takes no time, however long it is.
     if (expectedVector.equals(ours)) {
       expectedVector = ours;
     }
   }
 
+  /** The same for all changes of a vector. */
+  public void expect(VersionVector changes) {
+    expectedVector = changes.join(expectedVector);
+  }
+
   /** The member has these changes, and so all earlier ones of their replicas. */
   public void confirm(List<Delta.Span> spans) {
-    for (Delta.Span span : spans) {
-      confirmedVector = confirmedVector.with(span.replica(), span.upTo());
-    }
+    confirmedVector = confirmedVector.withAll(spans);
   }
 
   /** Returns what was sent to it before the last request to sync that it has answered. */

@@ -59,6 +59,9 @@ public final class VectorSender {
     /** Whether it has to be informed about incarnations that were retired here. */
     private boolean newsDue;
 
+    /** For each node, the last retired incarnation of which it is known to have all changes. */
+    private VersionVector adoptable = VersionVector.EMPTY;
+
     /** Whether the regular state is due, and leaves with the next ping. */
     private boolean awaitsPing;
 
@@ -72,6 +75,7 @@ public final class VectorSender {
   private final OverlayReplica replica;
   private final DeltaSender deltas;
   private final Fanout fanout;
+  private final VectorExchange exchange;
   private final SyncPeers peers;
   private final OverlayOutput output;
   private final OverlayMembers members;
@@ -96,10 +100,12 @@ public final class VectorSender {
       SyncPeers peers,
       DeltaSender deltas,
       Fanout fanout,
+      VectorExchange exchange,
       OverlayOutput output,
       OverlayMembers members) {
     this.deltas = deltas;
     this.fanout = fanout;
+    this.exchange = exchange;
     this.replica = replica;
     this.peers = peers;
     this.output = output;
@@ -108,18 +114,44 @@ public final class VectorSender {
     this.antiEntropyNanos = config.antiEntropyInterval().toNanos();
   }
 
-  public void handleConnected(Now now, String node) {
-    toldByNode.put(node, new Told());
-    send(now, node, true);
+  public void handleConnected(Now now, SyncPeer peer) {
+    toldByNode.put(peer.node(), new Told());
+    exchange.handleConnected(peer);
+    send(now, peer.node(), true);
     if (!started) {
       started = true;
       nextAntiEntropyNanos = now.nanos() + antiEntropyNanos;
     }
   }
 
+  /** Sends the first state if it has waited for the member. */
+  public void open(Now now, SyncPeer peer) {
+    if (exchange.isOpening(peer.node())) {
+      sendComplete(now, peer, 0);
+    }
+  }
+
+  public void handleOutline(Now now, SyncPeer peer, OverlayMessage.Outline outline) {
+    exchange.handleOutline(peer.node(), outline);
+    sendComplete(now, peer, 0);
+  }
+
+  /** A message of a member was unreadable. The first state may be waiting for it. */
+  public void handleLost(Now now, SyncPeer peer) {
+    exchange.handleLost(peer.node());
+    open(now, peer);
+  }
+
+  private void sendComplete(Now now, SyncPeer peer, long survey) {
+    List<OverlayMessage.StateRequest> deferred = exchange.open(peer.node());
+    send(now, peer.node(), true, survey);
+    deferred.forEach(request -> send(now, peer.node(), true, request.survey()));
+  }
+
   /** The member that is gone may have sent its last changes to only some of the others. */
   public void handleDisconnected(String node) {
     toldByNode.remove(node);
+    exchange.handleDisconnected(node);
     endQuiet();
   }
 
@@ -135,8 +167,9 @@ public final class VectorSender {
     return toldByNode.computeIfAbsent(peer.node(), node -> new Told());
   }
 
-  /** A member has to hear of incarnations that were retired here. */
-  public void announceRetirement(SyncPeer peer) {
+  /** A member has all changes of incarnations that were retired here, and has to hear of that. */
+  public void announceRetirement(SyncPeer peer, String node, long through) {
+    toldTo(peer).adoptable = toldTo(peer).adoptable.withRetired(node, through);
     toldTo(peer).newsDue = true;
   }
 
@@ -242,6 +275,13 @@ public final class VectorSender {
    */
   private void announce(Now now, SyncPeer peer) {
     Told told = toldTo(peer);
+    if (exchange.isOpening(peer.node())) {
+      told.stateDue = false;
+      if (exchange.countRound(peer.node())) {
+        open(now, peer);
+      }
+      return;
+    }
     if (peer.isLeafLink()) {
       // A summary would rarely match, since a leaf lags. Without changes, the news are as short.
       told.stateDue = false;
@@ -315,30 +355,38 @@ public final class VectorSender {
   }
 
   /** Answers a request for the complete vector. */
-  public void answer(Now now, String node, OverlayMessage.StateRequest request) {
-    send(now, node, true, request.survey());
+  public void answer(Now now, SyncPeer peer, OverlayMessage.StateRequest request) {
+    if (!exchange.defer(peer, request)) {
+      sendComplete(now, peer, request.survey());
+    }
   }
 
   private void send(Now now, String node, boolean full, long survey) {
     SyncPeer peer = peers.get(node);
-    if (peer == null) {
+    if (peer == null || exchange.isOpening(node)) {
       return;
     }
     VersionVector vector = replica.vector();
     Told told = toldTo(peer);
     VersionVector news = full ? vector : vector.newerThan(told.sentVector);
+    // Any other retirement may cover changes that this node has not reported, as after a merge.
+    boolean unadoptable = !peer.theirVector().join(told.adoptable).coversRetired(vector);
+    if (peer.theirVector().coversRetired(told.adoptable)) {
+      told.adoptable = VersionVector.EMPTY;
+    }
     told.sentVector = vector;
     told.announcedVector = vector;
     told.stateDue &= !full;
     told.newsDue = false;
-    output.send(
-        node,
+    exchange.sendState(
+        peer,
         new OverlayMessage.State(
             full,
             news,
             replica.store().digest(),
             replica.time().millisFor(now, members.isLeaf(node)),
             survey,
-            survey == 0 ? Completeness.PARTIAL : members.completeness(now)));
+            survey == 0 ? Completeness.PARTIAL : members.completeness(now),
+            unadoptable));
   }
 }

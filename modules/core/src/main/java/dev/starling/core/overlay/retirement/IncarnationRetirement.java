@@ -6,12 +6,15 @@ import dev.starling.core.port.Now;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /**
  * Decides which incarnations to retire, so that the version vector no longer needs a change counter
@@ -35,9 +38,18 @@ final class IncarnationRetirement {
   private static final long MAX_ROUND_NANOS = 600_000_000_000L;
   private static final int ROUNDS = 16;
 
-  /** The progress of one incarnation toward its retirement. */
+  /**
+   * Beyond so many holds of a node that await their first confirmation, a new one replaces the
+   * last.
+   */
+  private static final int MAX_UNCONFIRMED = 4;
+
+  /** The progress of an incarnation, and of all earlier ones of its node, toward retirement. */
   private static final class Hold {
-    final long counter;
+    final Replica last;
+
+    /** The entries of these incarnations. */
+    final VersionVector counters;
 
     /** Only states that members sent after this time count as the next confirmation. */
     long askedNanos;
@@ -46,8 +58,13 @@ final class IncarnationRetirement {
     boolean ripe;
     long heldNanos;
 
-    Hold(long counter, long askedNanos) {
-      this.counter = counter;
+    boolean isShownBy(VersionVector vector) {
+      return vector.isSameUpTo(counters, last.node(), last.incarnation());
+    }
+
+    Hold(Replica last, VersionVector counters, long askedNanos) {
+      this.last = last;
+      this.counters = counters;
       this.askedNanos = askedNanos;
     }
   }
@@ -55,23 +72,18 @@ final class IncarnationRetirement {
   private final OverlayMembers members;
   private final long retentionNanos;
   private final long roundNanos;
-  private final Map<Replica, Hold> holds = new HashMap<>();
+
+  /** The holds of each node, ascending. */
+  private final Map<String, List<Hold>> holds = new HashMap<>();
+
   private boolean started;
   private long roundSinceNanos;
   private long countedNanos;
   private boolean late;
   private boolean awaitsConfirmations;
 
-  /** The replicas that are checked in this round, ascending. */
-  private List<Replica> round = List.of();
-
-  /** How many replicas of this round are checked already. */
-  private int checked;
-
-  /**
-   * The node whose later incarnations are not retired in this round, because an earlier one is not.
-   */
-  private @Nullable String blocked;
+  /** The nodes that are still to be checked in this round, with their entries at its start. */
+  private final Queue<Map.Entry<String, VersionVector>> round = new ArrayDeque<>();
 
   IncarnationRetirement(Duration retention, OverlayMembers members) {
     this.members = members;
@@ -81,13 +93,13 @@ final class IncarnationRetirement {
 
   /**
    * Returns the nanoseconds until {@link #due} must be called; {@link Long#MAX_VALUE} if never,
-   * since only this process has written anything.
+   * since this is a leaf, or only this process has written anything.
    */
   long untilNextNanos(Now now, VersionVector vector, Replica self) {
-    if (vector.isEmpty() || (vector.size() == 1 && vector.get(self) > 0)) {
+    if (members.isLeaf() || vector.isEmpty() || (vector.size() == 1 && vector.get(self) > 0)) {
       return Long.MAX_VALUE;
     }
-    if (checked < round.size()) {
+    if (!round.isEmpty()) {
       return PAUSE_NANOS;
     }
     return started ? roundNanos - (now.nanos() - roundSinceNanos) : 0;
@@ -99,7 +111,7 @@ final class IncarnationRetirement {
    * @param self the current replica of this node
    */
   Map<String, Long> due(Now now, VersionVector vector, Replica self, Collection<SyncPeer> peers) {
-    if (checked >= round.size()) {
+    if (round.isEmpty()) {
       long untilNanos = untilNextNanos(now, vector, self);
       if (untilNanos > 0) {
         awaitsConfirmations &= untilNanos != Long.MAX_VALUE;
@@ -109,25 +121,32 @@ final class IncarnationRetirement {
     }
     Map<String, Long> due = new TreeMap<>();
     boolean complete = members.areMembersComplete(now);
+    Predicate<Hold> confirmed = hold -> complete && isConfirmed(hold, vector, peers);
     int most = Math.max(1, MAX_COMPARED / (1 + peers.size()));
-    for (int i = 0; i < most && checked < round.size(); i++) {
-      Replica replica = round.get(checked++);
-      long counter = vector.get(replica);
-      if (counter == 0 || counter == VersionVector.ALL) {
-        continue;
+    for (int checked = 0; checked < most && !round.isEmpty(); checked++) {
+      Map.Entry<String, VersionVector> node = round.remove();
+      List<Hold> open = holds.computeIfAbsent(node.getKey(), none -> new ArrayList<>());
+      open.removeIf(
+          hold ->
+              vector.get(hold.last) == VersionVector.ALL
+                  || !hold.isShownBy(vector)
+                  || !hasEnded(hold.last, vector, self));
+      checked += open.size();
+      int retired = 0;
+      for (int i = 0; i < open.size(); i++) {
+        if (isDue(now, open.get(i), confirmed)) {
+          due.put(node.getKey(), open.get(i).last.incarnation());
+          retired = i + 1;
+        }
       }
-      if (!hasEnded(replica, vector, self)) {
-        holds.remove(replica);
-        blocked = replica.node();
-      } else if (!isDue(now, replica, counter, peers, complete)) {
-        blocked = replica.node();
-      } else if (!replica.node().equals(blocked)) {
-        due.put(replica.node(), replica.incarnation());
-        holds.remove(replica);
+      addHold(now, node.getKey(), node.getValue(), self, open);
+      open.subList(0, retired).clear();
+      if (open.isEmpty()) {
+        holds.remove(node.getKey());
       }
     }
     awaitsConfirmations =
-        holds.values().stream().anyMatch(hold -> !hold.begun || hold.ripe)
+        holds.values().stream().flatMap(List::stream).anyMatch(hold -> !hold.begun || hold.ripe)
             && !members.isMemberDown(now);
     return due;
   }
@@ -150,13 +169,28 @@ final class IncarnationRetirement {
     return replica.incarnation() < latest;
   }
 
-  private boolean isDue(
-      Now now, Replica replica, long counter, Collection<SyncPeer> peers, boolean complete) {
-    Hold hold = holds.get(replica);
-    if (hold == null || hold.counter != counter) {
-      holds.put(replica, new Hold(counter, now.nanos()));
-      return false;
+  /** Adds one hold for all incarnations of a node that have ended and have none yet. */
+  private void addHold(Now now, String node, VersionVector entries, Replica self, List<Hold> open) {
+    VersionVector ended =
+        hasEnded(latest(node, entries), entries, self)
+            ? entries
+            : entries.oldest(entries.size() - 1);
+    Replica last = latest(node, ended);
+    if (!ended.isEmpty()
+        && ended.get(last) != VersionVector.ALL
+        && open.stream().allMatch(hold -> hold.last.incarnation() < last.incarnation())) {
+      if (open.stream().filter(hold -> !hold.begun).count() >= MAX_UNCONFIRMED) {
+        open.remove(open.size() - 1);
+      }
+      open.add(new Hold(last, ended, now.nanos()));
     }
+  }
+
+  private static Replica latest(String node, VersionVector entries) {
+    return Replica.of(node, entries.latestIncarnation(node).orElse(0));
+  }
+
+  private boolean isDue(Now now, Hold hold, Predicate<Hold> confirmed) {
     if (late) {
       hold.askedNanos = now.nanos();
       return false;
@@ -167,7 +201,7 @@ final class IncarnationRetirement {
       hold.askedNanos = now.nanos();
       return false;
     }
-    if (!complete || !isConfirmed(replica, hold, peers)) {
+    if (!confirmed.test(hold)) {
       return false;
     }
     boolean ripe = hold.ripe;
@@ -176,12 +210,13 @@ final class IncarnationRetirement {
   }
 
   /** Returns whether all members have recently confirmed that they have exactly these changes. */
-  private static boolean isConfirmed(Replica replica, Hold hold, Collection<SyncPeer> peers) {
+  private static boolean isConfirmed(Hold hold, VersionVector ours, Collection<SyncPeer> peers) {
     for (SyncPeer peer : peers) {
-      long theirs = peer.theirVector().get(replica);
+      VersionVector theirs = peer.theirVector();
       if (!peer.isKnown()
           || peer.theirVectorNanos() - hold.askedNanos <= 0
-          || (theirs != hold.counter && theirs != VersionVector.ALL)) {
+          || (theirs.get(hold.last) != VersionVector.ALL
+              && !ours.isSameUpTo(theirs, hold.last.node(), hold.last.incarnation()))) {
         return false;
       }
     }
@@ -194,9 +229,6 @@ final class IncarnationRetirement {
     countedNanos = started ? Math.min(sinceNanos, roundNanos) : 0;
     started = true;
     roundSinceNanos = now.nanos();
-    round = List.copyOf(vector.toMap().keySet());
-    checked = 0;
-    blocked = null;
-    holds.keySet().retainAll(round);
+    round.addAll(vector.byNode().entrySet());
   }
 }

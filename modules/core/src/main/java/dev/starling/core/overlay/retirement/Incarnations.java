@@ -1,9 +1,12 @@
 package dev.starling.core.overlay.retirement;
 
+import dev.starling.core.message.Feature;
+import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.overlay.peer.OverlayOutput;
 import dev.starling.core.overlay.peer.SyncPeer;
 import dev.starling.core.overlay.peer.SyncPeers;
+import dev.starling.core.overlay.peer.Vectors;
 import dev.starling.core.overlay.repair.VectorSender;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
@@ -11,6 +14,7 @@ import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import java.time.Duration;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Retires old incarnations, and keeps that of this node above those that members know. */
 public final class Incarnations {
@@ -19,6 +23,8 @@ public final class Incarnations {
   private final VectorSender vectors;
   private final OverlayOutput output;
   private final IncarnationRetirement retirement;
+  private final OverlayMembers members;
+  private final UnretiredStarts unretired;
   private final long retentionNanos;
   private boolean ownChangesIgnored;
 
@@ -33,6 +39,8 @@ public final class Incarnations {
     this.peers = peers;
     this.vectors = vectors;
     this.output = output;
+    this.members = members;
+    this.unretired = new UnretiredStarts(members);
     this.retirement = new IncarnationRetirement(retention, members);
     this.retentionNanos = retention.toNanos();
   }
@@ -81,13 +89,29 @@ public final class Incarnations {
    * Retires the incarnations that a member has retired if it had the same changes of them as this
    * node. Otherwise one of the two may lack changes, and this node pulls the member's store.
    */
-  public void adopt(Now now, VersionVector heardBefore, VersionVector theirs) {
+  public void adopt(Now now, SyncPeer peer, VersionVector heardBefore, OverlayMessage.State state) {
+    VersionVector theirs = state.vector();
+    if (replica.vector().coversRetired(theirs)) {
+      return;
+    }
+    // An earlier release does not say when it has retired more changes than it has reported.
+    boolean vouched = members.supports(peer.node(), Feature.OUTLINES) && !state.unadoptable();
+    if (!vouched && !hasStoreOf(peer, state)) {
+      return;
+    }
     Map<String, Long> incarnations = theirs.retired();
     incarnations
         .entrySet()
         .removeIf(
             entry -> !replica.vector().isSameUpTo(heardBefore, entry.getKey(), entry.getValue()));
     retire(now, incarnations);
+  }
+
+  /** Returns whether the store of a member differs from this one only in its retirements. */
+  private boolean hasStoreOf(SyncPeer peer, OverlayMessage.State state) {
+    return state.digest() == replica.store().digest()
+        && peer.theirVector().covers(replica.vector())
+        && Vectors.changesBeyond(peer.theirVector(), replica.vector()) == 0;
   }
 
   private void retire(Now now, Map<String, Long> incarnations) {
@@ -106,11 +130,16 @@ public final class Incarnations {
             if (peer.isKnown() && before.isSameUpTo(peer.theirVector(), node, through)) {
               // It will also retire them when it receives the vector, or pull a snapshot.
               peer.expectRetired(node, through);
-              vectors.announceRetirement(peer);
+              vectors.announceRetirement(peer, node, through);
             }
           });
     }
     vectors.changed(now);
+  }
+
+  /** Returns the text of a problem if very many incarnations are not retired; otherwise null. */
+  public @Nullable String warning() {
+    return unretired.warning(replica.vector());
   }
 
   public boolean awaitsConfirmations() {

@@ -51,6 +51,7 @@ public final class DeltaSender {
   private final Set<Recipient> supplied = new LinkedHashSet<>();
 
   private final LeafTurns turns = new LeafTurns();
+  private final CommonDeltas common;
 
   DeltaSender(
       OverlayReplica replica,
@@ -64,6 +65,7 @@ public final class DeltaSender {
     this.peers = peers;
     this.fanout = fanout;
     this.window = window;
+    this.common = new CommonDeltas(replica);
   }
 
   void handleConnected(SyncPeer peer) {
@@ -413,19 +415,7 @@ public final class DeltaSender {
     if (!to.beginDelta()) {
       return null;
     }
-    Predicate<String> origins = originsFor(to);
-    DeltaLog.Batch batch =
-        replica
-            .records()
-            .lacking(
-                replica.store(),
-                to.peer.expectedVector(),
-                origin ->
-                    to.wants(origin)
-                        || origins.test(origin.node())
-                        || (to.isUrgent() && origin.node().equals(replica.node())),
-                // One delta for the whole turn repeats the fewest names.
-                to.keepsToTurns() ? DeltaLog.MAX_BATCH_BYTES : maxBytes);
+    DeltaLog.Batch batch = nextBatch(to, maxBytes);
     if (batch.behind() || (batch.outdated() && isFetchCheaper(to, maxBytes))) {
       to.holdBack();
       return new OverlayMessage.Offer();
@@ -446,6 +436,29 @@ public final class DeltaSender {
     OverlayMessage.Changes changes = changes(to, delta, batch.more(), awaited);
     to.endDelta(changes.number(), probes);
     return changes;
+  }
+
+  private DeltaLog.Batch nextBatch(Recipient to, int maxBytes) {
+    boolean hasTurn = to.keepsToTurns() && supplied.contains(to);
+    DeltaLog.Batch batch = hasTurn ? common.take(to) : null;
+    if (batch != null) {
+      return batch;
+    }
+    Predicate<String> origins = originsFor(to);
+    batch =
+        replica
+            .records()
+            .lacking(
+                replica.store(),
+                to.peer.expectedVector(),
+                origin ->
+                    to.wants(origin)
+                        || origins.test(origin.node())
+                        || (to.isUrgent() && origin.node().equals(replica.node())),
+                // One delta for the whole turn repeats the fewest names.
+                to.keepsToTurns() ? DeltaLog.MAX_BATCH_BYTES : maxBytes);
+    to.commonVector = hasTurn && !batch.more() && turns.isShared(to.peer) ? replica.vector() : null;
+    return batch;
   }
 
   /** Returns a test for the nodes whose changes a member gets from this one as a rule. */

@@ -8,9 +8,13 @@ import java.util.Map;
 
 /**
  * Gives each leaf one moment in its sync interval at which its changes leave. The moments are
- * spread evenly, so that leaves on one radio channel do not get their deltas in one burst.
+ * spread evenly, so that leaves on one radio channel do not get their deltas in one burst. Those
+ * that would be close together become one, so that their leaves can share a delta.
  */
 final class LeafTurns {
+  /** A channel that carries the deltas of all its leaves needs at most this time for one turn. */
+  private static final long LEAST_GAP_NANOS = 125_000_000;
+
   private final Map<SyncPeer, Integer> places = new HashMap<>();
   private final BitSet taken = new BitSet();
 
@@ -27,10 +31,20 @@ final class LeafTurns {
     }
   }
 
+  private long turnsFor(SyncPeer leaf) {
+    return Math.max(1, Math.min(taken.length(), leaf.syncNanos() / LEAST_GAP_NANOS));
+  }
+
+  /** Returns whether other leaves may have the same turn. */
+  boolean isShared(SyncPeer leaf) {
+    return taken.length() > turnsFor(leaf);
+  }
+
   /** Returns the time of the first turn of a leaf after now. */
   long nextNanos(Now now, SyncPeer leaf) {
     long intervalNanos = leaf.syncNanos();
-    long offsetNanos = intervalNanos / Math.max(1, taken.length()) * places.getOrDefault(leaf, 0);
+    long turns = turnsFor(leaf);
+    long offsetNanos = intervalNanos / turns * (places.getOrDefault(leaf, 0) % turns);
     return now.nanos() + intervalNanos - Math.floorMod(now.nanos() - offsetNanos, intervalNanos);
   }
 }

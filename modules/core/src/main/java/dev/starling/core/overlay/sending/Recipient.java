@@ -7,6 +7,7 @@ import dev.starling.crdt.VersionVector;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** A member as the receiver of this node's changes: which ones it gets, and how soon. */
 final class Recipient {
@@ -33,6 +34,11 @@ final class Recipient {
   final MergePause.History history = new MergePause.History();
   final Feed.Turn turn = new Feed.Turn();
   final SendWindow.Pace pace = new SendWindow.Pace();
+
+  /**
+   * For a leaf, the changes that were sent to all leaves of its turn; null if it is out of step.
+   */
+  @Nullable VersionVector commonVector;
 
   /** The replicas whose changes it has asked this node to forward. */
   private final Set<Replica> followed = new HashSet<>(0);

@@ -14,6 +14,9 @@ final class SentDeltas {
   /** Older deltas are confirmed by a later one, or by the next version vector of the member. */
   private static final int MAX_UNACKNOWLEDGED = 2_048;
 
+  /** Beyond so many writers, those that it has confirmed are dropped from the prompted ones. */
+  private static final int FEW_PROMPTED = 16;
+
   private record Sent(long number, List<Delta.Span> spans, VersionVector synced) {}
 
   private final SyncPeer peer;
@@ -85,8 +88,9 @@ final class SentDeltas {
     if (atOnce) {
       awaited = number + 1;
       syncedVector = peer.expectedVector();
-      for (Delta.Span span : delta.spans()) {
-        promptedVector = promptedVector.with(span.replica(), span.upTo());
+      promptedVector = promptedVector.withAll(delta.spans());
+      if (promptedVector.size() > FEW_PROMPTED) {
+        promptedVector = promptedVector.newerThan(peer.confirmedVector());
       }
     }
     if (unacknowledged.size() == MAX_UNACKNOWLEDGED) {

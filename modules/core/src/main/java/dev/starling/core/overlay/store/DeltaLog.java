@@ -322,7 +322,7 @@ public final class DeltaLog {
   }
 
   /** Same as {@link #size(Delta)} for one entry. */
-  static long size(Delta.Entry<OverlayKey, Value.Dictionary> entry) {
+  public static long size(Delta.Entry<OverlayKey, Value.Dictionary> entry) {
     long bytes = OVERHEAD_BYTES * (1L + entry.replaced().size()) + entry.key().id().length();
     List<Write<OverlayKey, Value.Dictionary>> writes = entry.writes();
     for (int i = 0; i < writes.size(); i++) {

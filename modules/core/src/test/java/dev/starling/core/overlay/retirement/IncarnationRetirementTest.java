@@ -21,6 +21,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class IncarnationRetirementTest {
@@ -254,6 +256,30 @@ class IncarnationRetirementTest {
       assertNull(bench.text(node, "x"));
       assertEquals("of 100", bench.text(node, "y"));
       assertEquals("of b", bench.text(node, "z"));
+    }
+  }
+
+  /**
+   * Both have reported the same counter, but the snapshot that one then merges has more changes.
+   */
+  @ParameterizedTest
+  @CsvSource({"false, false", "true, false", "false, true"})
+  void aMergedRetirementIsNotAdopted(boolean empty, boolean earlierRelease) {
+    bench.put("c", "early", "of 100");
+    assertTrue(bench.converges(SOON));
+    CausalStore<OverlayKey, Value.Dictionary> copy = empty ? CausalStore.empty() : store("a");
+    retireIncarnationOfC();
+    if (earlierRelease) {
+      bench.setAlone("restored");
+    }
+    bench.start("restored", copy);
+    bench.start("parked", copy);
+    bench.connect("restored", "parked");
+    bench.advance(SOON);
+    bench.connect("restored", "a");
+    assertTrue(bench.converges(SLACK));
+    for (String node : bench.overlays.keySet()) {
+      assertEquals("of 100", bench.text(node, "x"), node);
     }
   }
 

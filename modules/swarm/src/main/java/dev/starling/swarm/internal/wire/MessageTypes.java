@@ -17,6 +17,7 @@ public final class MessageTypes {
                   SessionCodec.TYPES,
                   OverlayCodec.TYPES,
                   CatchUpCodec.TYPES,
+                  VectorCodec.TYPES,
                   CommsCodec.TYPES,
                   OutboxCodec.TYPES,
                   TopologyCodec.TYPES,

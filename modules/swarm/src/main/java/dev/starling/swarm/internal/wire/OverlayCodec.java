@@ -61,6 +61,9 @@ final class OverlayCodec {
                 out.put("digest", state.digest());
                 out.put("clock", state.clockMillis());
                 putSurvey(out, state.survey());
+                if (state.unadoptable()) {
+                  out.put("unadoptable", true);
+                }
                 if (state.copy() != Completeness.PARTIAL) {
                   out.put("copy", state.copy());
                 }
@@ -74,7 +77,8 @@ final class OverlayCodec {
                       survey(in),
                       Objects.requireNonNullElse(
                           TopologyCodec.known(Completeness.class, in.get("copy")),
-                          Completeness.PARTIAL))),
+                          Completeness.PARTIAL),
+                      in.get("unadoptable") != null && in.bool("unadoptable"))),
           MessageType.of(
               OverlayMessage.Summary.class,
               "overlay_summary",
