@@ -55,7 +55,7 @@ part_upgrades() {
     ! third=$(scripts/released.sh third) || ! last=$(scripts/released.sh last); then
     missing "upgrades from earlier releases, because scripts/released.sh could not build them; see above"
   elif [ "$beam" = true ]; then
-    run_only tests/deployment 'RollingUpgradeTest,DoctorNetworkTest#*Release,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#*Release*,*DeploymentTest#*UpgradeFromTheLastRelease' \
+    run_only tests/deployment 'AgedFleetUpgradeTest,RollingUpgradeTest,DoctorNetworkTest#*Release,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#*Release*,*DeploymentTest#*UpgradeFromTheLastRelease' \
       "-Dstarling.previous=$last"
     run_only tests/deployment 'RollingUpgradeTest,DoctorNetworkTest#*Release,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#a*Release*+ordersWait*,*DeploymentTest#*UpgradeFromTheLastRelease' \
       "-Dstarling.previous=$third"

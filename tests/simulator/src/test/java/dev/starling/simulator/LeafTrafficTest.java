@@ -13,6 +13,7 @@ import dev.starling.testkit.VirtualSwarm;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,25 @@ class LeafTrafficTest {
     System.out.printf(
         "%s, %d bases: %d B/s idle, %d more%n", sync, bases.length, idle / seconds, cost);
     return cost;
+  }
+
+  @Test
+  void aCommonDeltaDoesNotBringALeafItsOwnLargeValues() {
+    Star star = new Star(Quorum.ONE, "a").withLeaves(30, ofMillis(500));
+    VirtualLink link = star.swarm.link("t0").rate(50_000_000);
+    star.start();
+    SplittableRandom random = new SplittableRandom(1);
+    byte[] picture = new byte[8_000];
+    long before = link.bytes();
+    for (int i = 0; i < 10; i++) {
+      random.nextBytes(picture);
+      var unused =
+          star.swarm.node("t0").map("pictures", String.class, byte[].class).put("t0", picture);
+      star.move(star.leaves, ofMillis(500));
+    }
+    assertTrue(
+        link.bytes() - before < 10 * 1.6 * picture.length, "bytes: " + (link.bytes() - before));
+    star.leaves.forEach(reader -> assertTrue(star.ageMillis(reader, "t0") < 1_100));
   }
 
   @Test

@@ -19,7 +19,7 @@ final class ErrandServer {
   private record Key(String node, Action action) {}
 
   /** An errand, which ends unless it is repeated. */
-  private record Open(Request request, long endNanos) {}
+  private record Open(Request request, long endNanos, boolean surveyed) {}
 
   private final GrantData data;
   private final BiConsumer<String, Answer> send;
@@ -33,9 +33,28 @@ final class ErrandServer {
   void handleRequest(Now now, String from, Request request) {
     Key key = new Key(from, request.action());
     boolean repeated = isOpen(key, request);
-    open.put(key, new Open(request, now.nanos() + 2 * request.leaseMillis() * NANOS_PER_MILLI));
+    Open before = open.get(key);
+    open.put(
+        key,
+        new Open(
+            request,
+            now.nanos() + 2 * request.leaseMillis() * NANOS_PER_MILLI,
+            repeated && before != null && before.surveyed()));
     if (!repeated && request.action() == Action.SURVEY) {
-      data.survey(now, () -> isOpen(key, request), then -> answer(key, request, data.vector()));
+      data.survey(now, () -> isOpen(key, request), then -> answerSurvey(key, request));
+    }
+  }
+
+  /**
+   * The whole vector may be long, so the answer waits until this node knows what the member has.
+   */
+  private void answerSurvey(Key key, Request request) {
+    VersionVector found = data.unconfirmedBy(key.node());
+    if (found != null) {
+      answer(key, request, found);
+    } else if (isOpen(key, request)) {
+      open.computeIfPresent(
+          key, (same, errand) -> new Open(errand.request(), errand.endNanos(), true));
     }
   }
 
@@ -54,7 +73,11 @@ final class ErrandServer {
         .forEach(
             (key, errand) -> {
               VersionVector writes = errand.request().wrote();
-              if (key.action() == Action.SECURE && writes != null && data.passOn(now, writes)) {
+              if (errand.surveyed()) {
+                answerSurvey(key, errand.request());
+              } else if (key.action() == Action.SECURE
+                  && writes != null
+                  && data.passOn(now, writes)) {
                 answer(key, errand.request(), writes);
               }
             });

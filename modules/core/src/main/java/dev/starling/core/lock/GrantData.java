@@ -135,6 +135,10 @@ final class GrantData {
     return copies.vector();
   }
 
+  @Nullable VersionVector unconfirmedBy(String member) {
+    return copies.unconfirmedBy(member);
+  }
+
   Completeness completeness(Now now) {
     return own.get(now);
   }

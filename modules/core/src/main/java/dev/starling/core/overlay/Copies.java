@@ -3,6 +3,7 @@ package dev.starling.core.overlay;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.Stamps;
 import dev.starling.core.overlay.peer.OverlayMembers;
+import dev.starling.core.overlay.peer.SyncPeer;
 import dev.starling.core.overlay.peer.SyncPeers;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.overlay.store.Tenure;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** Tells which changes this node and its members have, for those who must wait for that. */
 public final class Copies {
@@ -107,6 +109,18 @@ public final class Copies {
   /** The same for changes of any node, to the members that have not confirmed them. */
   public void hurry(Now now, VersionVector changes) {
     synchronizer.hurryAll(now, changes);
+  }
+
+  /**
+   * Returns the part of {@link #vector} that a member has not confirmed; null until a connected one
+   * has sent its state.
+   */
+  public @Nullable VersionVector unconfirmedBy(String member) {
+    SyncPeer peer = peers.get(member);
+    if (peer == null) {
+      return vector();
+    }
+    return peer.isKnown() ? vector().newerThan(peer.confirmedVector()) : null;
   }
 
   /** Returns the changes that readers of this node see. */

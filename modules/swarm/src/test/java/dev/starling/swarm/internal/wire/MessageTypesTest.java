@@ -48,6 +48,7 @@ class MessageTypesTest {
         List.of(
             "starling",
             "overlay",
+            "vectors",
             "topology",
             "comms",
             "relays",
