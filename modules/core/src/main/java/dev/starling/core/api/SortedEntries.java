@@ -2,6 +2,7 @@ package dev.starling.core.api;
 
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -17,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The shared state consists of these maps, so they use few objects. Text is kept as a {@code
  * String} and most integers as a {@code long}; their {@link Value} is created when it is read.
  */
-abstract class SortedEntries extends AbstractMap<Value, Value>
-    implements Comparable<SortedEntries> {
+abstract class SortedEntries implements Map<Value, Value>, Comparable<SortedEntries> {
   final MapKeys keySet;
 
   private SortedEntries(MapKeys keySet) {
@@ -109,12 +109,62 @@ abstract class SortedEntries extends AbstractMap<Value, Value>
   @Override
   public boolean equals(@Nullable Object other) {
     return this == other
-        || (other instanceof SortedEntries that ? compareTo(that) == 0 : super.equals(other));
+        || (other instanceof SortedEntries that ? compareTo(that) == 0 : general().equals(other));
   }
 
   @Override
   public int hashCode() {
-    return super.hashCode();
+    return entrySet().hashCode();
+  }
+
+  /** Implements the rare methods. As a superclass, it would add two fields to each map. */
+  private Map<Value, Value> general() {
+    return new AbstractMap<>() {
+      @Override
+      public Set<Entry<Value, Value>> entrySet() {
+        return SortedEntries.this.entrySet();
+      }
+    };
+  }
+
+  @Override
+  public boolean isEmpty() {
+    return size() == 0;
+  }
+
+  @Override
+  public boolean containsValue(@Nullable Object value) {
+    return general().containsValue(value);
+  }
+
+  @Override
+  public Collection<Value> values() {
+    return general().values();
+  }
+
+  @Override
+  public @Nullable Value put(Value key, Value value) {
+    return general().put(key, value);
+  }
+
+  @Override
+  public @Nullable Value remove(@Nullable Object key) {
+    return general().remove(key);
+  }
+
+  @Override
+  public void putAll(Map<? extends Value, ? extends Value> more) {
+    general().putAll(more);
+  }
+
+  @Override
+  public void clear() {
+    general().clear();
+  }
+
+  @Override
+  public String toString() {
+    return general().toString();
   }
 
   @Override

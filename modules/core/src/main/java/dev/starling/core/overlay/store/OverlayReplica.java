@@ -75,11 +75,39 @@ public final class OverlayReplica {
   private CausalStore<OverlayKey, Value.Dictionary> staged;
 
   /** Local writes that were staged and not committed yet. */
-  private final Queue<List<Delta<OverlayKey, Value.Dictionary>>> waiting = new ArrayDeque<>();
+  private final Queue<Staged> waiting = new ArrayDeque<>();
 
   private OverlaySnapshot snapshot;
 
   private BiConsumer<OverlayKey, Value.@Nullable Dictionary> watcher = (key, value) -> {};
+
+  /**
+   * The changes of one local write.
+   *
+   * @param before the store to which they were applied; null if that is not kept
+   * @param after the result, which saves applying them again if nothing else comes in between
+   */
+  private record Staged(
+      List<Delta<OverlayKey, Value.Dictionary>> deltas,
+      @Nullable CausalStore<OverlayKey, Value.Dictionary> before,
+      @Nullable CausalStore<OverlayKey, Value.Dictionary> after) {
+    Staged(List<Delta<OverlayKey, Value.Dictionary>> deltas) {
+      this(deltas, null, null);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Comparing the contents would compare whole vectors.
+    CausalStore<OverlayKey, Value.Dictionary> applyTo(
+        CausalStore<OverlayKey, Value.Dictionary> store) {
+      if (store == before && after != null) {
+        return after;
+      }
+      CausalStore<OverlayKey, Value.Dictionary> result = store;
+      for (Delta<OverlayKey, Value.Dictionary> delta : deltas) {
+        result = result.apply(delta);
+      }
+      return result;
+    }
+  }
 
   public OverlayReplica(
       OverlayConfig config,
@@ -211,12 +239,13 @@ public final class OverlayReplica {
     List<Delta<OverlayKey, Value.Dictionary>> rewritten = new ArrayList<>();
     past.repeat(store, former, replica).forEach(change -> rewritten.add(Delta.of(change)));
     startOver(replica);
-    List<List<Delta<OverlayKey, Value.Dictionary>>> restaged = new ArrayList<>(waiting);
+    List<List<Delta<OverlayKey, Value.Dictionary>>> restaged =
+        waiting.stream().map(Staged::deltas).toList();
     unstage();
     for (Delta<OverlayKey, Value.Dictionary> delta : rewritten) {
       staged = staged.apply(delta);
     }
-    waiting.add(rewritten);
+    waiting.add(new Staged(rewritten));
     disk.store(new StateJournal.Changes(rewritten));
     commit(now);
     restaged.forEach(this::stageAgain);
@@ -234,7 +263,7 @@ public final class OverlayReplica {
       }
     }
     disk.store(new StateJournal.Changes(deltas));
-    waiting.add(deltas);
+    waiting.add(new Staged(deltas));
   }
 
   /**
@@ -306,8 +335,8 @@ public final class OverlayReplica {
       limits.checkWritten(staged, after);
     }
     if (!deltas.isEmpty()) {
+      waiting.add(new Staged(deltas, staged, after));
       staged = after;
-      waiting.add(deltas);
       for (Tenure tenure : tenures) {
         tenure.handleStaged(values.keySet());
       }
@@ -323,13 +352,14 @@ public final class OverlayReplica {
 
   /** Applies the oldest staged writes, and returns their number. */
   public int commit(Now now) {
-    List<Delta<OverlayKey, Value.Dictionary>> deltas = waiting.remove();
+    Staged oldest = waiting.remove();
+    List<Delta<OverlayKey, Value.Dictionary>> deltas = oldest.deltas();
     CausalStore<OverlayKey, Value.Dictionary> before = store;
-    CausalStore<OverlayKey, Value.Dictionary> after = waiting.isEmpty() ? staged : before;
+    CausalStore<OverlayKey, Value.Dictionary> after =
+        waiting.isEmpty() ? staged : oldest.applyTo(before);
     for (Delta<OverlayKey, Value.Dictionary> delta : deltas) {
       records.add(before.vector(), delta);
       past.changed(delta);
-      after = waiting.isEmpty() ? after : after.apply(delta);
     }
     setStore(after);
     int changes = 0;
@@ -349,7 +379,7 @@ public final class OverlayReplica {
     records.forget(before.vector().toMap().keySet());
     past.forget();
     for (int left = waiting.size(); left > 0; left--) {
-      waiting.add(waiting.remove().stream().map(ofDelta).toList());
+      waiting.add(new Staged(waiting.remove().deltas().stream().map(ofDelta).toList()));
     }
     setStore(ofStore.apply(before));
     staged = waiting.isEmpty() ? store : ofStore.apply(staged);

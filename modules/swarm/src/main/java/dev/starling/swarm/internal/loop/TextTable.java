@@ -2,8 +2,6 @@ package dev.starling.swarm.internal.loop;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +20,7 @@ final class TextTable<V> {
   private static final int FEW = 64;
 
   private final String prefix;
-  private final Map<String, V> values = new ConcurrentHashMap<>(1);
+  private final DenseTable<V> values = new DenseTable<>();
   private final Object sorting = new Object();
   private volatile int size;
   private volatile TextTree<Boolean> keys = TextTree.empty();
@@ -55,10 +53,7 @@ final class TextTable<V> {
     return values.get(id);
   }
 
-  /**
-   * Stands for an id in a look-up, which would take twice as long if it joined both parts. {@link
-   * ConcurrentHashMap#get} specifies that it calls {@code equals} of its argument.
-   */
+  /** Stands for an id in a look-up, which would take twice as long if it joined both parts. */
   private record Wanted(String prefix, String key) {
     /** Follows the formula of {@link String#hashCode}. */
     @Override
@@ -95,9 +90,11 @@ final class TextTable<V> {
     synchronized (sorting) {
       List<String> due = takeChanged();
       TextTree<Boolean> next =
-          due == null ? TextTree.copyOf(values, this::keyOf, value -> true) : keys;
+          due == null
+              ? TextTree.<V, Boolean>copyOf(values::forEach, this::keyOf, value -> true)
+              : keys;
       for (String id : due == null ? List.<String>of() : due) {
-        next = next.with(keyOf(id), values.containsKey(id) ? true : null);
+        next = next.with(keyOf(id), values.get(id) != null ? true : null);
       }
       setKeys(next);
     }
@@ -116,7 +113,7 @@ final class TextTable<V> {
 
   /** Sets the value of an id, or removes it if the value is null. Returns the previous value. */
   @Nullable V set(String id, @Nullable V value) {
-    V before = value == null ? values.remove(id) : values.put(id, value);
+    V before = values.set(id, value);
     if ((before == null) != (value == null)) {
       keyChanged(id);
     }

@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -51,14 +53,14 @@ public final class TextTree<V> extends AbstractMap<String, V> {
 
   /** Builds a tree from all entries at once, which is faster than adding them one by one. */
   static <T, V> TextTree<V> copyOf(Map<String, T> entries, Function<T, V> value) {
-    return copyOf(entries, key -> key, value);
+    return copyOf(entries::forEach, key -> key, value);
   }
 
   /** Same as the other {@code copyOf} with other keys. */
   static <T, V> TextTree<V> copyOf(
-      Map<String, T> entries, UnaryOperator<String> key, Function<T, V> value) {
-    List<Map.Entry<String, V>> sorted = new ArrayList<>(entries.size());
-    entries.forEach((text, each) -> sorted.add(Map.entry(key.apply(text), value.apply(each))));
+      Consumer<BiConsumer<String, T>> entries, UnaryOperator<String> key, Function<T, V> value) {
+    List<Map.Entry<String, V>> sorted = new ArrayList<>();
+    entries.accept((text, each) -> sorted.add(Map.entry(key.apply(text), value.apply(each))));
     sorted.sort(Map.Entry.comparingByKey());
     // A concurrent map may return a key twice if it is removed and added again meanwhile.
     int size = 0;
