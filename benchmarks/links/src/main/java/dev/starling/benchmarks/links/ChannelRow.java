@@ -54,7 +54,7 @@ final class ChannelRow {
   /** All nodes are switched on together, so their handshakes compete for the channel. */
   private void start() throws IOException, InterruptedException {
     session.stopSwarm();
-    Path certificates = createCertificates();
+    Path certificates = createCertificates(session);
     nodes.addAll(List.of(session.base(), session.truck()));
     for (Host host : HOSTS.subList(nodes.size(), HOSTS.size())) {
       nodes.add(session.start(host));
@@ -71,7 +71,7 @@ final class ChannelRow {
     }
   }
 
-  private Path createCertificates() throws IOException, InterruptedException {
+  static Path createCertificates(Session session) throws IOException, InterruptedException {
     Path folder = Files.createDirectories(Path.of(session.name + "-tls"));
     String script =
         """

@@ -26,14 +26,18 @@ enum Contender {
           "erl -noshell +sbwt none -start_epmd false -erl_epmd_port 9100 -setcookie links-benchmark";
       return List.of((options + " -name " + host.node() + " -s links_beam main").split(" ", -1));
     }
+    return java("256m", Node.class, name(), host.name());
+  }
+
+  static List<String> java(String heap, Class<?> main, String... arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     // Many JVMs share the machine, and none has much to compute.
-    command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx256m"));
+    command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx" + heap));
     command.add(
         "-XX:-UsePerfData"); // Its file is named after a process id, which is not unique here.
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Node.class.getName()));
-    command.addAll(List.of(name(), host.name()));
+    command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+    command.addAll(List.of(arguments));
     return command;
   }
 }

@@ -29,6 +29,17 @@ enum Figure {
   QUIET_LEAF_BYTES("idle leaf with a keep-alive of 60 s, bytes/min", link -> Double.NaN),
   FOLLOW_BYTES("leaf that follows 20 positions, bytes/s", link -> Double.NaN),
   SLOW_FOLLOW_BYTES("the same with a sync interval of 10 s, bytes/s", link -> Double.NaN),
+  TLS_LEAF_BYTES("idle leaf with TLS and a keep-alive of 10 s, bytes/min", link -> Double.NaN),
+  TLS_FOLLOW_BYTES("leaf with TLS that follows 20 positions, bytes/s", link -> Double.NaN),
+  TLS_SLOW_FOLLOW_BYTES(
+      "the same with TLS and a sync interval of 10 s, bytes/s", link -> Double.NaN),
+  BASE_TIME(
+      "base of 200 vehicles with a sync interval of 5 s, processor time, ms/s", link -> Double.NaN),
+  BUSY_BASE_TIME("the same with the default interval, ms/s", link -> Double.NaN),
+  BASE_MEMORY("resident memory of that base, MB", link -> Double.NaN),
+  BASE_HEAP("live heap of that base, MB", link -> Double.NaN),
+  VEHICLE_MEMORY("resident memory of a vehicle, MB", link -> Double.NaN),
+  VEHICLE_HEAP("live heap of a vehicle, MB", link -> Double.NaN),
   DISK_PERCENT("written to disk for these positions, % of the records", link -> 100),
   STORE("storing 10,000 orders, µs for each", link -> Double.NaN),
   STORED_MEMORY("memory for 10,000 stored orders, bytes for each", link -> Double.NaN),
@@ -62,6 +73,7 @@ enum Figure {
       case LEAF_BYTES, QUIET_LEAF_BYTES, FOLLOW_BYTES, SLOW_FOLLOW_BYTES -> Contender.MOSQUITTO;
       case STORE, LARGE_STORE, STORED_MEMORY, LARGE_STORED_MEMORY, DRAIN, LARGE_DRAIN ->
           Contender.MOSQUITTO;
+      case BASE_TIME, BASE_MEMORY, VEHICLE_MEMORY -> Contender.MOSQUITTO;
       default -> null;
     };
   }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** Prints the figures of fleets that are too large for real processes on one machine. */
 final class FleetTables {
   private static final String USAGE =
-      "usage: benchmarks/links/run simulated radio|mobile|sizes [--quick]";
+      "usage: benchmarks/links/run simulated radio|mobile|sizes|bases [--quick]";
   private static final int RADIO_BITS = 8 * Profile.RADIO.bytesPerSecond();
   private static final int NARROW_BITS = 9_600;
   private static final int MAX_AGE_SECONDS = 40;
@@ -32,6 +32,7 @@ final class FleetTables {
       case "radio" -> tables.radio();
       case "mobile" -> tables.mobile();
       case "sizes" -> tables.sizes();
+      case "bases" -> tables.bases();
       default -> {
         System.err.println(USAGE);
         System.exit(2);
@@ -95,9 +96,27 @@ final class FleetTables {
     sizeRow("leaves with pings of 60 s, idle", Vehicle.leaf(60, 30_000));
   }
 
+  private void bases() {
+    head("MB a month", "one base", "three bases");
+    basesRow("leaves with default intervals, idle", Vehicle.LEAF);
+    basesRow("leaves with pings of 10 s and a sync interval of 30 s, idle", QUIET);
+    basesRow("the same, each with a position every 5 s", QUIET.movingEvery(5));
+    basesRow("leaves with pings of 60 s, idle", Vehicle.leaf(60, 30_000));
+  }
+
+  private void basesRow(String title, Vehicle kind) {
+    line(title, monthlyMegabytes(1, kind), monthlyMegabytes(3, kind));
+  }
+
+  private String monthlyMegabytes(int bases, Vehicle kind) {
+    return cell(
+        IntStream.rangeClosed(1, samples)
+            .mapToObj(seed -> new SimulatedFleet(seed, bases, 20, kind))
+            .map(fleet -> fleet.behindRouters(false) * SECONDS_OF_MONTH / 1e6));
+  }
+
   private void sizeRow(String title, Vehicle kind) {
-    String megabytes =
-        cell(fleets(20, kind).map(fleet -> fleet.behindRouters(false) * SECONDS_OF_MONTH / 1e6));
+    String megabytes = monthlyMegabytes(1, kind);
     line(title, "" + mostThatFit(kind, NARROW_BITS), "" + mostThatFit(kind, RADIO_BITS), megabytes);
   }
 

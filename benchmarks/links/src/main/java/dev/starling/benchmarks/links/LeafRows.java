@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** What a vehicle pays as a leaf, or with a bridge of Mosquitto. */
 final class LeafRows {
@@ -17,11 +18,18 @@ final class LeafRows {
   private final Session session;
   private final Remote truck;
   private final int divisor;
+  private @Nullable Path certificates;
 
   LeafRows(Session session, int divisor) {
     this.session = session;
     this.truck = session.truck();
     this.divisor = divisor;
+  }
+
+  LeafRows withTls() throws IOException, InterruptedException {
+    LeafRows rows = new LeafRows(session, divisor);
+    rows.certificates = ChannelRow.createCertificates(session);
+    return rows;
   }
 
   /** Counts whole minutes, since digests of shared data come that often. */
@@ -37,12 +45,8 @@ final class LeafRows {
     return (double) (session.network.bytes() - before) * divisor / minutes;
   }
 
-  Map<Figure, Double> follow() throws IOException, InterruptedException {
-    return Map.of(
-        Figure.FOLLOW_BYTES,
-        followBytesPerSecond(500),
-        Figure.SLOW_FOLLOW_BYTES,
-        followBytesPerSecond(10_000));
+  Map<Figure, Double> follow(Figure prompt, Figure slow) throws IOException, InterruptedException {
+    return Map.of(prompt, followBytesPerSecond(500), slow, followBytesPerSecond(10_000));
   }
 
   private double followBytesPerSecond(int syncMillis) throws IOException, InterruptedException {
@@ -73,6 +77,10 @@ final class LeafRows {
   private void restartAsLeaf(int pingSeconds, int syncMillis, String furtherArguments)
       throws IOException, InterruptedException {
     session.stopSwarm();
+    if (certificates != null) {
+      session.base().ask("tls " + certificates);
+      truck.ask("tls " + certificates);
+    }
     session.base().ask("start " + Host.TRUCK.node());
     truck.ask("leaf " + pingSeconds + " " + syncMillis);
     truck.ask("open " + Host.BASE.node() + furtherArguments);

@@ -91,7 +91,7 @@ final class Main {
   }
 
   private boolean record(Session session, Row row, Map<Figure, Double> figures) {
-    Results.Delays delays = row.countsBytes() ? new Results.Delays(0, 0) : session.delays();
+    Results.Delays delays = row.onlyCounts() ? new Results.Delays(0, 0) : session.delays();
     boolean counts = results.add(session.contender, session.link, session.sample, figures, delays);
     figures.forEach(
         (figure, value) ->

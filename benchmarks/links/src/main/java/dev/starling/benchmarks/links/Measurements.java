@@ -23,7 +23,7 @@ final class Measurements {
   private static final long PATIENCE_NANOS = 90 * SECOND;
   private static final int CHANGES = 10;
 
-  /** A faster stream takes much of a core, so only one runs at a time. */
+  /** A faster stream takes much of a core, as a large fleet does, so only one runs at a time. */
   private static final int COSTLY_BYTES_PER_SECOND = 2_500_000;
 
   private static final Semaphore COSTLY_STREAM = new Semaphore(1);
@@ -60,7 +60,7 @@ final class Measurements {
 
   Map<Figure, Double> measure(Row row) throws IOException, InterruptedException {
     boolean costly = row == Row.STREAM && session.link.bytesPerSecond() > COSTLY_BYTES_PER_SECOND;
-    int permits = costly ? 1 : 0;
+    int permits = costly || row == Row.BASE || row == Row.BUSY_BASE ? 1 : 0;
     COSTLY_STREAM.acquire(permits);
     try {
       session.open();
@@ -93,7 +93,12 @@ final class Measurements {
       case CATCH_UP -> Map.of(Figure.CATCH_UP_BYTES, catchUpBytes());
       case LEAF -> Map.of(Figure.LEAF_BYTES, leaf.idleBytesPerMinute(10));
       case QUIET_LEAF -> Map.of(Figure.QUIET_LEAF_BYTES, leaf.idleBytesPerMinute(60));
-      case FOLLOW -> leaf.follow();
+      case FOLLOW -> leaf.follow(Figure.FOLLOW_BYTES, Figure.SLOW_FOLLOW_BYTES);
+      case TLS_LEAF -> Map.of(Figure.TLS_LEAF_BYTES, leaf.withTls().idleBytesPerMinute(10));
+      case TLS_FOLLOW ->
+          leaf.withTls().follow(Figure.TLS_FOLLOW_BYTES, Figure.TLS_SLOW_FOLLOW_BYTES);
+      case BASE -> new BaseRow(session, divisor).measure(5_000, Figure.BASE_TIME);
+      case BUSY_BASE -> new BaseRow(session, divisor).measure(500, Figure.BUSY_BASE_TIME);
       case DISK -> Map.of(Figure.DISK_PERCENT, leaf.diskPercent());
       case OUTBOX ->
           new OutboxRows(session, OutboxRows.ORDERS / divisor)

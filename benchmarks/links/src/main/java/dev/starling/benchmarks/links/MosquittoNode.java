@@ -147,7 +147,8 @@ final class MosquittoNode implements Node {
         yield 0;
       }
       case "store" -> store(Integer.parseInt(arguments.get(0)));
-      case "heap" -> residentBytes();
+      case "heap", "resident" -> Node.residentBytes(Objects.requireNonNull(broker).toHandle());
+      case "processor" -> Node.processorMillis(Objects.requireNonNull(broker).toHandle());
       case "healthy" -> bridged ? 1 : 0;
       case "position" -> {
         publish("unit/" + arguments.get(0), Node.random(StarlingNode.POSITION_BYTES), 0);
@@ -167,14 +168,6 @@ final class MosquittoNode implements Node {
       }
     }
     return 0;
-  }
-
-  private long residentBytes() throws IOException {
-    Path status = Path.of("/proc/" + Objects.requireNonNull(broker).pid() + "/status");
-    return Files.readAllLines(status).stream()
-        .filter(line -> line.startsWith("VmRSS:"))
-        .mapToLong(line -> 1_024 * Long.parseLong(line.replaceAll("\\D", "")))
-        .sum();
   }
 
   private long close() throws InterruptedException, MqttException {

@@ -20,7 +20,7 @@ record Options(
   static final String USAGE =
       """
       usage: benchmarks/links/run [OPTION...]
-             benchmarks/links/run simulated radio|mobile|sizes [--quick]
+             benchmarks/links/run simulated radio|mobile|sizes|bases [--quick]
         --rows A,B        of %s
         --links A,B       of %s
         --recordings DIR  adds a link for each NAME.up.gz in the folder

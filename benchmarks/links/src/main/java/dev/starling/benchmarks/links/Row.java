@@ -19,14 +19,21 @@ enum Row {
   LEAF,
   QUIET_LEAF,
   FOLLOW,
+  TLS_LEAF,
+  TLS_FOLLOW,
+  BASE,
+  BUSY_BASE,
   DISK,
   OUTBOX,
   LARGE_OUTBOX,
   CHANNEL;
 
-  /** Returns whether it only counts bytes, which a busy machine does not disturb. */
-  boolean countsBytes() {
-    return this == LEAF || this == QUIET_LEAF || this == FOLLOW || this == DISK;
+  /** Returns whether it only counts bytes or processor time, so that late packets do not matter. */
+  boolean onlyCounts() {
+    return switch (this) {
+      case LEAF, QUIET_LEAF, FOLLOW, TLS_LEAF, TLS_FOLLOW, BASE, BUSY_BASE, DISK -> true;
+      default -> false;
+    };
   }
 
   boolean appliesTo(Contender contender, Profile link) {
@@ -36,7 +43,10 @@ enum Row {
     return switch (this) {
       case BULK, CRITICAL -> steady && contender != Contender.MOSQUITTO;
       case LEAF, QUIET_LEAF, FOLLOW, OUTBOX, LARGE_OUTBOX -> bridged && link.equals(Profile.MOBILE);
-      case DISK -> contender == Contender.STARLING && link.equals(Profile.MOBILE);
+      case BASE -> bridged && link.kind() == Kind.FAST;
+      case BUSY_BASE -> contender == Contender.STARLING && link.kind() == Kind.FAST;
+      case TLS_LEAF, TLS_FOLLOW, DISK ->
+          contender == Contender.STARLING && link.equals(Profile.MOBILE);
       case CHANNEL -> contender == Contender.STARLING && link.equals(Profile.RADIO);
       case LIGHT, STREAM -> paired && !steady && link.kind() != Kind.FAST;
       case BURST -> paired && (steady || link.kind() == Kind.FAST);

@@ -57,7 +57,7 @@ final class Session implements AutoCloseable {
     }
   }
 
-  private File log(String process) {
+  File log(String process) {
     return new File(name + "-" + process + ".log");
   }
 

@@ -18,8 +18,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
-/** A base and its vehicles in the test kit. Each instance takes one sample. */
+/** Bases and their vehicles in the test kit. Each instance takes one sample. */
 final class SimulatedFleet {
   private static final String BASE = "base@10.0.0.1";
   private static final int STEP_MILLIS = 10;
@@ -63,6 +64,7 @@ final class SimulatedFleet {
   private final VirtualSwarm swarm;
   private final SplittableRandom random;
   private final Vehicle kind;
+  private final List<String> bases;
   private final List<String> vehicles = new ArrayList<>();
   private final List<String> moving = new ArrayList<>();
 
@@ -73,16 +75,24 @@ final class SimulatedFleet {
   private int downs;
 
   SimulatedFleet(int seed, int size, Vehicle kind) {
+    this(seed, 1, size, kind);
+  }
+
+  SimulatedFleet(int seed, int baseCount, int size, Vehicle kind) {
     this.swarm = new VirtualSwarm(seed);
     this.random = new SplittableRandom(seed);
     this.kind = kind;
-    swarm.add(BASE);
-    swarm.configure(BASE, builder -> builder.discovery("epmd", Map.of("hosts", BASE)));
+    this.bases = IntStream.rangeClosed(1, baseCount).mapToObj(i -> "base@10.0.0." + i).toList();
+    Map<String, String> hosts = Map.of("hosts", String.join(",", bases));
+    for (String base : bases) {
+      swarm.add(base);
+      swarm.configure(base, builder -> builder.discovery("epmd", hosts));
+    }
     for (int i = 1; i <= size; i++) {
       String name = "truck" + i + "@10.0.1." + i;
       vehicles.add(name);
       swarm.add(name);
-      swarm.configure(name, builder -> builder.discovery("epmd", Map.of("hosts", BASE)));
+      swarm.configure(name, builder -> builder.discovery("epmd", hosts));
       swarm.configure(name, kind.settings());
     }
   }
@@ -121,7 +131,7 @@ final class SimulatedFleet {
   }
 
   private void start(List<String> writers) {
-    start(BASE);
+    bases.forEach(this::start);
     for (String vehicle : vehicles) {
       run(STEP_MILLIS * random.nextInt(2 * START_MILLIS / STEP_MILLIS / vehicles.size()));
       start(vehicle);

@@ -165,6 +165,8 @@ final class StarlingNode implements Node {
       case "call" -> call(arguments.get(0));
       case "store" -> store(Integer.parseInt(arguments.get(0)));
       case "heap" -> heapBytes();
+      case "resident" -> Node.residentBytes(ProcessHandle.current());
+      case "processor" -> Node.processorMillis(ProcessHandle.current());
       case "healthy" -> swarm().monitor().healthy().size();
       case "move" -> move(Integer.parseInt(arguments.get(0)), Long.parseLong(arguments.get(1)));
       case "position" -> moveOne(Integer.parseInt(arguments.get(0)), System.currentTimeMillis());

@@ -1,5 +1,6 @@
 package dev.starling.benchmarks.workload;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,8 @@ public final class MapProcess {
 
   /** A slow contender makes fewer writes in a round, so that its row still ends. */
   private static final long MAX_ROUND_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private static final Duration WARM_UP_PERIOD = Duration.ofSeconds(6);
 
   private final SharedText map;
 
@@ -49,6 +52,12 @@ public final class MapProcess {
     writes(readCount == 0 ? operations : KEYS, readCount == 0 ? MAX_ROUND_NANOS : Long.MAX_VALUE);
     Map<String, String> bare = new ConcurrentHashMap<>();
     IntStream.range(0, KEYS).forEach(i -> bare.put(key(i), TEXT + i));
+    // Writes that cross the network become several times faster while the three JVMs compile.
+    JitWarmUp warm = new JitWarmUp(WARM_UP_PERIOD);
+    while (readCount == 0 && rounds > 1 && !warm.isOver(System.nanoTime())) {
+      writes(operations, MAX_ROUND_NANOS);
+      writeMedian(operations / THREADS);
+    }
     for (int round = 0; round <= rounds; round++) {
       double writes = writes(operations, MAX_ROUND_NANOS);
       double median = writeMedian(operations / THREADS);
