@@ -83,7 +83,7 @@ final class DoubtfulOptions {
     if (!direct.equals(name) && given.contains(direct)) {
       return Optional.of("beside " + direct);
     }
-    if (name.equals("--days") && given.contains("--revoke")) {
+    if ((name.equals("--days") || name.equals("--also-host")) && given.contains("--revoke")) {
       return Optional.of("beside --revoke");
     }
     OptionSpec http = command.findOption("--http");

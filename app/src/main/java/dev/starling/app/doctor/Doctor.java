@@ -2,6 +2,7 @@ package dev.starling.app.doctor;
 
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.Problem;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueException;
@@ -67,10 +68,16 @@ public final class Doctor {
   public void examineDiscovery() throws InterruptedException {
     search(() -> false);
     reportStrategies();
+    List<String> bases = swarm instanceof SwarmNode real ? real.bases() : List.of();
+    if (!bases.isEmpty()) {
+      reportBases(bases);
+    }
     List<NodeHealth> found = swarm.monitor().all();
     for (NodeHealth node : found) {
       if (!node.connected() && swarm.monitor().isLeaf(node.node())) {
         report(true, "found", node.node() + ", a leaf behind its base");
+      } else if (!node.connected() && !bases.isEmpty()) {
+        report(true, "found", node.node() + ", through a base");
       } else {
         report(
             node.connected(),
@@ -119,6 +126,18 @@ public final class Doctor {
         findings.accept(new PacketCheck(bareNodes, node.toString()).run());
       }
     }
+  }
+
+  private void reportBases(List<String> bases) throws InterruptedException {
+    Supplier<List<Problem>> failures =
+        () -> swarm.problems().stream().filter(it -> bases.contains(it.subject())).toList();
+    // A silent address fails only after the search has ended.
+    await(
+        () ->
+            failures.get().size()
+                    + swarm.monitor().all().stream().filter(NodeHealth::connected).count()
+                >= bases.size());
+    failures.get().forEach(it -> report(false, "bases", it.subject() + ": " + it.text()));
   }
 
   private String whyNotFound(NodeName node) {

@@ -422,6 +422,7 @@ public final class SwarmCore implements Timed {
    */
   private boolean isKnown(String node) {
     return connector.isCandidate(node)
+        || connector.hasAddresses()
         || peers.isLeaf(node)
         || discovery.isSearching()
         || overlay.latestIncarnation(node).isPresent();

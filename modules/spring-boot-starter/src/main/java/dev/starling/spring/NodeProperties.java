@@ -3,12 +3,14 @@ package dev.starling.spring;
 import static dev.starling.spring.internal.settings.Settings.ifSet;
 
 import dev.starling.core.api.Role;
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Fsync;
 import dev.starling.swarm.Mesh;
 import dev.starling.swarm.SwarmBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.util.unit.DataSize;
@@ -23,6 +25,7 @@ import org.springframework.util.unit.DataSize;
  * @param hidden Whether to hide this node from nodes() on Erlang nodes. Default: false.
  * @param mesh Which nodes connect to each other. Default: auto.
  * @param leaf Whether the node connects only to its bases, and never commands. Default: false.
+ * @param bases Addresses, HOST:PORT, at which the bases of a leaf answer, whatever their names.
  * @param epmd How nodes look up each other's ports. Default: auto.
  * @param epmdPort TCP port of EPMD. Default: ERL_EPMD_PORT, or 4369.
  * @param busyPolling Whether the node polls its sockets before it sleeps. Default: false.
@@ -54,6 +57,7 @@ record NodeProperties(
     @Nullable Boolean hidden,
     @Nullable Mesh mesh,
     @Nullable Boolean leaf,
+    @Nullable List<String> bases,
     @Nullable EpmdMode epmd,
     @Nullable Integer epmdPort,
     @Nullable Boolean busyPolling,
@@ -83,6 +87,9 @@ record NodeProperties(
     ifSet(hidden, builder::hidden);
     ifSet(mesh, builder::mesh);
     ifSet(leaf, builder::leaf);
+    ifSet(
+        bases,
+        all -> builder.bases(TypedValues.list(String.join(",", all)).toArray(String[]::new)));
     ifSet(epmd, builder::epmd);
     ifSet(epmdPort, builder::epmdPort);
     ifSet(busyPolling, builder::busyPolling);

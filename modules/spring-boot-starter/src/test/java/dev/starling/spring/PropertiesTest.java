@@ -254,6 +254,15 @@ class PropertiesTest {
   }
 
   @Test
+  void basesReachTheBuilder() {
+    Exception e =
+        assertThrows(
+            RuntimeException.class,
+            () -> contexts.start("a", "starling.leaf=true", "starling.bases=[::1]:443, depot"));
+    assertTrue(e.toString().contains("starling.bases: \"depot\" is not usable"), e::toString);
+  }
+
+  @Test
   void anyApplicationNameGivesUsableNames() throws IOException {
     String name = "spring.application.name=Invoice Service";
     Swarm swarm =

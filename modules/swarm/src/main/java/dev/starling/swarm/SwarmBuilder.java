@@ -12,6 +12,7 @@ import dev.starling.core.comms.WaitForAbsent;
 import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LeafPace;
+import dev.starling.erldist.internal.HostPort;
 import dev.starling.erldist.internal.NettyVersion;
 import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
@@ -34,6 +35,7 @@ import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +55,8 @@ import org.jspecify.annotations.Nullable;
  * not usable. Durations must be above zero. Not safe for use by multiple threads.
  */
 public final class SwarmBuilder {
+  private static final int MAX_BASES = 32;
+
   private static final long MIN_BUFFER_BYTES = 24 << 20;
   private static final long MIN_STORE_BYTES = 1 << 20;
   private static final int MAX_SWARM_NAME_BYTES = 64;
@@ -72,6 +76,7 @@ public final class SwarmBuilder {
   private boolean busyPolling;
   private boolean pacing = true;
   private boolean leaf;
+  private List<String> bases = List.of();
   private Mesh mesh = Mesh.AUTO;
   private @Nullable String listen;
   private int distPort;
@@ -282,13 +287,39 @@ public final class SwarmBuilder {
 
   /**
    * Whether this node is a leaf, such as a vehicle behind a mobile router. A leaf connects only to
-   * its bases: the nodes that discovery finds, and those given to {@link Swarm#connect}. It reaches
-   * other nodes through them, needs no open port, and never commands or votes. The bases need no
-   * setting: they keep to its {@link #pingInterval}, {@link #suspectAfter}, {@link #downAfter} and
-   * {@link #syncInterval}. Default: false.
+   * its bases: the nodes that discovery finds, those at the addresses of {@link #bases}, and those
+   * given to {@link Swarm#connect}. It reaches other nodes through them, needs no open port, and
+   * never commands or votes. The bases need no setting: they keep to its {@link #pingInterval},
+   * {@link #suspectAfter}, {@link #downAfter} and {@link #syncInterval}. Default: false.
    */
   public SwarmBuilder leaf(boolean leaf) {
     this.leaf = leaf;
+    return this;
+  }
+
+  /**
+   * Where the bases of a {@linkplain #leaf leaf} answer, whatever their names, such as {@code
+   * depot.example.com:443} for a load balancer. The leaf keeps one connection for each address, and
+   * needs neither EPMD nor a fixed port for them. With TLS, the certificate of a base must also
+   * cover the host of the address. Replaces the addresses of an earlier call. Default: none.
+   *
+   * @param addresses up to 32, each {@code HOST:PORT}; IPv6 as in {@code [fd00::2]:9100}
+   * @throws IllegalArgumentException if one is malformed, or there are too many
+   */
+  public SwarmBuilder bases(String... addresses) {
+    if (addresses.length > MAX_BASES) {
+      throw new IllegalArgumentException(
+          "bases: " + addresses.length + " addresses are not usable; accepted: up to " + MAX_BASES);
+    }
+    try {
+      this.bases =
+          Stream.of(addresses)
+              .map(each -> HostPort.parse(each.strip()).toString())
+              .distinct()
+              .toList();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("bases: " + e.getMessage(), e);
+    }
     return this;
   }
 
@@ -641,6 +672,9 @@ public final class SwarmBuilder {
     }
     if (leaf) {
       checkLeaf();
+    } else if (!bases.isEmpty()) {
+      throw new IllegalArgumentException(
+          "bases: only a leaf has bases; set leaf, too, or leave out bases");
     }
     return new SwarmSettings(
         name,
@@ -652,6 +686,7 @@ public final class SwarmBuilder {
         busyPolling,
         pacing,
         leaf,
+        bases,
         mesh,
         listen,
         distPort,

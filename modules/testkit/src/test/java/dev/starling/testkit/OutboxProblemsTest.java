@@ -8,9 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Problem;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Value;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,6 +64,36 @@ class OutboxProblemsTest {
           10_000, all.stream().mapToInt(it -> Integer.parseInt(it.text().split(" ", 2)[0])).sum());
       fleet.pass(125);
     }
+  }
+
+  @Test
+  void aLeafTellsOfMessagesForAnAbsentBaseOnlyWhileAnotherOneWorks() {
+    Star star = new Star(1);
+    VirtualSwarm swarm = star.swarm;
+    star.bases(Quorum.ONE, "east", "north");
+    star.leaf("parked", "east");
+    star.start("van", node -> node.leaf(true).dataDirectory(Path.of("data")), "east");
+    swarm.advance(Duration.ofSeconds(10));
+    IntFunction<List<String>> absentAfter =
+        seconds -> {
+          swarm.advance(Duration.ofSeconds(seconds));
+          return swarm.node("van").problems().stream()
+              .filter(it -> it.code().equals("outbox-base-absent"))
+              .map(Problem::about)
+              .toList();
+        };
+    for (String node : List.of("north", "parked")) {
+      swarm.leave(node);
+      var unused = swarm.node("van").outbox().send(node, GO, DAY);
+    }
+    assertEquals(List.of(), absentAfter.apply(20));
+    assertEquals(List.of("north"), absentAfter.apply(20));
+    swarm.kill("east");
+    assertEquals(List.of(), absentAfter.apply(5));
+    swarm.start("east");
+    assertEquals(List.of("north"), absentAfter.apply(60));
+    swarm.start("north");
+    assertEquals(List.of(), absentAfter.apply(10));
   }
 
   @Test

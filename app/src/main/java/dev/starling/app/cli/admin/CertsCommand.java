@@ -2,6 +2,7 @@ package dev.starling.app.cli.admin;
 
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ExitCode;
+import dev.starling.app.cli.options.WordList;
 import dev.starling.erldist.tls.PrivateAuthority;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -44,6 +45,16 @@ public final class CertsCommand extends AppCommand {
       description = "How long the certificates are valid (default: ${DEFAULT-VALUE}).")
   private int days = 365;
 
+  @Option(
+      names = "--also-host",
+      paramLabel = "HOST",
+      split = ",",
+      preprocessor = WordList.class,
+      description =
+          "A further host that the certificates cover: for bases, the one in the --bases of their"
+              + " leaves. May be repeated.")
+  private List<String> moreHosts = List.of();
+
   @Option(names = "--revoke", description = "Revoke certificates instead of making them.")
   private boolean revoke;
 
@@ -70,7 +81,7 @@ public final class CertsCommand extends AppCommand {
   }
 
   private String issue(PrivateAuthority authority, String name) throws IOException {
-    authority.issue(name, List.of(), Duration.ofDays(days));
+    authority.issue(name, moreHosts, Duration.ofDays(days));
     return "--tls-cert %s --tls-key %s --tls-ca %s"
         .formatted(authority.certificate(name), authority.key(name), authority.certificate());
   }

@@ -28,7 +28,7 @@ import picocli.CommandLine.TypeConversionException;
     name = "doctor",
     description = {
       "Finds out why this machine and another node do not meet, and says what to change. Without"
-          + " NODE, lists the nodes that discovery finds.",
+          + " NODE, lists the nodes that discovery and --bases find.",
       "Checks the names, address, EPMD, port, cookie, TLS, discovery, clock and voters. Give it the same"
           + " options, @FILE or environment variables as the node on this machine, which may be"
           + " running, except with --epmd none. For up to 30 s, it joins the swarm as a hidden"
@@ -94,6 +94,10 @@ public final class DoctorCommand extends AppCommand {
             ? node.toString().split("@", 2)[0]
             : identity.basename();
     discovery.applyTo(builder, basename.isEmpty() ? Map.of() : Map.of("node-basename", basename));
+    if (node != null) {
+      // The question is whether its name leads to it.
+      builder.bases();
+    }
     if (!identity.hasCommonPort()) {
       // The port in the settings belongs to the node on this machine.
       builder.distPort(0);

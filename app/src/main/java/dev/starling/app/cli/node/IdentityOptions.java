@@ -5,6 +5,7 @@ import dev.starling.app.cli.options.PortNumber;
 import dev.starling.app.cli.options.Secret;
 import dev.starling.app.cli.options.TagText;
 import dev.starling.app.cli.options.Word;
+import dev.starling.app.cli.options.WordList;
 import dev.starling.erldist.input.TypedValues;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Mesh;
@@ -99,6 +100,16 @@ public final class IdentityOptions {
           "Connect only to the given nodes, the bases, and reach others through them. A leaf needs no open port,"
               + " it never commands or votes, and its bases keep to its intervals.")
   private boolean leaf;
+
+  @Option(
+      names = "--bases",
+      paramLabel = "HOST:PORT",
+      split = ",",
+      preprocessor = WordList.class,
+      description =
+          "With --leaf: addresses at which bases answer, whatever their names, such as a load"
+              + " balancer. The leaf keeps one connection for each address, and asks no EPMD.")
+  private List<String> bases = List.of();
 
   @Option(
       names = "--listen",
@@ -202,6 +213,6 @@ public final class IdentityOptions {
     if (distPort != null) {
       builder.distPort(distPort);
     }
-    builder.hidden(hidden).mesh(mesh).leaf(leaf).epmd(epmd);
+    builder.hidden(hidden).mesh(mesh).leaf(leaf).bases(bases.toArray(String[]::new)).epmd(epmd);
   }
 }

@@ -83,6 +83,7 @@ public final class Connector implements Protocol {
   private boolean completesMesh;
 
   private boolean left;
+  private boolean hasAddresses;
 
   private long refusedCandidates;
   private long startedDials;
@@ -160,9 +161,15 @@ public final class Connector implements Protocol {
    * like a name, and the result is {@link #handleFoundAt} or {@link #handleDialFailed}.
    */
   public void addAddress(Now now, String address) {
+    hasAddresses = true;
     if (!isCandidate(address)) {
       add(now, address).sighting.add(now, null, Sighting.FOREVER);
     }
+  }
+
+  /** Returns whether a base of any name may answer, see {@link #addAddress}. */
+  public boolean hasAddresses() {
+    return hasAddresses;
   }
 
   /** The dial to an address has led to a node, of whose connection the sessions know already. */

@@ -81,7 +81,7 @@ public final class OutboxManager implements Protocol, OutboxChannel.Endpoint {
             0);
     this.channel = channel;
     this.peers = peers;
-    this.problems = new OutboxProblems(self, members, problems);
+    this.problems = new OutboxProblems(self, peers, members, problems);
     this.random = random;
     this.receptions = new Receptions(channel, Handlers.NONE, handled -> {}, random, 0);
   }

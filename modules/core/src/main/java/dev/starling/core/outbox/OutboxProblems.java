@@ -3,6 +3,7 @@ package dev.starling.core.outbox;
 import dev.starling.core.api.Problem;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.problem.Problems;
 import java.util.HashMap;
 import java.util.Map;
@@ -44,12 +45,14 @@ final class OutboxProblems {
 
   private final Problems problems;
   private final NameProblems names;
+  private final AbsentBases absentBases;
 
   /** How many messages have expired since the problem of a subject began. */
   private final Map<String, Long> expired = new HashMap<>();
 
-  OutboxProblems(String self, MembershipView members, Problems problems) {
+  OutboxProblems(String self, PeerView peers, MembershipView members, Problems problems) {
     this.problems = problems;
+    this.absentBases = new AbsentBases(self, peers, members, problems);
     this.names = new NameProblems(self, members, problems);
   }
 
@@ -62,6 +65,7 @@ final class OutboxProblems {
     show(now, STALLED, sender.to, sender.backlog.isEmpty() ? null : maySend ? stalled : FORBIDDEN);
     checkClock(now, sender);
     checkName(now, sender);
+    absentBases.update(now, sender);
     reportExpired(now, sender);
   }
 

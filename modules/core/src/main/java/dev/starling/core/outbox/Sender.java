@@ -175,6 +175,10 @@ final class Sender {
     return !known.hop().isEmpty();
   }
 
+  boolean waitsForPath() {
+    return path == null && !backlog.isEmpty();
+  }
+
   private boolean isIdle() {
     return backlog.isEmpty() && window.isEmpty();
   }

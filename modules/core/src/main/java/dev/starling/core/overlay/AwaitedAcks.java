@@ -284,6 +284,7 @@ final class AwaitedAcks {
         + late.ack
         + (members.isLeaf() && late.ack != Ack.ONE
             ? "; only its bases confirm the writes of a leaf, so give it all nodes that must confirm them as bases"
+                + "; an address that several bases share connects it to only one of them"
             : "");
   }
 

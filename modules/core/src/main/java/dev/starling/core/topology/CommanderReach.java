@@ -57,6 +57,7 @@ final class CommanderReach {
         + " only through others, and locks and shards need a direct connection. "
         + (electorate.isLeaf
             ? "Give this leaf every node that may command as a base, or make the others observers"
+                + ". An address that several bases share connects it to only one of them"
             : "Start nodes that cannot be dialed, as behind NAT, with --leaf or leaf(true), so that"
                 + " they never command; until then, promote a node that all can reach");
   }

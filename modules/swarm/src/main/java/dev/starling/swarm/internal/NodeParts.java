@@ -124,7 +124,8 @@ final class NodeParts {
     this.executor = new ListenerExecutor(settings.listenerExecutor(), node.name());
     Bundles bundles =
         new Bundles(node, memory.largestMessageBytes(), new Compressors(memory.compressionBytes()));
-    ErlTransport transport = new ErlTransport(node, bundles, new TransportOutcomes());
+    ErlTransport transport =
+        new ErlTransport(node, settings.bases(), bundles, new TransportOutcomes());
     this.leases = leaseCalls();
     this.loop =
         new CoreLoop(
@@ -341,6 +342,10 @@ final class NodeParts {
 
   /** Reports the results of connection attempts and pings to the core. */
   private final class TransportOutcomes implements ErlTransport.Outcomes {
+    private static final String BY_NAME =
+        "; this leaf has dialed it by name, because none of its addresses of bases has led to it."
+            + " To call a particular base, give it an address of its own";
+
     @Override
     public void dialFailed(String to, DialFailure failure, String detail, List<String> nodesThere) {
       boolean isFound = reports.dialUnderOwnName(to, nodesThere);
@@ -349,7 +354,8 @@ final class NodeParts {
           (core, now) -> {
             core.connector().handleDialFailed(now, to, counted, detail);
             if (!core.connector().isRequested(to)) {
-              connector.handleDialFailed(to, detail);
+              connector.handleDialFailed(
+                  to, settings.bases().isEmpty() ? detail : detail + BY_NAME);
             }
           });
     }
@@ -367,6 +373,11 @@ final class NodeParts {
     @Override
     public void notResumed(String to) {
       loop.input((core, now) -> core.connector().redials().handleNotResumed(now, to));
+    }
+
+    @Override
+    public void foundAt(String address, String base) {
+      loop.input((core, now) -> core.connector().handleFoundAt(now, address, base));
     }
 
     @Override

@@ -183,6 +183,9 @@ public final class SwarmNode implements Swarm, HostedNode {
         loop.input((core, now) -> core.connector().completeMesh());
       }
     }
+    loop.input(
+        (core, now) ->
+            settings.bases().forEach(address -> core.connector().addAddress(now, address)));
     discovery.start(strategies, ErlNodeFactory.place(settings, parts.node), parts.reports);
     loop.input((core, now) -> core.topology().handleDiscoveryStarted(now));
     if (settings.deployment().handOverOnShutdown()) {
@@ -198,6 +201,11 @@ public final class SwarmNode implements Swarm, HostedNode {
   /** Returns a future that completes when each strategy has the result of its first search. */
   public Future<Void> firstSearch() {
     return parts.loop.when(core -> !core.discovery().isSearching());
+  }
+
+  /** Returns the addresses at which this leaf looks for bases. */
+  public List<String> bases() {
+    return settings.bases();
   }
 
   /** Returns what the running strategies know of the network. */

@@ -39,6 +39,7 @@ public record SwarmSettings(
     boolean busyPolling,
     boolean pacing,
     boolean leaf,
+    List<String> bases,
     Mesh mesh,
     @Nullable String listen,
     int distPort,

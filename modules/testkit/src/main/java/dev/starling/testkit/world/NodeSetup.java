@@ -31,6 +31,7 @@ record NodeSetup(SwarmSettings settings, List<String> seeds, boolean gossips) {
       throw new IllegalArgumentException(
           "name: " + name + " is not usable for the node that was added as " + node);
     }
+    refuseIf(!settings.bases().isEmpty(), "bases", "name them as the hosts of the strategy epmd");
     refuseIf(settings.tls() != null, "tls", "leave it out; rights hold without it");
     refuseIf(settings.deployment().leases() != null, "leases", "use a quorum");
     refuseIf(

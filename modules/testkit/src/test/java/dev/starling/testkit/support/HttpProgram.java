@@ -67,6 +67,21 @@ public final class HttpProgram implements AutoCloseable {
     return start(folder, port, "haproxy", "-f", file.toString());
   }
 
+  /**
+   * Starts the next HAProxy in the same folder, as a reload does, and waits for this one to end.
+   */
+  public HttpProgram reloadHaproxy(Path folder, int port) throws Exception {
+    HttpProgram next =
+        start(folder, port, "haproxy", "-f", "haproxy.cfg", "-sf", Long.toString(process.pid()));
+    try {
+      Await.until("the old HAProxy has ended", () -> !process.isAlive());
+      return next;
+    } catch (Exception | AssertionError e) {
+      next.close();
+      throw e;
+    }
+  }
+
   /** Starts a program, and waits until it listens at a port of the loopback interface. */
   public static HttpProgram start(Path folder, int port, String name, String... arguments)
       throws Exception {

@@ -29,6 +29,7 @@ public final class TestIsolation {
           "role",
           "listen",
           "epmd",
+          "bases",
           "cookie-file",
           "rights-file",
           "data-directory",

@@ -39,6 +39,7 @@ public final class ErlTransport implements Transport {
 
   private final ErlNode node;
   private final Outcomes outcomes;
+  private final List<String> addresses;
   private final TermWriter.Senders senders;
   private final Bundles bundles;
   private final ListenerChecks checks;
@@ -58,6 +59,9 @@ public final class ErlTransport implements Transport {
      */
     void dialFailed(String node, DialFailure failure, String detail, List<String> nodesThere);
 
+    /** A dial of {@code host:port} has led to a node, whose connection is reported already. */
+    void foundAt(String address, String node);
+
     /** A call of {@link #redial} has ended, with a new socket or without. */
     void redialed(String node, boolean succeeded);
 
@@ -76,7 +80,9 @@ public final class ErlTransport implements Transport {
     void foreignWaits(String node);
   }
 
-  public ErlTransport(ErlNode node, Bundles bundles, Outcomes outcomes) {
+  /** Creates a transport that dials node names, and these {@code addresses} of bases. */
+  public ErlTransport(ErlNode node, List<String> addresses, Bundles bundles, Outcomes outcomes) {
+    this.addresses = addresses;
     this.node = node;
     this.outcomes = outcomes;
     this.bundles = bundles;
@@ -86,7 +92,17 @@ public final class ErlTransport implements Transport {
 
   @Override
   public void dial(String to) {
-    if (isParted(to)) {
+    if (addresses.contains(to)) {
+      node.connectAt(to)
+          .whenComplete(
+              (peer, error) -> {
+                if (error == null) {
+                  outcomes.foundAt(to, peer.node());
+                } else {
+                  dialled(to, error);
+                }
+              });
+    } else if (isParted(to)) {
       node.probe(to).whenComplete((connected, error) -> probed(to, error));
     } else {
       node.connect(to).whenComplete((connected, error) -> dialled(to, error));

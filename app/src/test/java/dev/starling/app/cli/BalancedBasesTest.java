@@ -1,0 +1,302 @@
+package dev.starling.app.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.NodeStatus;
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.api.Value;
+import dev.starling.erldist.support.Ports;
+import dev.starling.swarm.EpmdMode;
+import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmBuilder;
+import dev.starling.testkit.support.Await;
+import dev.starling.testkit.support.HttpProgram;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A leaf that knows only an address of its bases. It has no way to dial them by name. */
+class BalancedBasesTest {
+  private static final String TRUCK = "truck@127.0.0.4";
+  private static final List<String> BASES = List.of("base@127.0.0.2", "base@127.0.0.3");
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+
+  /** The old process of a reload closes its sockets, and only the right server name passes. */
+  private static final String STRICTER =
+      """
+        tcp-request inspect-delay 30s
+        tcp-request content reject unless { req.ssl_sni localhost }
+    global
+        hard-stop-after 200ms
+    """;
+
+  private record Flow(String from, String to, Priority priority) {}
+
+  private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+  private final Map<String, Swarm> running = new ConcurrentHashMap<>();
+  private final Map<Flow, Integer> sent = new ConcurrentHashMap<>();
+  private final Map<Flow, List<Integer>> handled = new ConcurrentHashMap<>();
+  private final int basePort = Ports.free();
+  private final int publicPort = Ports.free();
+  @TempDir private Path folder;
+
+  @AfterEach
+  void stop() throws Exception {
+    for (AutoCloseable each : opened) {
+      each.close();
+    }
+  }
+
+  private <T extends AutoCloseable> T open(T resource) {
+    opened.push(resource);
+    return resource;
+  }
+
+  private static SwarmBuilder node(String name) {
+    return Swarm.builder()
+        .name(name)
+        .cookie("x")
+        .epmd(EpmdMode.NONE)
+        .discoveryGrace(Duration.ofMillis(500));
+  }
+
+  private Swarm start(String name) throws InterruptedException {
+    SwarmBuilder builder =
+        node(name)
+            .dataDirectory(folder.resolve(name))
+            .tls(
+                folder.resolve(name + ".pem"),
+                folder.resolve(name + "-key.pem"),
+                folder.resolve("ca.pem"));
+    if (name.equals(TRUCK)) {
+      builder.leaf(true).bases("localhost:" + publicPort);
+    } else {
+      builder.distPort(basePort).discovery("epmd", Map.of("hosts", String.join(",", BASES)));
+    }
+    Swarm swarm = open(builder.start());
+    swarm
+        .comms()
+        .onMessage(
+            message -> {
+              List<Integer> numbers = handledOf(new Flow(message.from(), name, message.priority()));
+              Integer number = message.body().as(Integer.class);
+              if (!message.redelivered() || !numbers.contains(number)) {
+                numbers.add(number);
+              }
+            });
+    swarm.awaitReady(MINUTE);
+    running.put(name, swarm);
+    return swarm;
+  }
+
+  private List<Integer> handledOf(Flow flow) {
+    return handled.computeIfAbsent(flow, first -> new CopyOnWriteArrayList<>());
+  }
+
+  private Value next(String from, String to, Priority priority) {
+    return Value.from(sent.merge(new Flow(from, to, priority), 1, Integer::sum));
+  }
+
+  /** Stores an order on each running base, and a report for each base on the truck. */
+  private void storeOrders() {
+    running.forEach(
+        (from, swarm) -> {
+          for (String to : from.equals(TRUCK) ? BASES : List.of(TRUCK)) {
+            swarm
+                .outbox()
+                .send(to, next(from, to, Priority.CRITICAL), Duration.ofHours(1))
+                .toCompletableFuture()
+                .join();
+          }
+        });
+  }
+
+  private static void during(Callable<?> change, Runnable traffic) throws Exception {
+    FutureTask<?> task = new FutureTask<>(change);
+    new Thread(task).start();
+    Await.until(
+        "the change is over",
+        () -> {
+          traffic.run();
+          return task.isDone();
+        });
+    task.get();
+    traffic.run();
+  }
+
+  private void assertAllArrive() throws Exception {
+    for (Map.Entry<Flow, Integer> each : sent.entrySet()) {
+      Flow flow = each.getKey();
+      if (running.containsKey(flow.from()) && running.containsKey(flow.to())) {
+        Await.until(flow + " arrives", () -> handledOf(flow).contains(each.getValue()));
+        assertEquals(
+            IntStream.rangeClosed(1, each.getValue()).boxed().toList(),
+            handledOf(flow),
+            flow::toString);
+      }
+    }
+  }
+
+  private static List<String> connected(Swarm swarm) {
+    return swarm.monitor().all().stream()
+        .filter(NodeHealth::connected)
+        .map(NodeHealth::node)
+        .toList();
+  }
+
+  private HttpProgram startHaproxy() throws Exception {
+    String sections =
+        Files.readString(Path.of("../deploy/proxy/haproxy-bases.cfg"))
+            .replace("bind :443", "bind 127.0.0.1:" + publicPort)
+            .replace("10.0.0.1:9100", "127.0.0.2:" + basePort)
+            .replace("10.0.0.2:9100", "127.0.0.3:" + basePort);
+    return open(HttpProgram.haproxy(folder, publicPort, sections + STRICTER));
+  }
+
+  @Tag("slow")
+  @Test
+  void noOrderIsLostThroughAReloadOfHaproxyAndARollout() throws Exception {
+    HttpProgram proxy = startHaproxy();
+    String dir = "--dir=" + folder;
+    assertEquals(
+        0, Run.of("certs", BASES.get(0), BASES.get(1), "--also-host=localhost", dir).exitCode());
+    assertEquals(0, Run.of("certs", TRUCK, dir).exitCode());
+    for (String base : BASES) {
+      start(base);
+    }
+    Swarm truck = start(TRUCK);
+    storeOrders();
+    assertAllArrive();
+    String own = connected(truck).get(0);
+
+    during(
+        () -> open(proxy.reloadHaproxy(folder, publicPort)),
+        () -> {
+          storeOrders();
+          var unused = truck.comms().send(own, next(TRUCK, own, Priority.HIGH), Priority.HIGH);
+        });
+    assertAllArrive();
+    assertEquals(List.of(own), connected(truck));
+
+    for (int replaced = 0; replaced < BASES.size(); replaced++) {
+      String base = connected(truck).get(0);
+      Swarm old = Objects.requireNonNull(running.remove(base));
+      during(old::leave, this::storeOrders);
+      assertAllArrive();
+      during(() -> start(base), this::storeOrders);
+      assertAllArrive();
+    }
+    assertEquals(List.of(own), connected(truck));
+  }
+
+  @Test
+  void aCallOfTheOtherBaseFailsWithoutDeclaringItDown() throws Exception {
+    Swarm near = open(node(BASES.get(0)).distPort(basePort).start());
+    String far = open(node(BASES.get(1)).distPort(basePort).start()).self().name();
+    near.connect(far).toCompletableFuture().join();
+    Swarm truck = open(node(TRUCK).leaf(true).bases("127.0.0.2:" + basePort).start());
+    Await.until("it sees both", () -> truck.monitor().all().size() == 2);
+    List<SwarmEvent> events = new CopyOnWriteArrayList<>();
+    truck.subscribe(events::add);
+
+    Exception failure =
+        assertThrows(
+            CompletionException.class,
+            truck.call(far, "erlang", "nodes", List.of(), MINUTE).toCompletableFuture()::join);
+    truck.call(BASES.get(0), "erlang", "nodes", List.of(), MINUTE).toCompletableFuture().join();
+
+    assertTrue(failure.toString().contains("an address of its own"), failure::toString);
+    assertEquals(NodeStatus.HEALTHY, truck.monitor().health(far).orElseThrow().status());
+    assertTrue(events.stream().noneMatch(SwarmEvent.NodeDown.class::isInstance), events::toString);
+  }
+
+  @Test
+  void anAddressIsAProblemUntilABaseAnswersAndCriticalMessagesWaitForThat() throws Exception {
+    String address = "127.0.0.2:" + basePort;
+    Swarm truck = open(node(TRUCK).leaf(true).bases(address).start());
+    var early = truck.comms().send(BASES.get(0), Value.of("hello"), Priority.CRITICAL);
+    Await.until(
+        "it is listed",
+        () -> truck.problems().stream().anyMatch(it -> it.subject().equals(address)));
+
+    open(node(BASES.get(0)).distPort(basePort).start()).comms().onMessage(message -> {});
+
+    assertEquals(SendOutcome.DELIVERED, early.completion().toCompletableFuture().join());
+    Await.until("it is solved", () -> truck.problems().isEmpty());
+  }
+
+  @Tag("slow")
+  @Test
+  void theDoctorNamesTheAddressThatFails() {
+    open(node(BASES.get(0)).distPort(basePort).start());
+
+    String out =
+        Run.of(
+                "doctor",
+                "--name=" + TRUCK,
+                "--cookie=x",
+                "--leaf",
+                "--epmd=none",
+                "--strategy=none",
+                "--bases=127.0.0.2:" + basePort + ", 127.0.0.3:" + basePort)
+            .out();
+
+    assertTrue(out.contains("WRONG  bases       127.0.0.3:" + basePort), out);
+    assertTrue(out.contains("ok     found       " + BASES.get(0)), out);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "depot",
+        "depot:0",
+        "depot:65536",
+        ":443",
+        "base@depot:443",
+        "tls://depot:443",
+        "::1:443",
+        "[depot]:443",
+        "10.0.0.256:443",
+        "a..b:443",
+        "a:1,b:2"
+      })
+  void aMalformedAddressIsRefused(String address) {
+    String why =
+        assertThrows(IllegalArgumentException.class, () -> node(TRUCK).bases(address)).toString();
+    assertTrue(why.contains("bases: \"" + address + "\" is not usable; accepted: HOST:PORT"), why);
+  }
+
+  @Test
+  void onlyALeafHasBasesAndNotTooMany() {
+    String why =
+        assertThrows(IllegalArgumentException.class, node(TRUCK).bases("[::1]:443")::start)
+            .toString();
+    assertTrue(why.contains("only a leaf"), why);
+    String[] many =
+        IntStream.rangeClosed(1, 33).mapToObj(port -> "a:" + port).toArray(String[]::new);
+    assertThrows(IllegalArgumentException.class, () -> node(TRUCK).bases(many));
+  }
+}

@@ -1,0 +1,64 @@
+package dev.starling.core.outbox;
+
+import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.Problem;
+import dev.starling.core.monitor.MembershipView;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
+import dev.starling.core.problem.Problems;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Reports the messages of a leaf that wait for one base while another one works. Behind a load
+ * balancer, the leaf would otherwise look healthy, although a base may never return under its name.
+ */
+final class AbsentBases {
+  private static final Problems.Cause ABSENT =
+      new Problems.Cause(Problem.Kind.PEER, "outbox-base-absent");
+
+  /** Long enough for a restart. */
+  private static final long LASTING_NANOS = 30_000_000_000L;
+
+  private final String self;
+  private final PeerView peers;
+  private final MembershipView members;
+  private final Problems problems;
+  private final Map<String, Long> sinceNanos = new HashMap<>();
+
+  AbsentBases(String self, PeerView peers, MembershipView members, Problems problems) {
+    this.self = self;
+    this.peers = peers;
+    this.members = members;
+    this.problems = problems;
+  }
+
+  void update(Now now, Sender sender) {
+    String to = sender.to;
+    boolean waits =
+        peers.isLeaf() && !peers.isLeaf(to) && !to.equals(self) && sender.waitsForPath();
+    Optional<String> other = waits ? workingBase(now, to) : Optional.empty();
+    if (other.isEmpty()) {
+      if (sinceNanos.remove(to) != null) {
+        problems.solved(ABSENT, to);
+      }
+    } else if (now.nanos() - sinceNanos.computeIfAbsent(to, first -> now.nanos())
+        >= LASTING_NANOS) {
+      String text =
+          ("stored messages wait for " + to + ", which is absent, while the base " + other.get())
+              + " works; no other node takes them, so bring it back under this name, or cancel"
+              + " them and send them to another node";
+      problems.report(now.epochMillis(), ABSENT, to, text);
+    }
+  }
+
+  private Optional<String> workingBase(Now now, String absent) {
+    return members.snapshot(now).stream()
+        .filter(member -> member.kind() == PeerKind.STARLING)
+        .map(NodeHealth::node)
+        .filter(node -> members.isReachable(node) && !node.equals(absent))
+        .findFirst();
+  }
+}
