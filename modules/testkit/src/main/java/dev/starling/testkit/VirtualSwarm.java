@@ -29,6 +29,10 @@ import java.util.function.Consumer;
  * not added.
  */
 public final class VirtualSwarm {
+  /** Starling's own tests have this resource. Those of users keep the checks that they had. */
+  private static final boolean STRICT =
+      ClassLoader.getSystemResource("starling-strict-checks.txt") != null;
+
   private final EventHubs hubs = new EventHubs();
   private final World world;
   private boolean checksHealth = true;
@@ -70,11 +74,16 @@ public final class VirtualSwarm {
   }
 
   private Observer healthChecker(SimulatedProcess process) {
-    return checksHealth ? new HealthChecker(process) : new Observer() {};
+    return checksHealth ? new HealthChecker(process, STRICT) : new Observer() {};
   }
 
-  /** The checker's rules hold only for default settings, and where each node can be dialed. */
+  /**
+   * The tests of users are checked only with default settings, and where each node can be dialed.
+   */
   private void stopCheckingHealth() {
+    if (STRICT) {
+      return;
+    }
     checksHealth = false;
     for (String node : world.nodes()) {
       SimulatedProcess process = world.process(node);

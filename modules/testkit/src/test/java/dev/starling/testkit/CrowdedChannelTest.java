@@ -18,8 +18,10 @@ import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.port.Pace;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -121,6 +123,57 @@ class CrowdedChannelTest {
     swarm.advance(ofMinutes(5));
     assertEquals(List.of("channel-crowded"), problems());
     assertEquals(List.of(), downs);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"15", "30"})
+  void ordersAreAsFastAfterAFadeAsBefore(int seconds) {
+    VirtualLink radio = radio(8, 64_000);
+    for (String node : swarm.nodes()) {
+      swarm.configure(node, builder -> builder.discovery("epmd", Map.of("hosts", "u0")));
+    }
+    start(10);
+    swarm.advance(ofMinutes(4));
+    long before = medianMillisOfOrders();
+
+    radio.fade(ofSeconds(seconds));
+    swarm.advance(ofSeconds(seconds));
+
+    long after = medianMillisOfOrders();
+    assertTrue(after <= 2 * before, after + " ms, and before " + before);
+  }
+
+  private long medianMillisOfOrders() {
+    List<Long> millis = new ArrayList<>();
+    for (int i = 0; i < 60; i++) {
+      Duration sent = swarm.elapsed();
+      swarm
+          .node("u0")
+          .comms()
+          .send("u" + (1 + i % 7), Value.of(i), Priority.CRITICAL)
+          .completion()
+          .thenAccept(
+              outcome -> {
+                if (outcome.equals(SendOutcome.DELIVERED)) {
+                  millis.add(swarm.elapsed().minus(sent).toMillis());
+                }
+              });
+      swarm.advance(ofSeconds(2));
+    }
+    assertEquals(60, millis.size(), "orders that were delivered");
+    return millis.stream().sorted().toList().get(30);
+  }
+
+  @Test
+  void noCrowdHidesASilentNodeForLongerThanTheManualSays() {
+    VirtualLink radio = radio(8, 64_000);
+    start(10);
+    swarm.advance(ofMinutes(2));
+    radio.rate(9_600);
+    swarm.advance(ofMinutes(2));
+    radio.fade(ofMinutes(10));
+    swarm.advance(ofMinutes(7));
+    assertEquals(NodeStatus.DOWN, swarm.node("u0").monitor().health("u4").orElseThrow().status());
   }
 
   @Test

@@ -59,12 +59,6 @@ public final class Membership implements MembershipView {
     return member == null ? null : member.deadlines().pace();
   }
 
-  /** Returns by how much a crowded channel postpones the timeout of a member behind a relay. */
-  public long graceNanos(String node) {
-    MonitoredNode member = members.get(node);
-    return member == null ? 0 : member.silence.graceNanos();
-  }
-
   /** Returns whether the pings on the connection to a member have had no answer for too long. */
   public boolean isUnanswered(String node) {
     MonitoredNode member = members.get(node);

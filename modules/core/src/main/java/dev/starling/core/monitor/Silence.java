@@ -101,10 +101,6 @@ final class Silence {
     nextProbeNanos = nanos;
   }
 
-  long graceNanos() {
-    return graceNanos;
-  }
-
   /** News of the member come through relays, for which that time replaces a shorter one. */
   void allowForRelays(long downAfterNanos) {
     graceNanos = Math.max(graceNanos, downAfterNanos - pace.downAfterNanos);

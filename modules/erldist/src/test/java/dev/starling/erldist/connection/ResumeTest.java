@@ -255,6 +255,44 @@ class ResumeTest {
   }
 
   @Test
+  void anOwnerDecidesOnEachAttemptAfterTheFirst() throws Exception {
+    Linked linked =
+        new Linked(
+            open(
+                TestNode.startOn(
+                    SocketTransport.best(),
+                    A,
+                    builder ->
+                        builder
+                            .resumeWithin(LONG)
+                            .connectTimeout(LONG)
+                            .handshakeTimeout(Duration.ofSeconds(2)))),
+            node(B, USUAL));
+    AtomicInteger lost = new AtomicInteger();
+    AtomicInteger asked = new AtomicInteger();
+    linked.a.onLoop(
+        () -> {
+          ((TcpConnection) linked.connection)
+              .leaveRetriesToOwner(lost::incrementAndGet, asked::incrementAndGet);
+        });
+    linked.b.onLoop(
+        () -> {
+          ((TcpConnection) linked.b.handler.connected.get(0)).leaveDialsToPeer();
+        });
+    linked.resetForGood();
+    Await.until("the first attempt fails", () -> asked.get() == 1);
+    linked.there.setDown(false);
+    linked.send(100);
+    Thread.sleep(1_000); // Twice the pause of an endpoint without an owner.
+    assertEquals(0, linked.b.handler.messages.size());
+
+    Await.result(linked.a.endpoint.reconnect(B, LONG));
+
+    linked.assertNothingIsLost();
+    assertEquals(1, lost.get());
+  }
+
+  @Test
   void aSuddenResetWithoutAnAnswerDoesNotWaitForTheTimeLimit() throws IOException {
     TestNode a = node(A, USUAL);
     TestNode b =

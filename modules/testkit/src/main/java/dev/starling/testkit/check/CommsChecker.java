@@ -1,5 +1,6 @@
 package dev.starling.testkit.check;
 
+import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.Link;
 import dev.starling.core.api.LinkQuality;
 import dev.starling.core.api.NodeHealth;
@@ -31,14 +32,15 @@ import org.jspecify.annotations.Nullable;
  *   <li>The critical messages of one sending process arrive in the order in which they were sent.
  *   <li>Each message has one final outcome: delivered only if it was handled, expired only after
  *       the deadline, rejected only if the queue is full.
- *   <li>The quality of a link, which this class measures itself, allows the priority of each
- *       message sent.
+ *   <li>The quality of a link allows the priority of each message sent. The round trip, loss and
+ *       silence that it rests on agree with the {@link ObservedPings}.
  *   <li>No node forwards a relayed message twice, back to its origin, or over too many links.
  * </ul>
  */
 public final class CommsChecker implements Observer {
   private static final int SAMPLED = 5;
   private static final double[] BOUNDS_MS = {10, 50, 200, 1_000};
+  private static final long SLACK_NANOS = 5_000_000;
   private static final int MAX_LINKS = 3;
   private static final int MAX_LINKS_WITH_VIEWS = 16;
 
@@ -54,6 +56,7 @@ public final class CommsChecker implements Observer {
   private final Map<String, Integer> open = new HashMap<>();
   private final Map<String, Integer> openCritical = new HashMap<>();
   private final Map<String, Gauge> gauges = new HashMap<>();
+  private final Map<String, ObservedPings> pings = new HashMap<>();
   private final long firstIncarnation;
 
   /**
@@ -210,9 +213,18 @@ public final class CommsChecker implements Observer {
   }
 
   @Override
+  public void disconnected(String node) {
+    pings(node).handleDisconnected();
+  }
+
+  private ObservedPings pings(String node) {
+    return pings.computeIfAbsent(node, any -> new ObservedPings());
+  }
+
+  @Override
   public void messageSent(String to, Message message) {
     if (message instanceof SessionMessage.Ping) {
-      pinged.add(to);
+      pinged(to);
     } else if (message instanceof CommsMessage.Ordinary note) {
       checkPriority(to, note.priority());
     } else if (message instanceof CommsMessage.Relayed relayed) {
@@ -223,11 +235,13 @@ public final class CommsChecker implements Observer {
   @Override
   public void pinged(String node) {
     pinged.add(node);
+    pings(node).handleSent(self.now().nanos());
   }
 
   @Override
   public void messageReceived(String from, Message message) {
     if (message instanceof SessionMessage.Ping ping && ping.rttMicros() > 0) {
+      pings(from).add(1_000 * ping.rttMicros());
       vouching = Map.entry(from, rtts(from));
     }
     Gauge gauge = gauges.get(from);
@@ -239,6 +253,7 @@ public final class CommsChecker implements Observer {
   }
 
   private void pong(String from) {
+    pings(from).handleAnswered(self.now().nanos());
     Gauge gauge = gauges.get(from);
     if (gauge != null && gauge.grade < 0 && gauge.saidHello) {
       firstPong = from;
@@ -298,6 +313,15 @@ public final class CommsChecker implements Observer {
     }
     // The loss in the snapshot may be older than this sample.
     double loss = self.core().monitor().members().loss(self.now(), node);
+    check(
+        pings(node).allowsMedian(medianNanos, SLACK_NANOS) && millis <= medianNanos / 1e6,
+        "no pings to %s explain a round trip of %s ms",
+        node,
+        millis);
+    check(
+        loss == 0 || pings(node).allowsLoss(self.now().nanos(), SLACK_NANOS),
+        "no ping to %s was lost",
+        node);
     grade = Math.min(4, grade + (loss >= 0.2 ? 2 : loss >= 0.05 ? 1 : 0));
     if (gauge.grade < 0) {
       gauge.grade = grade;
@@ -310,7 +334,16 @@ public final class CommsChecker implements Observer {
   }
 
   private boolean isUnanswered(String node) {
-    return self.core().monitor().members().isUnanswered(node);
+    boolean claimed = self.core().monitor().members().isUnanswered(node);
+    HealthConfig health = self.config().health();
+    long leastNanos = health.suspectAfter().minus(health.pingInterval()).toNanos() - SLACK_NANOS;
+    long waitedNanos = pings(node).unansweredNanos(self.now().nanos());
+    check(
+        !claimed || waitedNanos >= leastNanos,
+        "%s counts as unanswered after %s ns",
+        node,
+        waitedNanos);
+    return claimed;
   }
 
   private void checkPriority(String to, Priority priority) {

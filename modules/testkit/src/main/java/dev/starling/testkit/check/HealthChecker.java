@@ -1,13 +1,14 @@
 package dev.starling.testkit.check;
 
 import dev.starling.core.api.DownReason;
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.message.Message;
+import dev.starling.core.message.RosterEntry;
+import dev.starling.core.message.RosterMessage;
 import dev.starling.core.message.SessionMessage;
-import dev.starling.core.port.Pace;
+import dev.starling.core.port.DialFailure;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
@@ -27,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>A status changes only on an input that justifies it. A node that is down becomes healthy
  *       only by its own answer; without a connection, by the report of a relay, if the node runs or
  *       ran recently.
- *   <li>A node that does not answer pings is suspect after 5 s and down after 30 s, not earlier,
- *       and at most half a second later. In a large swarm it may be later by the time for which a
- *       node may go without a ping. Time in which the observer was suspended does not count, except
- *       for one ping interval.
+ *   <li>A node that does not answer pings is suspect and down within the times of {@link
+ *       AllowedSilence}, unless a roster gives its status. In a large swarm it may be later by the
+ *       time for which a node may go without a ping. Time in which the observer was suspended does
+ *       not count, except for one ping interval.
  *   <li>A refused connection or a missing name marks only dead processes as down.
  *   <li>The events lead to the same list as the snapshot. This is checked after each event; in a
  *       large swarm, each second.
@@ -39,8 +40,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class HealthChecker implements Observer {
-  private static final HealthConfig CONFIG = HealthConfig.DEFAULT;
-  private static final long INTERVAL_NANOS = CONFIG.pingInterval().toNanos();
+  private static final long SECOND_NANOS = 1_000_000_000;
   private static final long SLACK_NANOS = 100_000_000;
   private static final String DIFFERENT_LISTS = "the list is %s, but the events lead to %s";
 
@@ -60,6 +60,10 @@ public final class HealthChecker implements Observer {
   private final World world;
   private final SimulatedProcess self;
   private final ObservedPeers peers = new ObservedPeers();
+  private final ObservedRosters rosters = new ObservedRosters();
+  private final AllowedSilence allowed;
+  private final long intervalNanos;
+  private final boolean strict;
 
   private CoreInput input = CoreInput.TIMER;
   private boolean sawEvents;
@@ -76,6 +80,14 @@ public final class HealthChecker implements Observer {
   private SwarmEvent.@Nullable StatusChange unannounced;
 
   public HealthChecker(SimulatedProcess self) {
+    this(self, true);
+  }
+
+  /** Creates a checker. Only a {@code strict} one objects to a suspicion that comes late. */
+  public HealthChecker(SimulatedProcess self, boolean strict) {
+    this.strict = strict;
+    this.allowed = new AllowedSilence(self.config());
+    this.intervalNanos = self.config().health().pingInterval().toNanos();
     this.world = self.world();
     this.self = self;
   }
@@ -83,6 +95,9 @@ public final class HealthChecker implements Observer {
   @Override
   public void beforeInput(CoreInput next) {
     input = next;
+    if (next.failure() == DialFailure.STALLED) {
+      allowed.handleStalledHandshake();
+    }
     sawEvents = false;
     slowestNanos = Math.max(slowestNanos, self.maxDelayNanos());
   }
@@ -113,6 +128,7 @@ public final class HealthChecker implements Observer {
   @Override
   public void disconnected(String node) {
     peers.get(node).compared = null;
+    rosters.handleDisconnected(node);
   }
 
   @Override
@@ -130,6 +146,13 @@ public final class HealthChecker implements Observer {
   }
 
   @Override
+  public void messageSent(String to, Message message) {
+    if (message instanceof SessionMessage.Crowd crowd) {
+      allowed.handleCrowd(crowd, true);
+    }
+  }
+
+  @Override
   public void messageReceived(String from, Message message) {
     recordTraffic(from);
     if (message instanceof SessionMessage.Pong) {
@@ -139,7 +162,20 @@ public final class HealthChecker implements Observer {
       if (status != null && status != NodeStatus.DOWN) {
         recordSignOfLife(probed.target());
       }
-    } else if (message instanceof SessionMessage.Hello) {
+    } else if (message instanceof SessionMessage.Crowd crowd) {
+      allowed.handleCrowd(crowd, false);
+    } else if (message instanceof RosterMessage.Changes changes) {
+      for (RosterEntry entry : changes.entries()) {
+        if (rosters.lists(entry.node())) {
+          recordTraffic(entry.node());
+        }
+        rosters.add(from, entry);
+        if (entry.pace() != null) {
+          allowed.handleSettings(entry.node(), entry.pace(), false);
+        }
+      }
+    } else if (message instanceof SessionMessage.Hello hello) {
+      allowed.handleSettings(from, hello.leaf(), true);
       ObservedPeer peer = peers.get(from);
       peer.expectedSinceNanos = Math.min(peer.expectedSinceNanos, self.awakeNanos());
     }
@@ -221,11 +257,17 @@ public final class HealthChecker implements Observer {
       check(isReportPossible(node), "%s, but the node is dead", change);
       boolean unknown = change.from() == null || change.from() == NodeStatus.DOWN;
       unannounced = unknown ? change : null;
+      if (change.from() == null) {
+        allowed.handleSettings(node, null, false);
+      }
       recordSignOfLife(node);
       peers.get(node).creation = 0;
     } else if (change.from() == null) {
       check(self.connectedTo().contains(node), "%s without a connection", change);
-      recordSignOfLife(peers.get(node), INTERVAL_NANOS);
+      if (!(input.message() instanceof SessionMessage.Hello)) {
+        allowed.handleSettings(node, null, false);
+      }
+      recordSignOfLife(peers.get(node), SECOND_NANOS);
       peers.get(node).creation = 0;
       unannounced = change;
     } else if (change.from() == NodeStatus.DOWN) {
@@ -235,7 +277,7 @@ public final class HealthChecker implements Observer {
       boolean hasTraffic =
           input.kind() == CoreInput.Kind.TIMER
               && self.awakeNanos() - peers.get(node).latestSignNanos
-                  < CONFIG.suspectAfter().toNanos() + stretchNanos(node);
+                  < allowed.mostUntilSuspect(node);
       check(
           input.isAnswerOf(node)
               || input.isReportAbout(node)
@@ -250,12 +292,12 @@ public final class HealthChecker implements Observer {
 
   /** Returns whether the node is known only through a relay. */
   private boolean isRelayed(String node) {
-    return world.health(self.node(), node).filter(HealthChecker::isRelayed).isPresent();
+    return world.health(self.host(), node).filter(HealthChecker::isRelayed).isPresent();
   }
 
   /** Returns whether another node vouches for a node, which may also be connected. */
   private boolean hasRelay(String node) {
-    return world.health(self.node(), node).filter(health -> health.via() != null).isPresent();
+    return world.health(self.host(), node).filter(health -> health.via() != null).isPresent();
   }
 
   private static boolean isRelayed(NodeHealth health) {
@@ -264,7 +306,17 @@ public final class HealthChecker implements Observer {
 
   /** Returns whether a node runs or ran recently. */
   private boolean isReportPossible(String node) {
-    return world.nowNanos() - world.lastAliveNanos(node) <= BELIEVED_NANOS;
+    return world.process(node) != null
+        || world.hostsOf(node).stream()
+            .anyMatch(host -> world.nowNanos() - world.lastAliveNanos(host) <= believedNanos(node));
+  }
+
+  private long believedNanos(String node) {
+    return Math.max(
+        BELIEVED_NANOS,
+        rosters.hasEverListed(node)
+            ? allowed.mostUntilDownElsewhere(node)
+            : allowed.mostUntilDown(node));
   }
 
   /**
@@ -290,7 +342,7 @@ public final class HealthChecker implements Observer {
       // A report takes up to 2 s, and this check comes up to 1 s later.
       // The time also changes for older traffic, which the monitor looks at only when it must.
       long ageNanos = (self.now().epochMillis() - health.lastSeenMillis()) * 1_000_000;
-      recordSignOfLife(peer, Math.max(ageNanos + INTERVAL_NANOS, 3 * INTERVAL_NANOS));
+      recordSignOfLife(peer, Math.max(ageNanos + SECOND_NANOS, 3 * SECOND_NANOS));
     }
   }
 
@@ -317,25 +369,19 @@ public final class HealthChecker implements Observer {
       peer.ranNanos = self.awakeNanos();
     }
     check(
-        self.awakeNanos() - peer.ranNanos <= BELIEVED_NANOS,
+        self.awakeNanos() - peer.ranNanos <= believedNanos(peer.node),
         "%s has a path, but does not run",
         peer);
     peer.latestSignNanos = self.awakeNanos();
-  }
-
-  /** Returns by how much the pace of a link delays the verdicts on a node at most. */
-  private long stretchNanos(String node) {
-    Pace pace = self.core().monitor().members().pace(node);
-    return pace == null
-        ? 0
-        : pace.downAfterNanos() - CONFIG.downAfter().toNanos() + pace.intervalNanos();
   }
 
   private void checkSuspect(SwarmEvent.StatusChange change) {
     boolean unreachable =
         input.kind() == CoreInput.Kind.DIAL_FAILED && change.node().equals(input.about());
     check(
-        unreachable || silentNanosAtMost(change.node()) >= CONFIG.suspectAfter().toNanos(),
+        unreachable
+            || rosters.suspects(change.node())
+            || silentNanosAtMost(change.node()) >= allowed.leastUntilSuspect(change.node()),
         "%s after %s ns on %s",
         change,
         silentNanosAtMost(change.node()),
@@ -343,11 +389,14 @@ public final class HealthChecker implements Observer {
   }
 
   private void checkDown(String node, DownReason reason) {
+    if (rosters.reportsDown(node, reason) && !self.connectedTo().contains(node)) {
+      return; // The checker of the base has judged that.
+    }
     switch (reason) {
       case TIMEOUT ->
           check(
               input.kind() == CoreInput.Kind.TIMER
-                  && silentNanosAtMost(node) >= CONFIG.downAfter().toNanos(),
+                  && silentNanosAtMost(node) >= allowed.leastUntilDown(node),
               "%s is down after %s ns on %s",
               node,
               silentNanosAtMost(node),
@@ -355,13 +404,13 @@ public final class HealthChecker implements Observer {
       case REFUSED, NAME_GONE ->
           check(
               (input.kind() == CoreInput.Kind.DIAL_FAILED || input.kind() == CoreInput.Kind.TIMER)
-                  && !world.isAlive(peers.get(node).creation),
+                  && (mayHaveEnded(node) || world.hasRejected(self.host(), node)),
               "%s is down on %s, but it runs",
               node,
               input);
       case NEW_INCARNATION ->
           check(
-              !world.isAlive(peers.get(node).creation),
+              mayHaveEnded(node),
               "%s is down because of a new incarnation, but its old process runs",
               node);
       case LEFT ->
@@ -370,28 +419,27 @@ public final class HealthChecker implements Observer {
                   || ((self.core().view().isActive()
                           || input.kind() == CoreInput.Kind.DISCONNECTED
                           || input.kind() == CoreInput.Kind.CONNECTED)
-                      && world.hasLeft(node)),
+                      && world.hostsOf(node).stream().anyMatch(world::hasLeft)),
               "%s did not leave",
               node);
     }
   }
 
+  /** The name of a process that runs can lead to its twin. */
+  private boolean mayHaveEnded(String node) {
+    return !world.isAlive(peers.get(node).creation) || world.hostsOf(node).size() > 1;
+  }
+
   @Override
   public void checkEachSecond() {
     long missedNanos = world.nowNanos() - self.awakeNanos();
-    boolean awake = missedNanos - missedBeforeNanos < INTERVAL_NANOS;
+    boolean awake = missedNanos - missedBeforeNanos < SECOND_NANOS;
     missedBeforeNanos = missedNanos;
     if (world.interruptions() != interruptionsBefore || !self.core().view().isActive()) {
       interruptionsBefore = world.interruptions();
       peers.endAllSteady();
     }
     int connected = 0;
-    long earliestNanos =
-        self.awakeNanos()
-            - (CONFIG.downAfter().toNanos()
-                + INTERVAL_NANOS / 2
-                + slackNanos()
-                + maxSilenceNanos());
     for (ObservedPeer peer : compareWithSnapshot()) {
       connected += peer.shownAsConnected ? 1 : 0;
       if (hasPath(peer)) {
@@ -400,15 +448,7 @@ public final class HealthChecker implements Observer {
         peer.ranNanos = Long.MIN_VALUE;
         recordRelayReport(peer, awake);
       }
-      check(
-          peer.status == NodeStatus.DOWN
-              || peer.latestSignNanos
-                  >= earliestNanos
-                      - stretchNanos(peer.node)
-                      - self.core().monitor().members().graceNanos(peer.node),
-          "%s is %s, but has sent nothing recently",
-          peer.node,
-          peer.status);
+      checkSilence(peer, awake);
     }
     peers.recordCheck(self.awakeNanos());
     // Each member shown as connected has a connection. If the counts are equal, these are the same
@@ -420,10 +460,30 @@ public final class HealthChecker implements Observer {
     ownIncarnation = self.core().incarnation();
   }
 
+  private void checkSilence(ObservedPeer peer, boolean awake) {
+    if (peer.status == NodeStatus.DOWN) {
+      return;
+    }
+    if (rosters.lists(peer.node) && (!awake || isReportPossible(peer.node))) {
+      recordTraffic(peer.node);
+    }
+    long silentNanos = self.awakeNanos() - peer.latestSignNanos - slackNanos() - maxSilenceNanos();
+    long mostNanos =
+        strict && peer.status == NodeStatus.HEALTHY && peer.shownAsConnected
+            ? allowed.mostUntilSuspect(peer.node)
+            : allowed.mostUntilDown(peer.node);
+    check(
+        silentNanos * Math.min(1, self.clockRate()) <= mostNanos,
+        "%s has sent nothing for %s ns, of which %s are allowed",
+        peer,
+        silentNanos,
+        mostNanos);
+  }
+
   private void checkAllConnectedAreMembers() {
     Set<String> members = connectedMembers();
     for (String node : self.connectedTo()) {
-      long expectedNanos = self.awakeNanos() - INTERVAL_NANOS - slackNanos();
+      long expectedNanos = self.awakeNanos() - SECOND_NANOS - slackNanos();
       boolean settled = peers.get(node).expectedSinceNanos < expectedNanos;
       check(!settled || members.contains(node), "%s is connected, but not in the list", node);
     }
@@ -439,7 +499,7 @@ public final class HealthChecker implements Observer {
    */
   private long maxSilenceNanos() {
     int nodes = world.nodes().size();
-    return nodes > WATCHED_BY_ALL ? INTERVAL_NANOS * nodes / WATCHERS : 0;
+    return nodes > WATCHED_BY_ALL ? intervalNanos * nodes / WATCHERS : 0;
   }
 
   private Set<String> connectedMembers() {
@@ -489,7 +549,8 @@ public final class HealthChecker implements Observer {
 
   /** Returns the longest possible silence of a node, in nanoseconds. */
   private long silentNanosAtMost(String node) {
-    return self.awakeOrShortlyPausedNanos() - peers.get(node).earliestSignNanos;
+    long nanos = self.awakeOrShortlyPausedNanos() - peers.get(node).earliestSignNanos;
+    return (long) (nanos * Math.max(1, self.clockRate()));
   }
 
   @SuppressWarnings("AnnotateFormatMethod") // The annotation would add a dependency for users.

@@ -7,6 +7,7 @@ import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.api.Voters;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.VoterAdmin;
+import dev.starling.testkit.check.HealthChecker;
 import dev.starling.testkit.check.TermChecker;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.LeaseServer;
@@ -104,7 +105,7 @@ public final class DeploymentScenario {
                 TopologyConfig.DEFAULT.withQuorum(stored ? Quorum.ONE : Quorum.majorityOf(voters)),
                 disks && !service.writesData(),
                 disks && service.writesData(),
-                List.of(service::start, checker::observe)));
+                List.of(HealthChecker::new, service::start, checker::observe)));
     leases = stored ? new LeaseServer(world, seed) : null;
     world.setLeases(leases);
     SplittableRandom names = random.split();

@@ -86,9 +86,7 @@ public final class OverlayScenario {
                 printed,
                 config,
                 kinds.contains(Fault.STORAGE),
-                leaves == 0
-                    ? List.of(HealthChecker::new, writeLog::observe)
-                    : List.of(writeLog::observe)));
+                List.of(HealthChecker::new, writeLog::observe)));
     world.disks().onLoss(writeLog::diskLost);
     if (nodes >= MANY_NODES) {
       world.collectInputs(TURN_OF_MANY);

@@ -6,6 +6,7 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.testkit.check.CommanderChecker;
+import dev.starling.testkit.check.HealthChecker;
 import dev.starling.testkit.check.WriteLog;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.Observer;
@@ -98,7 +99,7 @@ public final class RegionsScenario {
                 false,
                 OverlayConfig.DEFAULT,
                 false,
-                List.of(Watcher::new, writes::observe)));
+                List.of(HealthChecker::new, Watcher::new, writes::observe)));
     world.collectInputs(TURN);
     world.regions().setLatency(LATENCY);
     for (int i = 0; i < nodes; i++) {

@@ -2,6 +2,7 @@ package dev.starling.testkit.scenario;
 
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKind;
+import dev.starling.testkit.check.HealthChecker;
 import dev.starling.testkit.check.WriteLog;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.SimulatedProcess;
@@ -63,7 +64,13 @@ public final class RestartScenario {
             .withReplicaRetention(RETENTION);
     this.world =
         new World(
-            new WorldSettings(seed, true, printed, config, false, List.of(writeLog::observe)));
+            new WorldSettings(
+                seed,
+                true,
+                printed,
+                config,
+                false,
+                List.of(HealthChecker::new, writeLog::observe)));
     world.add(NODES.toArray(String[]::new));
   }
 

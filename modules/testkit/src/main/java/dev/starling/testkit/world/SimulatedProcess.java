@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -277,6 +278,10 @@ public final class SimulatedProcess implements Transport {
   /** Sets the speed of the monotonic clock, in seconds per second. Only before the first input. */
   public void setClockRate(double rate) {
     clockRate = rate;
+  }
+
+  public double clockRate() {
+    return clockRate;
   }
 
   /** Returns the number of pings sent to Starling nodes. */
@@ -542,6 +547,24 @@ public final class SimulatedProcess implements Transport {
   @Override
   public void disconnect(String target) {
     world.network().close(this, target);
+    // The real transport reports this end, too. The core waits for that after a change of rights.
+    BooleanSupplier isNews =
+        () -> core.peers().isConnected(target) && !connections.containsKey(target);
+    world
+        .eventQueue()
+        .after(
+            0,
+            () -> {
+              if (isNews.getAsBoolean()) {
+                input(
+                    CoreInput.of(CoreInput.Kind.DISCONNECTED, target),
+                    (live, now) -> {
+                      if (isNews.getAsBoolean()) {
+                        live.sessions().handleDisconnected(now, target);
+                      }
+                    });
+              }
+            });
   }
 
   @Override

@@ -61,6 +61,7 @@ public final class World {
   private final Map<String, Role> roles = new HashMap<>();
   private final Map<String, Leaf> leaves = new HashMap<>();
   private final Disks disks;
+  private final Set<List<String>> rejected = new HashSet<>();
   private final Set<String> left = new HashSet<>();
   private final Set<Long> alive = new HashSet<>();
   private final Map<String, Long> diedNanos = new HashMap<>();
@@ -311,6 +312,16 @@ public final class World {
     return left.contains(node);
   }
 
+  /** Returns whether {@link #reject} has ever stood between a host and a node. */
+  public boolean hasRejected(String host, String node) {
+    return rejected.contains(List.of(host, node));
+  }
+
+  /** Returns the hosts that have run a node. There are several if it has had a twin. */
+  public List<String> hostsOf(String node) {
+    return processes.keySet().stream().filter(host -> nodeOn(host).equals(node)).toList();
+  }
+
   /** Returns how often a process was suspended or has ended. */
   public long interruptions() {
     return interruptions;
@@ -537,6 +548,7 @@ public final class World {
   public void reject(String a, String b) {
     reset(a, b);
     cut(a, b);
+    rejected.addAll(List.of(List.of(a, nodeOn(b)), List.of(b, nodeOn(a))));
     network.wire(a, b).reject();
     network.wire(b, a).reject();
   }

@@ -1,13 +1,17 @@
 package dev.starling.simulator.fleet;
 
+import dev.starling.testkit.VirtualLink;
 import dev.starling.testkit.VirtualSwarm;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** A simulated swarm, and which of its nodes and links work since when. Times are in seconds. */
 final class Fleet {
@@ -35,6 +39,8 @@ final class Fleet {
   private final Map<String, Unit> units = new LinkedHashMap<>();
   private final Map<String, Map<String, Edge>> edges = new HashMap<>();
   private final Map<String, Double> started = new HashMap<>();
+  private @Nullable VirtualLink channel;
+  private double secondsGainedByPings;
 
   Fleet(long seed, boolean printed) {
     this.swarm = new VirtualSwarm(seed);
@@ -109,9 +115,37 @@ final class Fleet {
   void heal(String a, String b) {
     Edge edge = edges.get(a).get(b);
     if (--edge.outages == 0) {
-      edge.healed = now();
+      edge.healed = Math.max(edge.healed, now());
       swarm.heal(a, b);
     }
+  }
+
+  /** Puts all nodes on one channel, whose rate the caller sets. */
+  VirtualLink shareChannel(int bitsPerSecond, int pingSeconds) {
+    double pairs = edges.values().stream().mapToInt(Map::size).sum() / 2.0;
+    // By the manual, the 430 bytes of each pair get 22 % of a channel, at least every 30 s.
+    secondsGainedByPings =
+        Math.max(0, Math.min(30, pairs * 430 * 8 / (0.22 * bitsPerSecond)) - pingSeconds);
+    channel = swarm.channel(names().toArray(String[]::new));
+    return channel;
+  }
+
+  /** Returns by how much a crowded channel may stretch the interval of pings. */
+  double secondsGainedByPings() {
+    return secondsGainedByPings;
+  }
+
+  boolean hasChannel() {
+    return channel != null;
+  }
+
+  /** Lets the whole channel lose every packet for a while. */
+  void fade(int seconds) {
+    log("--- the channel fades for " + seconds + " s");
+    Objects.requireNonNull(channel).fade(Duration.ofSeconds(seconds));
+    edges.values().stream()
+        .flatMap(each -> each.values().stream())
+        .forEach(edge -> edge.healed = Math.max(edge.healed, now() + seconds));
   }
 
   /** Returns since when the oldest path between two nodes works; {@link #NEVER} without one. */

@@ -4,10 +4,7 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -15,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
 
 /**
  * Holds the nodes to these rules. A path counts once it has worked for {@link #graceSeconds}.
@@ -32,8 +28,6 @@ import java.util.regex.Pattern;
 final class FleetChecker {
   /** For the pause between two dials, the handshake, and the reports of relays. */
   private static final int RECONNECT_SECONDS = 45;
-
-  private static final Pattern STRETCHED = Pattern.compile("suspect a silent node after (\\d+) s");
 
   private record Order(
       int id, Run sender, String to, double sent, CompletableFuture<SendOutcome> outcome) {}
@@ -56,10 +50,6 @@ final class FleetChecker {
   private final List<Order> orders = new ArrayList<>();
   private final Set<Integer> handled = new HashSet<>();
   private final Map<String, String> violations = new TreeMap<>();
-
-  /** The longest {@code suspect-after} that a crowded channel has caused, in each recent second. */
-  private final Deque<Integer> stretchedSeconds =
-      new ArrayDeque<>(Collections.nCopies(RECONNECT_SECONDS, 0));
 
   private boolean hasFaults;
 
@@ -124,8 +114,6 @@ final class FleetChecker {
 
   void checkEachSecond() {
     runs.keySet().removeIf(name -> !fleet.runs(name));
-    stretchedSeconds.remove();
-    stretchedSeconds.add(announcedSuspectSeconds());
     runs.forEach(
         (name, run) -> {
           run.open.removeIf(this::isSettled);
@@ -137,15 +125,6 @@ final class FleetChecker {
             }
           }
         });
-  }
-
-  private int announcedSuspectSeconds() {
-    return runs.keySet().stream()
-        .flatMap(name -> fleet.swarm.node(name).problems().stream())
-        .flatMap(problem -> STRETCHED.matcher(problem.text()).results())
-        .mapToInt(match -> Integer.parseInt(match.group(1)))
-        .max()
-        .orElse(0);
   }
 
   private boolean isSettled(Order order) {
@@ -174,7 +153,7 @@ final class FleetChecker {
   /** A connection that has died silently is replaced only after {@code suspect-after}. */
   private int graceSeconds(String a, String b) {
     int configured = Math.max(fleet.unit(a).suspectSeconds(), fleet.unit(b).suspectSeconds());
-    return RECONNECT_SECONDS + Math.max(configured, Collections.max(stretchedSeconds));
+    return RECONNECT_SECONDS + configured + (int) (3 * fleet.secondsGainedByPings());
   }
 
   private static String describe(Order order) {

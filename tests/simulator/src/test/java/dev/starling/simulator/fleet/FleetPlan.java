@@ -18,6 +18,8 @@ final class FleetPlan {
     CHAIN
   }
 
+  private static final int RADIO_BITS_PER_SECOND = 64_000;
+
   private final Fleet fleet;
   private final VirtualSwarm swarm;
   private final RandomGenerator random;
@@ -48,7 +50,7 @@ final class FleetPlan {
       add(name, areLeaves, areLeaves ? 10 : 1, List.of(base));
       neighbors.forEach(neighbor -> fleet.join(name, neighbor, neighbor.equals(base)));
     }
-    radio(swarm.channel(fleet.names().toArray(String[]::new)));
+    radio(fleet.shareChannel(RADIO_BITS_PER_SECOND, areLeaves ? 10 : 1));
   }
 
   private void star(double shareOfLeaves) {
@@ -100,7 +102,7 @@ final class FleetPlan {
   }
 
   private void radio(VirtualLink link) {
-    shape(link, 64_000, 200, random.nextInt(4) == 0 ? 0.01 : 0);
+    shape(link, RADIO_BITS_PER_SECOND, 200, random.nextInt(4) == 0 ? 0.01 : 0);
   }
 
   private void shape(VirtualLink link, int rate, int roundTripMillis, double loss) {

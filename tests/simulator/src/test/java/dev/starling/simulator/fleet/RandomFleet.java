@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
-/** One history: a fleet starts, suffers outages, reboots and wrong clocks, and recovers. */
+/** One history: a fleet starts, suffers fades, outages, reboots and wrong clocks, and recovers. */
 final class RandomFleet {
   private static final int FAULTS_FROM_SECOND = 90;
   private static final int FAULTS_UNTIL_SECOND = 330;
@@ -74,7 +74,8 @@ final class RandomFleet {
     checker.expectFaults();
     String name = any(fleet.names());
     int seconds = random.nextInt(1, random.nextBoolean() ? 15 : LONGEST_FAULT_SECONDS);
-    switch (random.nextInt(fleet.runs(name) ? 6 : 3)) {
+    switch (random.nextInt(fleet.hasChannel() ? -2 : 0, fleet.runs(name) ? 6 : 3)) {
+      case -2, -1 -> fleet.fade(seconds);
       case 0 -> stepClock(name);
       case 1 -> outage(name, List.of(any(fleet.neighbors(name))), seconds);
       case 2 -> outage(name, fleet.neighbors(name), seconds);

@@ -1,14 +1,12 @@
 package dev.starling.simulator.links;
 
-import dev.starling.core.api.CommsConfig;
-import dev.starling.core.api.HealthConfig;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.SendOutcome;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -21,9 +19,11 @@ import org.jspecify.annotations.Nullable;
  * critical message must arrive, unless a disturbance takes up its deadline.
  */
 final class LinkChecker {
-  static final double SUSPECT_AFTER = HealthConfig.DEFAULT.suspectAfter().toMillis() / 1e3;
-  private static final double DEADLINE = CommsConfig.DEFAULT.criticalDeadline().toMillis() / 1e3;
-  private static final double SYNC = OverlayConfig.DEFAULT.syncInterval().toMillis() / 1e3;
+  /** The defaults that the manual gives, in seconds. */
+  static final double SUSPECT_AFTER = 5;
+
+  private static final double DEADLINE = 60;
+  private static final double SYNC = 0.5;
 
   /** The queue that a sender may keep in the network, so that a fast link does not idle. */
   private static final double SHORT_QUEUE = 0.05;
@@ -60,7 +60,7 @@ final class LinkChecker {
       this.from = from;
       this.to = to;
       this.bound = bound(from, to, bytes);
-      this.lossless = (relayed ? paths.worst(paths::loss) : paths.loss(from, to)) == 0;
+      this.lossless = (isRelayed() ? paths.worst(paths::loss) : paths.loss(from, to)) == 0;
     }
 
     void arrived() {
@@ -96,7 +96,7 @@ final class LinkChecker {
   private final Map<String, List<Sample>> samples = new TreeMap<>();
   private final SortedMap<String, String> violations = new TreeMap<>();
   private final Map<String, Double> killedAt = new TreeMap<>();
-  private boolean relayed;
+  private Set<String> cutPair = Set.of();
 
   LinkChecker(Timeline timeline, Paths paths) {
     this.timeline = timeline;
@@ -108,14 +108,22 @@ final class LinkChecker {
     disturbances.add(new Disturbance(timeline.now(), timeline.now() + seconds));
   }
 
-  /** Sets whether a relay carries the traffic of some pair, beside its own. */
-  void setRelayed(boolean now) {
-    relayed = now;
+  /** Sets the pair whose traffic a relay carries, beside its own; empty if there is none. */
+  void setCut(Set<String> pair) {
+    cutPair = pair;
+  }
+
+  boolean isCut(String a, String b) {
+    return !a.equals(b) && cutPair.contains(a) && cutPair.contains(b);
+  }
+
+  private boolean isRelayed() {
+    return !cutPair.isEmpty();
   }
 
   /** Returns how long a critical message may take: twice its limit. */
   double bound(String from, String to, double bytes) {
-    return relayed
+    return isRelayed()
         ? 2 * paths.worst((a, b) -> directBound(a, b, bytes))
         : directBound(from, to, bytes);
   }
@@ -133,7 +141,7 @@ final class LinkChecker {
    * and the time to send {@code bytes} beside the messages that steer the swarm.
    */
   double ageBound(String from, String to, double bytes) {
-    return relayed
+    return isRelayed()
         ? 2 * paths.worst((a, b) -> directAgeBound(a, b, bytes))
         : directAgeBound(from, to, bytes);
   }

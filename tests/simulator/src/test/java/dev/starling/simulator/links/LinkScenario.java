@@ -6,6 +6,7 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.testkit.VirtualSwarm;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 
@@ -95,14 +96,14 @@ final class LinkScenario {
     if (bothWays) {
       swarm.cutOneWay(to, from);
     }
-    checker.setRelayed(true);
+    checker.setCut(Set.of(from, to));
     checker.disturb(1.5 * LinkChecker.SUSPECT_AFTER + checker.worstBound());
     commanderMayChange |= !majority;
     timeline.advance(seconds);
     timeline.log("--- heal");
     swarm.heal(from, to);
     checker.disturb(timeToReconnect());
-    checker.setRelayed(false);
+    checker.setCut(Set.of());
   }
 
   /** Cuts all links of a node for a while. */

@@ -316,8 +316,7 @@ final class Traffic {
 
   private boolean isCutFromCommander(String node) {
     String commander = swarm.node(node).topology().commander().map(Commander::node).orElse(node);
-    return swarm.node(node).comms().links().stream()
-        .anyMatch(link -> link.node().equals(commander) && link.via() != null);
+    return checker.isCut(node, commander);
   }
 
   private double shareOfData() {

@@ -1,0 +1,92 @@
+package dev.starling.testkit;
+
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Problem;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A leaf that its program connects, over a path that may end idle connections. */
+class LeafDialsTest {
+  private final VirtualSwarm swarm = new VirtualSwarm(1);
+
+  LeafDialsTest() {
+    swarm.add("base", "truck");
+    swarm.configure("base", builder -> builder.discovery("epmd", Map.of("hosts", "base")));
+    swarm.configure(
+        "truck",
+        builder ->
+            builder
+                .leaf(true)
+                .discovery("epmd", Map.of("hosts", "truck"))
+                .pingInterval(ofSeconds(60))
+                .suspectAfter(ofMinutes(3))
+                .downAfter(ofMinutes(9)));
+    swarm.start("truck");
+  }
+
+  private CompletableFuture<Void> connect() {
+    CompletableFuture<Void> call = swarm.node("truck").connect("base").toCompletableFuture();
+    swarm.advance(ofMinutes(2));
+    return call;
+  }
+
+  private List<Problem> problems() {
+    return swarm.node("truck").problems();
+  }
+
+  @Test
+  void itKeepsDialingAfterAFailedConnect() {
+    assertTrue(connect().isCompletedExceptionally());
+    assertTrue(problems().stream().anyMatch(problem -> problem.subject().equals("base")));
+
+    swarm.start("base");
+    swarm.advance(ofSeconds(12));
+
+    assertTrue(swarm.node("base").monitor().health("truck").orElseThrow().connected());
+  }
+
+  /** Ends the socket whenever it has been idle for that long, for ten minutes. */
+  private void limitIdleTime(int seconds, BiConsumer<String, String> end) {
+    for (int i = 0; i < 600; i++) {
+      swarm.advance(ofSeconds(1));
+      if (swarm.world().requireProcess("truck").silentNanos("base") / 1_000_000_000 == seconds) {
+        end.accept("truck", "base");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void pingsThatAreSlowerThanAnIdleLimitAreAProblem(boolean resumes) {
+    BiConsumer<String, String> end = resumes ? swarm.world()::interrupt : swarm.world()::reset;
+    swarm.start("base");
+    assertTrue(connect().isDone());
+
+    limitIdleTime(50, end);
+    assertEquals(List.of("idle-limit"), problems().stream().map(Problem::code).toList());
+    assertTrue(problems().get(0).text().contains("lower --ping-interval (now 60 s)"));
+
+    limitIdleTime(70, end);
+    assertEquals(List.of(), problems());
+  }
+
+  @Test
+  void occasionalResetsAreNone() {
+    swarm.start("base");
+    assertTrue(connect().isDone());
+    for (int i = 0; i < 10; i++) {
+      swarm.world().interrupt("truck", "base");
+      swarm.advance(ofSeconds(130));
+      assertEquals(List.of(), problems());
+    }
+  }
+}
