@@ -218,7 +218,10 @@ final class NodeParts {
   }
 
   private SwarmCore core(long incarnation, ErlTransport transport, EventSink events) {
-    boolean discovers = !settings.strategies().isEmpty() || !settings.namedStrategies().isEmpty();
+    boolean discovers =
+        !settings.strategies().isEmpty()
+            || !settings.namedStrategies().isEmpty()
+            || !settings.bases().isEmpty();
     CoreConfig config =
         settings.coreConfig(
             node.name(), Incarnations.creation(incarnation), Build.OWN.text(), discovers, leases);
