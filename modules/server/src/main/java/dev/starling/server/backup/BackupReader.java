@@ -40,7 +40,8 @@ public final class BackupReader {
   /** Ends an endless input. A store has a million ids, and few concurrent writes. */
   private static final int MAX_RECORDS = 8 * OverlayLimits.DEFAULT.maxKeys();
 
-  private static final int MAX_WRITERS = 100_000;
+  /** An old fleet has a writer for each start. One takes about 200 bytes while it is read. */
+  private static final long MAX_WRITERS = Math.max(100_000, Runtime.getRuntime().maxMemory() / 512);
 
   // Nodes refuse higher numbers from their peers, so a restore must not bring them into a swarm.
   private static final long MAX_CHANGES = 1L << 53;
@@ -190,7 +191,7 @@ public final class BackupReader {
     }
   }
 
-  private void readHistory(Line line) {
+  private void readHistory(Line line) throws BackupException {
     long latest = 1_000 * System.currentTimeMillis() + MAX_INCARNATION_AHEAD_MICROS;
     long incarnation = inRange(required(line.incarnation, "incarnation"), latest, "incarnation");
     if (history != null && (line.retired != null || line.changes != 0)) {
@@ -199,12 +200,16 @@ public final class BackupReader {
     if (line.retired != null) {
       retired.put(nodeName(line.retired), incarnation);
     } else {
-      Replica writer = Replica.of(nodeName(required(line.writer, "writer")), incarnation);
+      String name = nodeName(required(line.writer, "writer"));
+      String previous = writers.isEmpty() ? "" : writers.get(writers.size() - 1).node();
+      // The starts of a node share one copy of its name.
+      Replica writer = Replica.of(name.equals(previous) ? previous : name, incarnation);
       writers.add(writer);
       changes.put(writer, inRange(line.changes, MAX_CHANGES, "changes"));
     }
     if (writers.size() + retired.size() > MAX_WRITERS) {
-      throw new IllegalArgumentException("there are more than " + MAX_WRITERS + " writers");
+      throw new BackupException(
+          "has more than " + MAX_WRITERS + " writers, which need a larger heap (-Xmx)");
     }
   }
 

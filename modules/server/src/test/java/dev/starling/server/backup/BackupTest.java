@@ -11,6 +11,8 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
+import dev.starling.crdt.CausalStore;
+import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import dev.starling.erldist.support.Ports;
@@ -133,6 +135,24 @@ class BackupTest {
         Value.map(Map.of("k".repeat(60_000), Value.of("\r\n\u2028\ufeff"))),
         Value.map(Map.of("$atom", Value.of("a"))),
         Value.map(Map.of("$tuple", Value.list())));
+  }
+
+  @Test
+  void theBackupOfAnOldFleetIsRestored() throws Exception {
+    Map<Replica, Long> starts = new HashMap<>();
+    for (int i = 0; i < 120_000; i++) {
+      starts.put(Replica.of("truck" + i % 100 + "@h", i), 7L);
+    }
+    VersionVector history = VersionVector.of(starts);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    BackupWriter.write(
+        "a@h",
+        new CausalStore.SnapshotBuilder<OverlayKey, Value.Dictionary>(history).toStore(),
+        Map.of(),
+        out);
+    Swarm node = node("a");
+    restore(node, out.toString(UTF_8), Mode.FILL);
+    assertTrue(node.overlay().snapshot().vector().covers(history));
   }
 
   @Test
