@@ -41,7 +41,7 @@ class LeafTrafficTest {
 
   @Test
   void aCommonDeltaDoesNotBringALeafItsOwnLargeValues() {
-    Star star = new Star(Quorum.ONE, "a").withLeaves(30, ofMillis(500));
+    Star star = new Star(Quorum.ONE, "a").withLeaves(34, ofMillis(500));
     VirtualLink link = star.swarm.link("t0").rate(50_000_000);
     star.start();
     SplittableRandom random = new SplittableRandom(1);

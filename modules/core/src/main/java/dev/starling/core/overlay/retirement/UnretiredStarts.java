@@ -8,10 +8,6 @@ import org.jspecify.annotations.Nullable;
 final class UnretiredStarts {
   private static final int MANY = 10_000;
   private static final int MANY_PER_NAME = 20;
-  private static final String TEXT =
-      "more than %s earlier starts of nodes are not retired; they take memory and disk on every node, and are sent to each node that"
-          + " connects without data or with an earlier release; connect all listed members to this node for half an hour, and again after replica-retention;"
-          + " a vehicle that shuts down cleanly is not listed";
 
   private final OverlayMembers members;
   private int reviewedSize;
@@ -30,8 +26,16 @@ final class UnretiredStarts {
       reviewedSize = vector.size();
       int names = vector.byNode().size();
       int most = Math.max(MANY, MANY_PER_NAME * names);
-      text = vector.size() - names <= most ? null : TEXT.formatted(most);
+      text = vector.size() - names <= most ? null : describe(most);
     }
     return text;
+  }
+
+  private static String describe(int most) {
+    return "more than "
+        + most
+        + " earlier starts of nodes are not retired; they take memory and disk on every node, and are sent to each node that"
+        + " connects without data or with an earlier release; connect all listed members to this node for half an hour, and again after replica-retention;"
+        + " a vehicle that shuts down cleanly is not listed";
   }
 }

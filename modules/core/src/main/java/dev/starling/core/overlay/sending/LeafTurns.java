@@ -15,6 +15,9 @@ final class LeafTurns {
   /** A channel that carries the deltas of all its leaves needs at most this time for one turn. */
   private static final long LEAST_GAP_NANOS = 125_000_000;
 
+  /** Up to so many leaves keep a turn each, since each would have too much of a common delta. */
+  private static final int FEW_LEAVES = 32;
+
   private final Map<SyncPeer, Integer> places = new HashMap<>();
   private final BitSet taken = new BitSet();
 
@@ -32,7 +35,8 @@ final class LeafTurns {
   }
 
   private long turnsFor(SyncPeer leaf) {
-    return Math.max(1, Math.min(taken.length(), leaf.syncNanos() / LEAST_GAP_NANOS));
+    long most = taken.length() <= FEW_LEAVES ? FEW_LEAVES : leaf.syncNanos() / LEAST_GAP_NANOS;
+    return Math.max(1, Math.min(taken.length(), most));
   }
 
   /** Returns whether other leaves may have the same turn. */
