@@ -95,12 +95,15 @@ final class DialBudget implements ChannelListener {
 
   /** Returns whether one more dial for that reason may be under way. */
   boolean hasRoom(Reason reason) {
-    int most =
-        switch (reason) {
-          case STRANGER, BASE -> slowness.isLagging() ? MAX_LAGGING_DIALS : reason.maxDials;
-          case SILENT, INTERRUPTED -> isCrowd() && (stretched || shared) ? 1 : reason.maxDials;
-          default -> reason.maxDials;
-        };
+    int most = reason.maxDials;
+    if (reason != Reason.REQUESTED
+        && reason != Reason.SENTINEL
+        && isCrowd()
+        && (stretched || shared)) {
+      most = 1;
+    } else if ((reason == Reason.STRANGER || reason == Reason.BASE) && slowness.isLagging()) {
+      most = MAX_LAGGING_DIALS;
+    }
     return running.getOrDefault(reason, 0) < most && (reason.resumes() || connecting < MAX_DIALS);
   }
 

@@ -121,9 +121,11 @@ class DialBudgetTest {
   }
 
   @Test
-  void aCrowdResumesOneConnectionAtATime() {
+  void aCrowdHasOneDialForEachReasonExceptRequests() {
     budget.handleLinks(true, false);
     assertEquals(1, fill(Reason.SILENT));
     assertEquals(1, fill(Reason.INTERRUPTED));
+    assertEquals(1, fill(Reason.LOST));
+    assertEquals(31, fill(Reason.REQUESTED));
   }
 }

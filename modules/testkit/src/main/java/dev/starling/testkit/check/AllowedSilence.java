@@ -57,10 +57,13 @@ final class AllowedSilence {
             : Stream.concat(settings(node).stream(), Stream.of(told)).distinct().toList());
   }
 
-  /** Either end of a link has said how many links it has on a channel. */
-  void handleCrowd(SessionMessage.Crowd crowd, boolean isOwn) {
-    mostLinks = Math.max(mostLinks, crowd.links());
-    if (isOwn && crowd.links() > 0) {
+  /**
+   * A peer finds its channel crowded. Without that offer, only a jam of handshakes stretches a
+   * link.
+   */
+  void handleCrowd(SessionMessage.Crowd crowd, int otherNodes) {
+    if (crowd.links() > 0) {
+      mostLinks = otherNodes;
       largestShare = Math.max(largestShare, crowd.share() / 1e6);
       mayBeJammed = true;
     }

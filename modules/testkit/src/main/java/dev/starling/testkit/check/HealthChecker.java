@@ -146,13 +146,6 @@ public final class HealthChecker implements Observer {
   }
 
   @Override
-  public void messageSent(String to, Message message) {
-    if (message instanceof SessionMessage.Crowd crowd) {
-      allowed.handleCrowd(crowd, true);
-    }
-  }
-
-  @Override
   public void messageReceived(String from, Message message) {
     recordTraffic(from);
     if (message instanceof SessionMessage.Pong) {
@@ -163,7 +156,7 @@ public final class HealthChecker implements Observer {
         recordSignOfLife(probed.target());
       }
     } else if (message instanceof SessionMessage.Crowd crowd) {
-      allowed.handleCrowd(crowd, false);
+      allowed.handleCrowd(crowd, world.nodes().size() - 1);
     } else if (message instanceof RosterMessage.Changes changes) {
       for (RosterEntry entry : changes.entries()) {
         if (rosters.lists(entry.node())) {

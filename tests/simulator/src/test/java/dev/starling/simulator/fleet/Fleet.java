@@ -40,7 +40,9 @@ final class Fleet {
   private final Map<String, Map<String, Edge>> edges = new HashMap<>();
   private final Map<String, Double> started = new HashMap<>();
   private @Nullable VirtualLink channel;
-  private double secondsGainedByPings;
+  private double stretchedSeconds;
+  private int pingSeconds;
+  private boolean mayJam;
 
   Fleet(long seed, boolean printed) {
     this.swarm = new VirtualSwarm(seed);
@@ -123,16 +125,16 @@ final class Fleet {
   /** Puts all nodes on one channel, whose rate the caller sets. */
   VirtualLink shareChannel(int bitsPerSecond, int pingSeconds) {
     double pairs = edges.values().stream().mapToInt(Map::size).sum() / 2.0;
-    // By the manual, the 430 bytes of each pair get 22 % of a channel, at least every 30 s.
-    secondsGainedByPings =
-        Math.max(0, Math.min(30, pairs * 430 * 8 / (0.22 * bitsPerSecond)) - pingSeconds);
+    // By the manual, the 430 bytes of each pair get 22 % of a channel.
+    stretchedSeconds = pairs * 430 * 8 / (0.22 * bitsPerSecond);
+    this.pingSeconds = pingSeconds;
     channel = swarm.channel(names().toArray(String[]::new));
     return channel;
   }
 
   /** Returns by how much a crowded channel may stretch the interval of pings. */
   double secondsGainedByPings() {
-    return secondsGainedByPings;
+    return Math.max(0, Math.min(30, (mayJam ? 3 : 1) * stretchedSeconds) - pingSeconds);
   }
 
   boolean hasChannel() {
@@ -142,6 +144,8 @@ final class Fleet {
   /** Lets the whole channel lose every packet for a while. */
   void fade(int seconds) {
     log("--- the channel fades for " + seconds + " s");
+    // After down-after, all may connect anew at once. That is a jam, which triples the intervals.
+    mayJam |= seconds >= 30;
     Objects.requireNonNull(channel).fade(Duration.ofSeconds(seconds));
     edges.values().stream()
         .flatMap(each -> each.values().stream())
