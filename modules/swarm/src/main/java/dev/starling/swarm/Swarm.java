@@ -242,8 +242,8 @@ public interface Swarm extends AutoCloseable {
   }
 
   /**
-   * Connects to a node that discovery does not find. A leaf takes that node as a base, and keeps
-   * dialing it even if this call fails.
+   * Connects to a node that discovery does not find. A leaf takes that node as a base. If this call
+   * fails, it dials the node whenever it has no other base.
    *
    * @param node the full node name, {@code name@host}
    * @return completes when the node is connected and messages can be sent to it; fails with a

@@ -54,6 +54,25 @@ class LeafDialsTest {
     assertTrue(swarm.node("base").monitor().health("truck").orElseThrow().connected());
   }
 
+  @Test
+  void aNodeThatItNeverReachedIsOnlyASpareBesideAnotherBase() {
+    swarm.add("backup");
+    swarm.configure("backup", builder -> builder.discovery("epmd", Map.of("hosts", "backup")));
+    swarm.start("backup");
+    assertTrue(connect().isCompletedExceptionally());
+    swarm.node("truck").connect("backup");
+    swarm.advance(ofSeconds(1));
+    assertEquals(List.of(), problems());
+    swarm.start("base");
+    swarm.advance(ofMinutes(3));
+    assertTrue(swarm.node("base").monitor().health("truck").isEmpty());
+
+    swarm.kill("backup");
+    swarm.advance(ofSeconds(12));
+
+    assertTrue(swarm.node("base").monitor().health("truck").isPresent());
+  }
+
   /** Ends the socket whenever it has been idle for that long, for ten minutes. */
   private void limitIdleTime(int seconds, BiConsumer<String, String> end) {
     for (int i = 0; i < 600; i++) {

@@ -18,9 +18,11 @@ import dev.starling.core.port.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -80,6 +82,8 @@ public final class Connector implements Protocol {
    */
   private final Map<String, List<Candidate>> addresses = new HashMap<>();
 
+  private final Set<String> givenAddresses = new HashSet<>();
+
   private boolean completesMesh;
 
   private boolean left;
@@ -110,7 +114,7 @@ public final class Connector implements Protocol {
     this.members = members;
     this.listener = listener;
     this.reports = reports;
-    this.budget = new DialBudget(random, slowness, this::candidates);
+    this.budget = new DialBudget(random, slowness, () -> candidates() - givenAddresses.size());
     this.queue = new DialQueue(budget);
     this.candidates = new Candidates(queue, reports::solved);
     this.policy = new DialPolicy(candidates, queue, peers, members, random);
@@ -163,6 +167,7 @@ public final class Connector implements Protocol {
   public void addAddress(Now now, String address) {
     hasAddresses = true;
     if (!isCandidate(address)) {
+      givenAddresses.add(address);
       add(now, address).sighting.add(now, null, Sighting.FOREVER);
     }
   }
@@ -313,6 +318,11 @@ public final class Connector implements Protocol {
   void handleConnected(Now now, String node) {
     policy.handleConnected(now, candidates.getOrAdd(now, node));
     reports.solved(node);
+    if (!peers.joinsMesh()) {
+      candidates.unconnected().stream()
+          .filter(this::isSpare)
+          .forEach(each -> reports.solved(each.node));
+    }
   }
 
   @Override
@@ -420,7 +430,9 @@ public final class Connector implements Protocol {
     if (failure != DialFailure.SUPERSEDED) {
       failedDials++;
     }
-    reports.handleFailed(now, candidate, failure, detail);
+    if (!isSpare(candidate)) {
+      reports.handleFailed(now, candidate, failure, detail);
+    }
     policy.handleFailed(now, candidate, failure);
     candidates.dropIfUnwanted(now, candidate);
   }
@@ -482,7 +494,7 @@ public final class Connector implements Protocol {
   }
 
   private void begin(Now now, DialQueue.Place due, Candidate candidate) {
-    if (!peers.expectsDials(candidate.node) && !candidate.isUrgent() && !policy.isAlone()) {
+    if (isSpare(candidate) && !candidate.isUrgent()) {
       policy.pause(now, candidate);
     } else if (!candidates.dropIfUnwanted(now, candidate)
         && queue.begin(now, due, policy.need(candidate))) {
@@ -490,6 +502,19 @@ public final class Connector implements Protocol {
       startedDials++;
       transport.dial(candidate.node);
     }
+  }
+
+  /**
+   * A leaf that has a base needs neither another leaf, nor a node that {@code connect} never
+   * reached.
+   */
+  private boolean isSpare(Candidate candidate) {
+    boolean isUnproven =
+        candidate.sighting.isConfigured()
+            && candidate.sighting.strategy() == null
+            && !candidate.attempts.wasConnected()
+            && !givenAddresses.contains(candidate.node);
+    return (isUnproven || !peers.expectsDials(candidate.node)) && !policy.isAlone();
   }
 
   private void lookAtLeaf(Now now, String node) {

@@ -63,7 +63,7 @@ public final class Redials implements Protocol {
   @Override
   public void handleContact(Now now, String node, Contact contact) {
     if (contact == Contact.ANSWERING) {
-      withdraw(now, node, Set.of(Reason.SILENT));
+      handleAnswering(now, node);
     } else {
       add(now, node, Reason.SILENT, 0);
     }
@@ -71,7 +71,11 @@ public final class Redials implements Protocol {
 
   @Override
   public void handleDisconnected(Now now, String node) {
-    withdraw(now, node, Set.of(Reason.SILENT, Reason.INTERRUPTED));
+    Stalled connection = stalled.remove(node);
+    if (connection != null) {
+      queue.end(connection.ticket);
+      queue.remove(connection.ticket);
+    }
   }
 
   /** A connection has lost its socket. The transport makes the first attempt by itself. */
@@ -120,9 +124,9 @@ public final class Redials implements Protocol {
     }
   }
 
-  private void withdraw(Now now, String node, Set<Reason> reasons) {
+  private void handleAnswering(Now now, String node) {
     Stalled connection = stalled.get(node);
-    if (connection != null && connection.reasons.removeAll(reasons)) {
+    if (connection != null && connection.reasons.remove(Reason.SILENT)) {
       schedule(now, connection, 0);
     }
   }
