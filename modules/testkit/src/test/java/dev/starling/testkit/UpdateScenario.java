@@ -1,5 +1,7 @@
 package dev.starling.testkit;
 
+import dev.starling.swarm.NamedLock;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Quorum;
@@ -16,12 +18,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Aims one trouble after the other at the holders of locks, a shard and the command, while {@link
- * UpdateChecker} watches. Each leaves a healthy majority with the data, so the work must go on
+ * UpdateChecker} and {@link OrderBook} watch. Each leaves a healthy majority with the data, so the work must go on
  * while it lasts.
  */
 final class UpdateScenario {
   private static final Duration LEASE = Duration.ofSeconds(2);
   private static final int STEPS_OF_A_LEASE = 25;
+  private static final String LEAF = "leaf";
   private static final long FAST = 100_000_000;
   private static final List<String> BUSY = List.of("job", "lock", "shard");
 
@@ -41,10 +44,22 @@ final class UpdateScenario {
     /** Meanwhile another one restarts. */
     BACKLOG_AND_RESTART,
     /** Meanwhile it becomes the commander. */
-    BACKLOG_AND_PROMOTION
+    BACKLOG_AND_PROMOTION,
+    /** A holder of the orders is cut off, and returns within its lease. */
+    CUT_WITHIN_LEASE,
+    /** Meanwhile its lock is freed by force. */
+    FORCE,
+    /** It goes on after its maximum. */
+    OVERRUN,
+    /** A node is cut off while the clocks of another one and of the leaf are wrong. */
+    CUT_BESIDE_WRONG_CLOCKS,
+    /** The thread of all programs learns that it has lost a lock, and does not unlock. */
+    ABANDONED_LOCK
   }
 
   final UpdateChecker checker = new UpdateChecker();
+  final OrderBook book;
+  private final Map<String, OrderProgram> clerks = new TreeMap<>();
   private final SplittableRandom random;
   private final VirtualSwarm swarm;
   private final Map<String, UpdateProgram> programs = new TreeMap<>();
@@ -60,6 +75,11 @@ final class UpdateScenario {
     for (int i = voters + random.nextInt(2); i > 0; i--) {
       swarm.add("n" + i);
     }
+    if (random.nextInt(3) == 0) {
+      swarm.add(LEAF);
+      swarm.configure(LEAF, builder -> builder.leaf(true));
+    }
+    book = new OrderBook(swarm::elapsed, LEASE);
   }
 
   /** Runs two of these troubles. */
@@ -77,11 +97,12 @@ final class UpdateScenario {
       recover();
       swarm.advance(LEASE.multipliedBy(3));
       programs.values().forEach(UpdateProgram::readAll);
+book.judge(clerk("n1")::hasHolderWon);
     } catch (AssertionError e) {
       throw new AssertionError(
           e.getMessage() + " at " + swarm.elapsed() + " after " + history + problems(), e);
     } finally {
-      programs.keySet().forEach(swarm::kill);
+      clerks.keySet().forEach(swarm::kill);
     }
   }
 
@@ -95,13 +116,25 @@ final class UpdateScenario {
 
   private void start(String node) {
     swarm.start(node);
+    clerks.put(node, new OrderProgram(node, swarm.node(node), random.split(), book));
+    if (!node.equals(LEAF)) {
     programs.put(node, new UpdateProgram(node, swarm.node(node), random.split(), checker));
+    }
+  }
+
+  private void forget(String node) {
+    programs.remove(node);
+    clerks.remove(node);
+  }
+
+  private OrderProgram clerk(String node) {
+    return Objects.requireNonNull(clerks.get(node));
   }
 
   private void strike(Trouble trouble) {
     String commander = awaitHolder("job", 5);
     String holder = awaitHolder(any(BUSY), 5);
-    String follower = any(allBut(commander));
+    String follower = any(allBut(commander, LEAF));
     history.add(
         "%s at %s: commander %s, holder %s, follower %s"
             .formatted(trouble, swarm.elapsed(), commander, holder, follower));
@@ -112,20 +145,61 @@ final class UpdateScenario {
       case DEAFNESS -> allBut(follower).forEach(other -> swarm.cutOneWay(other, follower));
       case CRASH -> {
         swarm.kill(holder);
-        programs.remove(holder);
+        forget(holder);
       }
       case STAR -> cut(follower, allBut(follower, commander));
       case SLOW_NODE -> swarm.world().slowDown(holder, Duration.ofMillis(random.nextInt(50, 400)));
       case BACKLOG -> overload(follower, commander);
       case BACKLOG_AND_RESTART -> {
         overload(follower, commander);
-        restart(any(allBut(follower, commander)));
+        restart(any(allBut(follower, commander, LEAF)));
       }
       case BACKLOG_AND_PROMOTION -> {
         overload(follower, commander);
         var unused = swarm.node(commander).topology().promote(follower, Role.COMMANDER);
       }
+      case CUT_WITHIN_LEASE -> cutKeeper(any(allBut()));
+      case FORCE -> {
+        SequentialMap.Holder gone = cutKeeper(any(allBut(commander)));
+        gone.forced = true;
+        var unused = swarm.node(commander).lock(OrderProgram.LOCK).forceRelease(gone.token);
+      }
+      case OVERRUN -> clerk(any(allBut())).keepNext(LEASE);
+      case CUT_BESIDE_WRONG_CLOCKS -> cutBesideWrongClocks(holder);
+      case ABANDONED_LOCK -> abandonLock(follower);
     }
+  }
+
+  private SequentialMap.Holder cutKeeper(String node) {
+    clerk(node).keepNext(Duration.ofHours(1));
+    await(() -> clerk(node).keeper() != null, 20, node + " does not get the orders");
+    cut(node, allBut(node));
+    return Objects.requireNonNull(clerk(node).keeper());
+  }
+
+  private void cutBesideWrongClocks(String holder) {
+    if (wrongClock == null) {
+      wrongClock = holder;
+      stepClock(holder, 30);
+    }
+    if (clerks.containsKey(LEAF)) {
+      stepClock(LEAF, any(List.of(45, -30, 3_600)));
+    }
+    work(2);
+    String node = any(allBut(wrongClock, LEAF));
+    cut(node, allBut(node));
+  }
+
+  private void stepClock(String node, int seconds) {
+    book.wrongClocks.add(node);
+    swarm.stepClock(node, Duration.ofSeconds(seconds));
+  }
+
+  private void abandonLock(String node) {
+    NamedLock lock = swarm.node(node).lock("abandoned" + history.size()).atMost(LEASE.dividedBy(4));
+    assertTrue(lock.asLock().tryLock());
+    swarm.advance(LEASE.dividedBy(4));
+    assertFalse(lock.leaseOfThread().orElseThrow().isCurrent());
   }
 
   private void cut(String node, List<String> from) {
@@ -136,7 +210,7 @@ final class UpdateScenario {
   private void cutWithWrongClock(String holder) {
     if (wrongClock == null) {
       wrongClock = holder;
-      swarm.stepClock(holder, Duration.ofSeconds(any(List.of(30, 30, -30, 3_600))));
+      stepClock(holder, any(List.of(30, 30, -30, 3_600)));
     }
     String node = wrongClock;
     work(4);
@@ -160,7 +234,7 @@ final class UpdateScenario {
 
   private void restart(String node) {
     swarm.leave(node);
-    programs.remove(node);
+    forget(node);
     swarm.link(node).rate(any(List.of(2_000_000L, 20_000_000L)));
     work(1);
     start(node);
@@ -168,9 +242,10 @@ final class UpdateScenario {
 
   private void heal() {
     swarm.healAll();
+clerks.values().forEach(OrderProgram::letGo);
     for (String node : swarm.nodes()) {
       swarm.link(node).rate(FAST);
-      if (!programs.containsKey(node)) {
+      if (!clerks.containsKey(node)) {
         start(node);
       }
       swarm.world().slowDown(node, Duration.ZERO);
@@ -221,6 +296,7 @@ final class UpdateScenario {
             program.step();
           }
         });
+    clerks.keySet().stream().filter(this::runs).forEach(node -> clerk(node).step());
   }
 
   private boolean runs(String node) {
