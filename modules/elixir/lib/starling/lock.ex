@@ -11,7 +11,8 @@ defmodule Starling.Lock do
 
   A process that traps exits must stop by itself when it gets the signal. Inside `run/4` it is
   killed if it has not returned by the end of its lease. It gets the signal a fifth of the lease
-  before that, or three seconds if that is less.
+  before that, or three seconds if that is less. After `acquire/3`, its writes stay guarded by the
+  lock until it releases it, or takes the signal from its mailbox.
 
   The lock is freed when its holder ends. If the holder's VM ends, that takes up to a lease, 15 s
   by default. If it goes silent, a lock without `:at_most` stays taken until the JVM node closes the
@@ -19,7 +20,7 @@ defmodule Starling.Lock do
   the protected resource refuse tokens that are lower than one it has seen.
   """
 
-  alias Starling.Lock.Guard
+  alias Starling.Lock.{Guard, Losses}
   alias Starling.{Client, Request, Wire}
 
   # The node itself may wait for an election first.
@@ -61,6 +62,7 @@ defmodule Starling.Lock do
 
       hold ->
         Guard.stop(hold.guard)
+        Losses.forget(node, name)
         wait = if wrote?(hold), do: @secure_ms, else: 0
 
         with {:error, reason} = error when not is_binary(reason) <-
@@ -151,15 +153,17 @@ defmodule Starling.Lock do
   defp take_on(client, %{node: node} = route, name, options, kill?) do
     before = links_to(node)
     earlier = Process.get({__MODULE__, node, name})
+    watch = %{kill: kill?, expires: options[:at_most] != nil, signaled: :atomics.new(1, [])}
 
     with {:ok, token} <- Request.ask(route, {:lock, name, options}, options.wait + @election_ms),
          lock = %__MODULE__{node: node, name: name, token: token},
-         {:ok, guard} <-
-           guard(route, lock, earlier, %{kill: kill?, expires: options[:at_most] != nil}) do
+         {:ok, guard} <- guard(route, lock, earlier, watch) do
       hold = %{client: client, route: route, guard: guard, links: links_to(node) -- before}
       confirm? = options[:data] != :none and Application.get_env(:starling, :confirm_writes, true)
       writes = if confirm?, do: Request.unsecured_writes(client.name)
       Process.put({__MODULE__, node, name}, Map.put(hold, :writes, writes))
+      senders = %{links: hold.links, guard: guard, signaled: watch.signaled}
+      if kill?, do: Losses.forget(node, name), else: Losses.follow(lock, senders)
       {:ok, lock}
     else
       {:unconfirmed, error} ->

@@ -6,6 +6,7 @@ defmodule Starling.Request do
   # it goes to another node than earlier ones did, that node catches up with theirs.
 
   alias Starling.Client.Peer
+  alias Starling.Lock.Losses
   alias Starling.{Client, Telemetry, Wire}
 
   # Time for the answer to arrive, beyond what the request itself may take.
@@ -45,19 +46,18 @@ defmodule Starling.Request do
     end
   end
 
-  @doc "Sends a request that must not take effect twice."
-  @spec command(Starling.nodes(), tuple(), non_neg_integer()) :: term()
-  def command(nodes, request, duration_ms),
-    do:
-      run(nodes, name(request), duration_ms, fn _, route -> ask(route, request, duration_ms) end)
-
   @doc "Writes shared data."
   @spec write(Starling.nodes(), tuple(), keyword()) :: :ok | {:error, Starling.reason()}
   def write(nodes, request, options) do
     options = Keyword.validate!(options, ack: :local, timeout: 4_000)
     timeout = millis(:timeout, options[:timeout])
 
-    with :ok <- command(nodes, {:ack, options[:ack], timeout, request}, timeout) do
+    attempt = fn _client, route ->
+      Losses.report(route.node, &ask(route, &1))
+      ask(route, {:ack, options[:ack], timeout, request}, timeout)
+    end
+
+    with :ok <- run(nodes, name(request), timeout, attempt) do
       if options[:ack] not in [:majority, :all] and
            name(request) not in [:count, :delete_counter],
          do: Process.put({__MODULE__, List.wrap(nodes)}, unsecured_writes(nodes) + 1)

@@ -16,8 +16,11 @@ defmodule Starling.Lock.Guard do
   # A stream fills a connection again and again, so one that was full counts as full for this long.
   @full_ms 3_000
 
-  @typedoc "Whether to `:kill` a holder that traps exits, and whether the lock `:expires`."
-  @type options :: %{kill: boolean(), expires: boolean()}
+  @typedoc """
+  Whether to `:kill` a holder that traps exits, and whether the lock `:expires`. The guard sets
+  `:signaled` to 1 when it has sent a signal.
+  """
+  @type options :: %{kill: boolean(), expires: boolean(), signaled: :atomics.atomics_ref()}
 
   @doc "Guards the calling process, which has just got the lock."
   @spec start(Peer.route(), Lock.t(), options()) :: {:ok, pid()} | {:error, Starling.reason()}
@@ -178,6 +181,7 @@ defmodule Starling.Lock.Guard do
       end
 
     Process.exit(state.holder, reason(state, why))
+    :atomics.put(state.signaled, 1, 1)
     %{state | phase: :warned, warnings: state.warnings + 1}
   end
 

@@ -64,13 +64,15 @@ public interface Lease extends AutoCloseable {
   CompletionStage<Void> closeAsync();
 
   /**
-   * Tells whether the next holder will see all shared data that this node wrote during the lease.
-   * Completes after {@link #close} was called, within twelve times {@link SwarmBuilder#lease}.
+   * Tells whether the next holder will see all shared data that this one has read, and that this
+   * node wrote during the lease. Completes after {@link #close} was called, within twelve times
+   * {@link SwarmBuilder#lease}.
    *
-   * @return false if no majority had confirmed them when the lease ended, so that they may be lost.
-   *     A lease {@linkplain NamedLock#withoutSharedData without shared data} asks for no such
-   *     confirmation, and gives false if the node has written. Also false if a guarded write came
-   *     too late for this lease or another one. Never fails
+   * @return false if no majority had confirmed them when the lease ended, or no commander confirms
+   *     that it has lasted until then, so that they may be lost. A lease {@linkplain
+   *     NamedLock#withoutSharedData without shared data} asks for no such confirmation, and gives
+   *     false if the node has written. Also false if a guarded write came too late for this lease
+   *     or another one. Never fails
    */
   default CompletionStage<Boolean> handedOver() {
     throw new UnsupportedOperationException(getClass().getName() + " does not follow its writes");

@@ -22,9 +22,9 @@ import java.util.concurrent.locks.Lock;
  * <p>The lock is exclusive across partitions if the swarm has {@linkplain SwarmBuilder#quorum
  * voters} or {@linkplain SwarmBuilder#leases a lease store}. Otherwise each side grants it.
  *
- * <p>A holder begins only when its node has all shared data that earlier holders wrote before they
- * released, and all that a majority had acknowledged before they failed. If the data cannot be had
- * in time, the lock is given back, and the request fails with {@link
+ * <p>A holder begins only when its node has all shared data that earlier holders read or wrote
+ * before they released, and all that a majority had acknowledged before they failed. If the data
+ * cannot be had in time, the lock is given back, and the request fails with {@link
  * LockException.Reason#UNAVAILABLE}. A holder that was suspended can still write after its lease,
  * so write through {@link SharedMap#guardedBy(Lease)}, or use {@link #asLock}.
  *
@@ -116,7 +116,9 @@ public interface NamedLock {
    *
    * <p>What the thread writes to the shared data meanwhile is {@linkplain
    * SharedMap#guardedBy(Lease) guarded}. The last {@code unlock} waits until that is {@linkplain
-   * Lease#handedOver handed over}, and throws as for a lost lease if it is not.
+   * Lease#handedOver handed over}, and throws as for a lost lease if it is not. The guard also ends
+   * when the lease is over, and {@link Lease#isCurrent} has told this thread so. While the node
+   * leaves, the thread can finish and unlock as usual.
    */
   default Lock asLock() {
     throw new UnsupportedOperationException(getClass().getName() + " has no view as a Lock");

@@ -7,17 +7,21 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Ack;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.OverlayException;
 import dev.starling.swarm.Lease;
+import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SharedSet;
 import dev.starling.testkit.world.LeaseServer;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stale write hides no later value, and a writer whose update may be lost is told. */
@@ -63,6 +67,41 @@ class GuardedWritesTest extends ThreeVoters {
     add("b", 50);
     heal();
     assertEquals(50, read(holder));
+  }
+
+  @Test
+  void aThreadIsGuardedUntilItHasSeenItsLoss() {
+    lock("c").atMost(ofSeconds(1)).asLock().lock();
+    Lease lease = lock("c").leaseOfThread().orElseThrow();
+    add("b", 50);
+    swarm.advance(ofSeconds(1));
+    assertFalse(
+        CompletableFuture.supplyAsync(lease::isCurrent, task -> new Thread(task).start()).join());
+    assertRefused(map("c").put("n", 1));
+    assertFalse(lease.isCurrent());
+    assertRefused(map("c").guardedBy(lease).put("n", 1));
+    Lock other = swarm.node("c").lock("other").asLock();
+    other.lock();
+    write(map("c"), 51);
+    other.unlock();
+    assertThrows(LockException.class, lock("c").asLock()::unlock);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"b, true", "b, false", "c, true"})
+  void aLateWriteUndoesNoRemovalButItsOwn(String next, boolean existed)
+      throws InterruptedException {
+    Lease lease = lock("c").atMost(ofSeconds(1)).acquire(WAIT);
+    SharedMap<String, Integer> guarded = map("c").guardedBy(lease);
+    await(guarded.put(existed ? "n" : "own", 1));
+    await(guarded.remove("own"));
+    add(next, 50);
+    await(map(next).withAck(Ack.ALL).remove("n"));
+    assertRefused(guarded.put("n", 2));
+    assertFalse(await(guarded.remove("n")));
+    await(guarded.put("own", 1));
+    await(guarded.remove("own"));
+    await(guarded.put("own", 2));
   }
 
   @Test

@@ -1,17 +1,18 @@
 package dev.starling.testkit;
 
-import java.util.Map;
-import java.util.ArrayDeque;
-import java.util.TreeMap;
-import java.util.function.Supplier;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.HashSet;
-import java.util.ArrayList;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+
 /** What the {@link OrderProgram}s of all nodes have done, and its judgement. */
 final class OrderBook {
   final SequentialMap history = new SequentialMap();
@@ -66,11 +67,12 @@ final class OrderBook {
   void judge(Predicate<String> hasHolderWon) {
     history.judge(this::report);
     String kind = "an earlier write wins" + (wrongClocks.isEmpty() ? "" : " beside a wrong clock");
-    run.forEach((race, holder) -> {
-      if (holder.confirmed && !hasHolderWon.test(race.key())) {
-        report("%s: %s against %s".formatted(kind, race, holder.token));
-      }
-    });
+    run.forEach(
+        (race, holder) -> {
+          if (holder.confirmed && !hasHolderWon.test(race.key())) {
+            report("%s: %s against %s".formatted(kind, race, holder.token));
+          }
+        });
     if (!violations.isEmpty()) {
       throw new AssertionError(String.join("; ", violations.values()));
     }

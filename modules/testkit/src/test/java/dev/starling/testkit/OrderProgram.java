@@ -1,19 +1,19 @@
 package dev.starling.testkit;
 
 import dev.starling.core.api.OverlayException;
-import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import dev.starling.swarm.NamedLock;
-import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
-import java.util.SplittableRandom;
 import dev.starling.swarm.Lease;
+import dev.starling.swarm.NamedLock;
+import dev.starling.swarm.SharedMap;
+import dev.starling.swarm.Swarm;
+import dev.starling.testkit.SequentialMap.Kind;
 import java.time.Duration;
 import java.util.List;
-import dev.starling.swarm.Swarm;
-import dev.starling.swarm.SharedMap;
 import java.util.Set;
-import dev.starling.testkit.SequentialMap.Kind;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Reads, writes and removes orders under one lock, and some of them without it. */
 final class OrderProgram {
@@ -81,15 +81,18 @@ final class OrderProgram {
   }
 
   private void expectSuccess(CompletionStage<?> plain) {
-    var unused = plain.whenComplete((done, failure) -> {
-      if (isRefusal(failure)) {
-        book.report("a plain write is refused: " + failure);
-      }
-    });
+    var unused =
+        plain.whenComplete(
+            (done, failure) -> {
+              if (isRefusal(failure)) {
+                book.report("a plain write is refused: " + failure);
+              }
+            });
   }
 
   private static boolean isRefusal(@Nullable Throwable failure) {
-    return failure instanceof OverlayException why && why.reason() == OverlayException.Reason.NOT_ALLOWED;
+    return failure instanceof OverlayException why
+        && why.reason() == OverlayException.Reason.NOT_ALLOWED;
   }
 
   private int get(String key) {
@@ -97,15 +100,20 @@ final class OrderProgram {
   }
 
   private CompletionStage<?> change(
-      SharedMap<String, Integer> view, String key, SequentialMap.@Nullable Holder by, boolean late) {
+      SharedMap<String, Integer> view,
+      String key,
+      SequentialMap.@Nullable Holder by,
+      boolean late) {
     Kind kind = random.nextInt(3) == 0 ? Kind.REMOVE : Kind.PUT;
     SequentialMap.Step step = book.history.add(kind, key, by, get(key), late);
     CompletionStage<?> write = kind == Kind.PUT ? view.put(key, step.number()) : view.remove(key);
-    var unused = write.whenComplete((done, failure) -> {
-      if (isRefusal(failure)) {
-        book.history.refuse(step);
-      }
-    });
+    var unused =
+        write.whenComplete(
+            (done, failure) -> {
+              if (isRefusal(failure)) {
+                book.history.refuse(step);
+              }
+            });
     return write;
   }
 
@@ -157,10 +165,13 @@ final class OrderProgram {
       if (get(key) != SequentialMap.ABSENT) {
         outlived.add(key);
       } else if (outlived.remove(key)) {
-        SequentialMap.Step step = book.history.add(Kind.PUT, key, holder, SequentialMap.ABSENT, true);
+        SequentialMap.Step step =
+            book.history.add(Kind.PUT, key, holder, SequentialMap.ABSENT, true);
         book.history.refuse(step);
-        var unused = map.guardedBy(lease).put(key, step.number())
-            .thenRun(() -> book.report("a late write revives an order: " + step));
+        var unused =
+            map.guardedBy(lease)
+                .put(key, step.number())
+                .thenRun(() -> book.report("a late write revives an order: " + step));
       }
     }
   }

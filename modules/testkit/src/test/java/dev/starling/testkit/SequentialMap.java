@@ -1,15 +1,16 @@
 package dev.starling.testkit;
 
-import java.util.function.Consumer;
 import dev.starling.core.api.Token;
-import org.jspecify.annotations.Nullable;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.HashSet;
 import java.util.ArrayList;
-import java.util.Objects;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Replays what the confirmed holders of one lock have read and written against one map. A holder is
  * confirmed if {@code handedOver()} was true. All other changes are <i>loose</i>: they may take
@@ -30,7 +31,11 @@ final class SequentialMap {
     }
   }
 
-  enum Kind { READ, PUT, REMOVE }
+  enum Kind {
+    READ,
+    PUT,
+    REMOVE
+  }
 
   /**
    * One call of a program.
@@ -47,13 +52,16 @@ final class SequentialMap {
 
     /** A holder that has not heard of a forced release overlaps with the next one. */
     boolean mayReplace(Step other) {
-      return holder == null || other.holder == null || (holder.forced && !late)
+      return holder == null
+          || other.holder == null
+          || (holder.forced && !late)
           || holder.token.compareTo(other.holder.token) >= 0;
     }
 
     @Override
     public String toString() {
-      return "%s %s of %s under %s".formatted(kind, number, key, holder == null ? "no lock" : holder.token);
+      return "%s %s of %s under %s"
+          .formatted(kind, number, key, holder == null ? "no lock" : holder.token);
     }
   }
 
@@ -107,8 +115,9 @@ final class SequentialMap {
 
     void replay(Step step, Consumer<String> violations) {
       if (last != null && step.found() != value && !mayBecome(step.found())) {
-        violations.accept("a holder misses the last %s: %s finds %s, but %s left %s"
-            .formatted(last.kind(), step, step.found(), last, value));
+        violations.accept(
+            "a holder misses the last %s: %s finds %s, but %s left %s"
+                .formatted(last.kind(), step, step.found(), last, value));
       }
       shown.add(step.found());
       if (step.kind() != Kind.READ || step.found() == ABSENT) {
@@ -117,23 +126,27 @@ final class SequentialMap {
       } else {
         replaced.add(putOf(step.found()).found());
       }
-      value = switch (step.kind()) {
-        case READ -> step.found();
-        case PUT -> step.number();
-        case REMOVE -> ABSENT;
-      };
+      value =
+          switch (step.kind()) {
+            case READ -> step.found();
+            case PUT -> step.number();
+            case REMOVE -> ABSENT;
+          };
       shown.add(value);
       last = step;
     }
 
     private boolean mayBecome(int next) {
-      boolean mayBeAbsent = value == ABSENT
-          || loose.stream().anyMatch(each -> each.kind() == Kind.REMOVE && mayHaveReplaced(each));
+      boolean mayBeAbsent =
+          value == ABSENT
+              || loose.stream()
+                  .anyMatch(each -> each.kind() == Kind.REMOVE && mayHaveReplaced(each));
       if (next == ABSENT) {
         return mayBeAbsent;
       }
       Step put = putOf(next);
-      return !replaced.contains(next) && !refused.contains(put)
+      return !replaced.contains(next)
+          && !refused.contains(put)
           && (mayBeAbsent || put.mayReplace(putOf(value)));
     }
 

@@ -30,7 +30,7 @@ class UpdateFaultsTest {
     List<String> failures = new ArrayList<>();
     Map<UpdateChecker.Excuse, Integer> excuses = new TreeMap<>();
     long counted = 0;
-long replayed = 0;
+    long replayed = 0;
     for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
       UpdateScenario scenario = new UpdateScenario(seed);
       try {
@@ -38,7 +38,7 @@ long replayed = 0;
       } catch (AssertionError | RuntimeException e) {
         failures.add("-Dstarling.firstSeed=" + seed + ": " + e);
       }
-replayed += scenario.book.history.confirmed();
+      replayed += scenario.book.history.confirmed();
       counted += scenario.checker.counted();
       scenario.checker.excuses().forEach(excuse -> excuses.merge(excuse, 1, Integer::sum));
     }
@@ -47,7 +47,7 @@ replayed += scenario.book.history.confirmed();
         SEEDS, failures.size(), counted, excuses);
     assertEquals("", String.join("\n", failures));
     assertTrue(counted > 50L * SEEDS);
-assertTrue(replayed > 50L * SEEDS);
+    assertTrue(replayed > 50L * SEEDS);
   }
 
   @Test

@@ -1,11 +1,11 @@
 package dev.starling.testkit;
 
-import dev.starling.swarm.NamedLock;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
+import dev.starling.swarm.NamedLock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Aims one trouble after the other at the holders of locks, a shard and the command, while {@link
- * UpdateChecker} and {@link OrderBook} watch. Each leaves a healthy majority with the data, so the work must go on
- * while it lasts.
+ * UpdateChecker} and {@link OrderBook} watch. Each leaves a healthy majority with the data, so the
+ * work must go on while it lasts.
  */
 final class UpdateScenario {
   private static final Duration LEASE = Duration.ofSeconds(2);
@@ -97,7 +97,7 @@ final class UpdateScenario {
       recover();
       swarm.advance(LEASE.multipliedBy(3));
       programs.values().forEach(UpdateProgram::readAll);
-book.judge(clerk("n1")::hasHolderWon);
+      book.judge(clerk("n1")::hasHolderWon);
     } catch (AssertionError e) {
       throw new AssertionError(
           e.getMessage() + " at " + swarm.elapsed() + " after " + history + problems(), e);
@@ -118,7 +118,7 @@ book.judge(clerk("n1")::hasHolderWon);
     swarm.start(node);
     clerks.put(node, new OrderProgram(node, swarm.node(node), random.split(), book));
     if (!node.equals(LEAF)) {
-    programs.put(node, new UpdateProgram(node, swarm.node(node), random.split(), checker));
+      programs.put(node, new UpdateProgram(node, swarm.node(node), random.split(), checker));
     }
   }
 
@@ -242,7 +242,7 @@ book.judge(clerk("n1")::hasHolderWon);
 
   private void heal() {
     swarm.healAll();
-clerks.values().forEach(OrderProgram::letGo);
+    clerks.values().forEach(OrderProgram::letGo);
     for (String node : swarm.nodes()) {
       swarm.link(node).rate(FAST);
       if (!clerks.containsKey(node)) {

@@ -146,6 +146,8 @@ class LocksBeamTest {
     erl.eval(
         "receive {'EXIT', _, {lock_lost, <<\"late\">>, _}} -> process_flag(trap_exit, Trapped) end");
     assertTrue(erl.eval(put).contains("would replace a later one"));
+    erl.eval("{error, _} = Call({remaining, late, self()})");
+    assertEquals("ok", erl.eval(put), "the process has shown that it knows of its loss");
     assertTrue(erl.eval("Call({unlock, late})").startsWith("{error,{unavailable,"));
     assertEquals("ok", erl.eval(put));
   }

@@ -251,6 +251,28 @@ class MixPackageBeamTest {
   }
 
   @Test
+  void aProcessIsGuardedUntilItHasReadThatItsLockIsLost() {
+    try (Swarm orders = builder("orders").swarmName("orders").start()) {
+      elixir.eval(
+          """
+          {:ok, client} = Starling.Client.start_link(name: Orders, nodes: :"orders@127.0.0.1")
+          Task.await(Task.async(fn ->
+            Process.flag(:trap_exit, true)
+            {:ok, _} = Starling.Lock.acquire(Orders, "order", at_most: 2000, wait: 30_000)
+            put = &Starling.Map.put(Orders, "orders", "n", &1)
+            later = Task.async(fn -> Starling.Lock.run(Orders, "order", [wait: 30_000], fn _ -> put.(50) end) end)
+            {:ok, :ok} = Task.await(later, 30_000)
+            {:error, _} = put.(1)
+            receive do: ({:EXIT, _, {:lock_lost, "order", _}} -> :ok)
+            :ok = put.(51)
+          end), 60_000)
+          GenServer.stop(client)
+          """);
+      assertEquals(51, orders.map("orders", String.class, Integer.class).get("n").orElseThrow());
+    }
+  }
+
+  @Test
   void aNodeThatLeavesTellsAHolderWithAMaximum() {
     try (Swarm leaving =
         builder("leaving").swarmName("leaving").leaveTimeout(Duration.ofSeconds(16)).start()) {

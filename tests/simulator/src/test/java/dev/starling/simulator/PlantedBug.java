@@ -84,13 +84,7 @@ enum PlantedBug implements LongFunction<@Nullable String> {
   /** Timestamps of other nodes move the clock however far ahead they are. */
   UNLIMITED_CLOCK(
       new Patch(
-          "overlay/store/OverlayReplica",
-          "observe(Write<OverlayKey, Value.Dictionary> write) { if (!clock.observe(write.stamp()))",
-          """
-          observe(Write<OverlayKey, Value.Dictionary> write) {
-              clock.resumeAfter(write.stamp());
-              if (false)
-          """)),
+          "overlay/store/WriteClock", "stampsAhead++;", "clock.resumeAfter(received.stamp());")),
 
   /** An ended incarnation is retired at once, even if other nodes have more of its changes. */
   RETIRED_TOO_EARLY(

@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.LongStream;
@@ -97,6 +99,7 @@ final class LockBenchmark {
     Step plain = () -> lock.acquire(PATIENCE).close();
     InterProcessMutex mutex = new InterProcessMutex(curator, "/lock");
     SharedMap<String, Long> map = starling.map("counters", String.class, Long.class);
+    Bystander other = new Bystander(map);
     return List.of(
         new Row("Starling", plain),
         new Row("Starling, release stored first", () -> limited.acquire(PATIENCE).close()),
@@ -108,12 +111,48 @@ final class LockBenchmark {
                 map.put("n", map.get("n").orElse(0L) + 1);
               }
             }),
+        new Row(
+            "Starling, while another thread reads and writes",
+            () -> holding(lock.asLock()),
+            other::start,
+            other::stop),
         new Row("Curator, with a write", () -> holding(mutex, () -> increment(curator))),
         new Row(
             "Starling, with 20,000 others taken",
             plain,
             () -> takeOthers(starling),
             () -> freeOthers(starling)));
+  }
+
+  /** A thread that changes an entry about every millisecond. */
+  private static final class Bystander {
+    private final SharedMap<String, Long> map;
+    private volatile boolean runs;
+
+    Bystander(SharedMap<String, Long> map) {
+      this.map = map;
+    }
+
+    void start() {
+      runs = true;
+      new Thread(this::work).start();
+    }
+
+    private void work() {
+      while (runs) {
+        map.put("other", map.get("other").orElse(0L) + 1).toCompletableFuture().join();
+        LockSupport.parkNanos(1_000_000);
+      }
+    }
+
+    void stop() {
+      runs = false;
+    }
+  }
+
+  private static void holding(Lock lock) {
+    lock.lock();
+    lock.unlock();
   }
 
   private static void holding(InterProcessMutex mutex, Step work) throws Exception {

@@ -5,7 +5,8 @@ import dev.starling.core.api.Token;
 import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Request;
-import dev.starling.core.message.Stamps;
+import dev.starling.core.message.NamedWrites;
+import dev.starling.core.overlay.store.Allowance;
 import dev.starling.core.overlay.store.Tenure;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.VersionVector;
@@ -25,7 +26,17 @@ public final class Claim {
     /** The lease begins, and writes can be made under it. Not called if it carries no data. */
     default void guards(Tenure tenure) {}
 
-    /** Tells once after the release whether the next holder will have what this node wrote. */
+    /** Returns whether the program may have used shared data without a guard. */
+    default boolean mayHaveRead() {
+      return false;
+    }
+
+    /** Returns whether the holder itself has written, if only without a guard. */
+    default boolean hasWritten() {
+      return false;
+    }
+
+    /** Tells once after the release whether the next holder will have what this one saw. */
     default void secured(boolean safe) {}
   }
 
@@ -73,6 +84,8 @@ public final class Claim {
     EXTENDING,
     /** The program has closed the lease, which is renewed until its writes are safe. */
     SECURING,
+    /** They are safe, and one more renewal must show that nobody has freed the lock by force. */
+    CONFIRMING,
     /** It frees what the table may have. */
     RETURNING,
     /** A commander has freed the lock, and the claim only waits until that is stored. */
@@ -124,7 +137,7 @@ public final class Claim {
   private @Nullable VersionVector wrote;
 
   /** The last answer that has begun or prolonged the lease allows these timestamps. */
-  private @Nullable Stamps stamps;
+  private @Nullable Allowance stamps;
 
   private @Nullable Tenure tenure;
 
@@ -138,6 +151,18 @@ public final class Claim {
 
   /** The end of a lease whose holder is still to learn whether its writes were safe by then. */
   private @Nullable Deadline secureBy;
+
+  /** Renewals do not move that end beyond this time. */
+  private long giveUpNanos;
+
+  /** When the caller of a release without writes goes on, although the data are not safe yet. */
+  private @Nullable Deadline detainUntil;
+
+  /** What the grant has named. */
+  private VersionVector inherited = VersionVector.EMPTY;
+
+  /** What the release passes on to the next holder; empty if that is in doubt. */
+  private VersionVector passed = VersionVector.EMPTY;
 
   Claim(
       Now now, long id, Action opening, LockTerms terms, long waitNanos, @Nullable Holder holder) {
@@ -179,6 +204,10 @@ public final class Claim {
     return phase == Phase.INHERITING || phase == Phase.HELD || phase == Phase.EXTENDING;
   }
 
+  boolean isReturning() {
+    return phase == Phase.CONFIRMING || phase == Phase.RETURNING;
+  }
+
   boolean isOverdue() {
     return lateness == Lateness.OVERDUE;
   }
@@ -218,10 +247,18 @@ public final class Claim {
     return switch (phase) {
       case QUERYING, QUEUED, ASKING, BEHIND -> opening;
       case DEAF, YIELDING -> Action.WITHDRAW;
-      case INHERITING, HELD, SECURING -> Action.RENEW;
+      case INHERITING, HELD, SECURING, CONFIRMING -> Action.RENEW;
       case EXTENDING -> Action.EXTEND;
       case RETURNING, FREED -> closing;
     };
+  }
+
+  /** The answer {@code freed} proves as much as a renewal, and so saves its round trip. */
+  void chooseProof(boolean commanderFreesEarly) {
+    if (isReturning()) {
+      boolean getsFreed = commanderFreesEarly && terms.minMillis() == 0 && longestMillis == 0;
+      phase = owesOutcome() && !getsFreed ? Phase.CONFIRMING : Phase.RETURNING;
+    }
   }
 
   Request nextRequest(Now now, long term, long leaseMillis) {
@@ -252,7 +289,7 @@ public final class Claim {
   }
 
   /** A commander has granted, renewed or extended the lease. */
-  void confirm(Now now, Answer answer, Stamps allowed) {
+  void confirm(Now now, Answer answer, Allowance allowed) {
     stamps = allowed;
     wanted = !yielded || answer.wanted();
     Deadline until = Deadline.after(exchange.sent(), answer.validMillis());
@@ -309,7 +346,8 @@ public final class Claim {
     phase = Phase.BEHIND;
   }
 
-  void becomeHeld(Now now, GrantData data) {
+  void becomeHeld(Now now, GrantData data, @Nullable NamedWrites named) {
+    inherited = named == null ? VersionVector.EMPTY : named.writes();
     phase = Phase.HELD;
     began = data.ownChanges();
     if (terms.carriesData()) {
@@ -350,8 +388,18 @@ public final class Claim {
     exchange.sendAt(now.nanos());
   }
 
-  /** The release waits. With null, the lease has ended already. */
-  void becomeSecuring(@Nullable Deadline leaseEnd) {
+  /**
+   * The release waits.
+   *
+   * @param leaseEnd null if the lease has ended already
+   * @param detains whether its caller waits for all of that. Otherwise it waits as long as a
+   *     healthy swarm needs, so that the lock is usually free afterwards
+   */
+  void becomeSecuring(
+      Now now, @Nullable Deadline leaseEnd, VersionVector seen, long leaseNanos, boolean detains) {
+    passed = seen;
+    giveUpNanos = now.nanos() + Handovers.RELEASE_LEASES * leaseNanos;
+    detainUntil = detains ? null : Deadline.after(now, leaseNanos / 5 / LockTable.NANOS_PER_MILLI);
     phase = Phase.SECURING;
     secureBy = leaseEnd;
     exchange.resetUnanswered();
@@ -364,7 +412,38 @@ public final class Claim {
    * Returns the time left to secure the writes; {@link Long#MAX_VALUE} if nobody waits for that.
    */
   long untilUnsafeNanos(Now now) {
-    return secureBy == null ? Long.MAX_VALUE : secureBy.leftNanos(now);
+    return secureBy == null
+        ? Long.MAX_VALUE
+        : Math.max(0, Math.min(giveUpNanos - now.nanos(), secureBy.leftNanos(now)));
+  }
+
+  void dismissCallersIfDue(Now now) {
+    if (detainUntil != null && detainUntil.leftNanos(now) == 0) {
+      detainUntil = null;
+      exchange.answerEarly(null);
+    }
+  }
+
+  @Nullable Tenure tenure() {
+    return tenure;
+  }
+
+  VersionVector inherited() {
+    return inherited;
+  }
+
+  VersionVector passed() {
+    return passed;
+  }
+
+  /** Returns whether the holder may have read or changed shared data. */
+  boolean hasUsedData() {
+    return tenure != null && (tenure.isUsed() || Objects.requireNonNull(holder).mayHaveRead());
+  }
+
+  /** Unlike {@link #hasWritten}, leaves out the writes of other threads. */
+  boolean hasHolderWritten() {
+    return hasGuardedWrites() || (holder != null && holder.hasWritten());
   }
 
   boolean hasGuardedWrites() {
@@ -381,6 +460,7 @@ public final class Claim {
 
   void tellOutcome(boolean safe) {
     secureBy = null;
+    passed = safe ? passed : VersionVector.EMPTY;
     if (holder != null) {
       holder.secured(safe && !isSpoiled());
     }
@@ -394,7 +474,10 @@ public final class Claim {
   }
 
   /** A commander has renewed the lease while the release waits. */
-  void prolongSecuring(Now now, long validMillis) {
+  void prolongSecuring(Now now, long validMillis, Allowance allowed) {
+    if (tenure != null) {
+      tenure.prolong(now, allowed);
+    }
     Deadline renewed = Deadline.after(exchange.sent(), validMillis);
     end = end().orLater(now, renewed);
     secureBy = secureBy == null ? null : secureBy.orLater(now, renewed);
@@ -404,6 +487,7 @@ public final class Claim {
   void returnWith(@Nullable VersionVector writes) {
     phase = Phase.RETURNING;
     wrote = writes;
+    detainUntil = null;
   }
 
   void becomeFreed() {
@@ -428,6 +512,7 @@ public final class Claim {
   long untilNextNanos(Now now) {
     long until = isSilent() ? exchange.patienceLeftNanos(now) : exchange.untilNextNanos(now);
     until = Math.min(until, Math.min(untilYieldingNanos(now), untilUnsafeNanos(now)));
+    until = detainUntil == null ? until : Math.min(until, detainUntil.leftNanos(now));
     return end == null ? until : Math.min(until, end.leftNanos(now));
   }
 }

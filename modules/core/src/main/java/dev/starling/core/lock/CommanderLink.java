@@ -214,6 +214,11 @@ final class CommanderLink {
     return peers.supports(node, Feature.LOCKS) && !peers.supports(node, Feature.FORCED_RELEASE);
   }
 
+  /** Returns whether a commander can answer a release of this node with {@code freed}. */
+  boolean freesEarly(String node) {
+    return peers.supports(node, Feature.EARLY_RELEASE);
+  }
+
   private boolean lacksLocks(String node) {
     return peers.supports(node, Feature.TOPOLOGY) && !peers.supports(node, Feature.LOCKS);
   }

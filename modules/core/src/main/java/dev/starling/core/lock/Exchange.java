@@ -113,7 +113,7 @@ final class Exchange {
   }
 
   /** The program goes on. The node waits in its place, also if it leaves. */
-  void answerEarly(Answer answer) {
+  void answerEarly(@Nullable Answer answer) {
     callers.forEach(caller -> caller.done(answer));
     callers.replaceAll(caller -> Claim.Caller.NONE);
   }

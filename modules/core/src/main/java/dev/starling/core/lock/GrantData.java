@@ -2,20 +2,21 @@ package dev.starling.core.lock;
 
 import static dev.starling.core.lock.LockTable.NANOS_PER_MILLI;
 
-import dev.starling.core.api.Commander;
 import dev.starling.core.message.Completeness;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.NamedWrites;
 import dev.starling.core.message.Stamps;
 import dev.starling.core.overlay.Copies;
+import dev.starling.core.overlay.store.Allowance;
 import dev.starling.core.overlay.store.Tenure;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
+import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -24,30 +25,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes the shared data follow a lock, a shard or the command to the next holder.
  *
- * <p><b>Invariant: a holder begins only when its node has all that earlier holders wrote before
- * they released, and all that a majority had acknowledged before they failed.</b> A release waits
- * until a majority has the writes of its node ({@link #secure}). So both kinds are on a majority
- * before the next grant, and a survey of a majority that begins after the grant finds them ({@link
- * #inherit}). {@link NamedWrites} only save that survey.
+ * <p><b>Invariant: a holder begins only when its node has all that earlier holders saw before they
+ * released, and all that a majority had acknowledged before they failed.</b> A release waits until
+ * a majority has the former ({@link #secure}). So both kinds are on a majority before the next
+ * grant, and a survey of a majority that begins after the grant finds them ({@link #inherit}).
+ * {@link NamedWrites} only save that survey.
  */
 final class GrantData {
-  /** A release waits for at most this many leases of the commander. Then its holder has failed. */
-  static final int RELEASE_LEASES = 12;
-
   /** Named writes are usually on their way, so a survey begins only after this time. */
   private static final long NAMED_NANOS = 50 * NANOS_PER_MILLI;
-
-  /** Gets the end of {@link #secure}. */
-  interface Secured {
-    /**
-     * The release may go on.
-     *
-     * @param writes those that are safe now; null if they have not become safe in time
-     */
-    void done(Now now, @Nullable VersionVector writes);
-  }
-
-  private record Writer(VersionVector writes, long sinceNanos, BooleanSupplier waits, Secured to) {}
 
   /** A failure in a term. A survey after it also covers the earlier ones of that term. */
   private record Mark(long term, long failure) {
@@ -79,7 +65,7 @@ final class GrantData {
   private final OwnCopy own;
   private final LongSupplier ids;
   private final List<Reader> readers = new ArrayList<>();
-  private final Deque<Writer> writers = new ArrayDeque<>();
+  private final Handovers handovers;
   private final Alarm alarm = new Alarm();
 
   /** How many surveys have begun, and the last one that is complete. */
@@ -93,9 +79,6 @@ final class GrantData {
   private Mark surveyed = new Mark(0, 0);
 
   private Mark caughtUp = surveyed;
-
-  /** Secures the first of the writers through the commander. */
-  private @Nullable Errand errand;
 
   private @Nullable String problem;
   private boolean off;
@@ -114,6 +97,7 @@ final class GrantData {
     this.problems = problems;
     this.copies = copies;
     this.keepers = new Keepers(mandate, copies);
+    this.handovers = new Handovers(link, copies, keepers, ids, alarm);
     this.own = new OwnCopy(now, mandate, lacksData, copies, keepers);
   }
 
@@ -149,14 +133,16 @@ final class GrantData {
   }
 
   /** See {@link Copies#beginTenure}. Returns null if grants carry no data. */
-  @Nullable Tenure beginTenure(Now now, String what, Stamps first, Tenure.Source source) {
+  @Nullable Tenure beginTenure(Now now, String what, Allowance first, Tenure.Source source) {
     return off ? null : copies.beginTenure(now, what, first, source);
   }
 
   /** Returns the timestamps for the lease that an answer begins or prolongs. */
-  Stamps stampsOf(Now now, Now sent, Answer answer) {
-    return LeaseStamps.accept(
-        answer, copies.swarmStamp(now), now.nanos() - sent.nanos(), mandate.leaseNanos());
+  Allowance stampsOf(Now now, Now sent, Answer answer) {
+    Stamps given =
+        LeaseStamps.accept(
+            answer, copies.swarmStamp(now), now.nanos() - sent.nanos(), mandate.leaseNanos());
+    return new Allowance(given.floor(), given.ceiling(), given.floor(), sent.nanos());
   }
 
   /**
@@ -203,28 +189,43 @@ final class GrantData {
     return mark != null && caughtUp.covers(mark);
   }
 
+  /** Returns all that a program on this node can have read or written. */
+  VersionVector seen() {
+    return vector().join(ownChanges());
+  }
+
+  /** Returns the changes beyond some known ones. Those of retired processes are safe already. */
+  static VersionVector news(VersionVector changes, VersionVector known) {
+    Map<Replica, Long> news = new HashMap<>();
+    changes.forEachNewerThan(known, (writer, after, upTo) -> news.put(writer, upTo));
+    return VersionVector.of(news);
+  }
+
   /**
-   * Waits until the writes that this process has made so far would survive its end.
+   * Waits until changes would survive the end of this process.
    *
+   * @param tenure a lease whose writes are also awaited if it {@linkplain Tenure#holdsBack holds
+   *     them back}
    * @param waits whether the holder is still interested
    * @param to is called in a later {@link #update}
    * @return false if they would already, and {@code to} will not be called
    */
-  boolean secure(Now now, BooleanSupplier waits, Secured to) {
-    VersionVector writes = off ? VersionVector.EMPTY : ownChanges();
-    // Also if a majority has them, since the next holder may be on another node.
-    if (!writes.isEmpty()) {
-      copies.hurryOwnWrites(now);
+  boolean secure(
+      Now now,
+      VersionVector changes,
+      @Nullable Tenure tenure,
+      BooleanSupplier waits,
+      Handovers.Secured to) {
+    boolean added = !off && handovers.add(now, changes, tenure, waits, to);
+    if (added) {
+      connect(now);
     }
-    if (isKnownSafe(now, writes)) {
-      return false;
-    }
-    connect(now);
-    return writers.add(new Writer(writes, now.nanos(), waits, to));
+    return added;
   }
 
-  private boolean isKnownSafe(Now now, VersionVector writes) {
-    return link.needsErrands() ? writes.isEmpty() : keepers.keep(now, writes);
+  /** The same for a shard or the command: all that was {@link #seen}, or only the own writes. */
+  boolean secure(Now now, boolean hasRead, BooleanSupplier waits, Handovers.Secured to) {
+    return secure(now, hasRead ? news(seen(), VersionVector.EMPTY) : ownChanges(), null, waits, to);
   }
 
   /** Sends the writes of another node to the voters. Returns whether they are safe. */
@@ -236,9 +237,7 @@ final class GrantData {
   }
 
   void handleAnswer(Answer answer) {
-    if (errand != null) {
-      errand.handleAnswer(answer);
-    }
+    handovers.handleAnswer(answer);
     if (catchUp != null) {
       catchUp.handleAnswer(answer);
     }
@@ -253,56 +252,19 @@ final class GrantData {
   void update(Now now) {
     alarm.take(now);
     own.update(now);
-    if (readers.isEmpty() && writers.isEmpty() && problem == null) {
+    if (readers.isEmpty() && handovers.isEmpty() && problem == null) {
       return;
     }
     boolean again = now.nanos() - askedNanos >= mandate.leaseNanos() / 2;
     if (again) {
       connect(now);
     }
-    updateWriters(now);
+    handovers.update(now);
     updateReaders(now, again);
     report(now);
-    if (!readers.isEmpty() || !writers.isEmpty()) {
+    if (!readers.isEmpty() || !handovers.isEmpty()) {
       alarm.setWithin(now, askedNanos + mandate.leaseNanos() / 2 - now.nanos());
     }
-  }
-
-  /** A later writer waits for all writes of an earlier one, so they end in order. */
-  private void updateWriters(Now now) {
-    writers.removeIf(writer -> !writer.waits().getAsBoolean());
-    for (Writer first = writers.peek(); first != null; first = writers.peek()) {
-      VersionVector writes = copies.withoutRefused(first.writes());
-      boolean safe = isKnownSafe(now, writes) || isSafeByErrand(now, first, writes);
-      if (!safe && now.nanos() - first.sinceNanos() < RELEASE_LEASES * mandate.leaseNanos()) {
-        copies.hurryOwnWrites(now);
-        return;
-      }
-      writers.remove();
-      first.to().done(now, safe ? writes : null);
-    }
-    errand = null;
-  }
-
-  /** Asks the commander once it has the writes, if the other voters do not confirm them. */
-  private boolean isSafeByErrand(Now now, Writer writer, VersionVector writes) {
-    VersionVector secured = errand == null ? null : errand.result();
-    if (secured != null && secured.covers(writes)) {
-      return true;
-    }
-    Commander commander = link.commanderForErrands();
-    if (commander == null || !copies.isConfirmedBy(commander.node(), writes)) {
-      return false;
-    }
-    long untilNanos = writer.sinceNanos() + mandate.leaseNanos() / 5 - now.nanos();
-    if (untilNanos > 0 && !link.needsErrands() && keepers.isQuorum(true, keepers::hears)) {
-      alarm.setWithin(now, untilNanos);
-    } else {
-      errand =
-          errand == null || secured != null ? new Errand(link, ids.getAsLong(), writes) : errand;
-      errand.ask(now, commander);
-    }
-    return false;
   }
 
   private void updateReaders(Now now, boolean again) {
@@ -366,14 +328,13 @@ final class GrantData {
 
   private void report(Now now) {
     long lateNanos = now.nanos() - 2 * mandate.leaseNanos();
-    Writer writer = writers.peek();
     String why = null;
     if (!readers.isEmpty() && lateNanos - readers.get(0).sinceNanos() >= 0) {
       why = "a lock, a shard or the commander's task cannot begin: " + whyBehind();
-    } else if (writer != null && lateNanos - writer.sinceNanos() >= 0) {
+    } else if (handovers.hasWaitedSince(lateNanos)) {
       why =
           "a lock, a shard or the command cannot pass to the next holder: no majority has"
-              + " confirmed what this node has written. Check its disk, and its links to the voters";
+              + " confirmed what this node has written or read. Check its disk, and its links to the voters";
     }
     if (why != null || problem != null) {
       problem = why;

@@ -5,6 +5,8 @@ import dev.starling.core.overlay.Copies;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
 import dev.starling.crdt.VersionVector;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -23,6 +25,26 @@ final class Keepers {
     List<String> voters = mandate.voterNames();
     return (voters.size() < 3 ? copies.members() : voters)
         .stream().filter(copies::isSource).toList();
+  }
+
+  /**
+   * Returns a majority that lacks the fewest of these changes, or else all that this node hears.
+   */
+  List<String> nearest(Now now, VersionVector changes) {
+    List<String> chosen = new ArrayList<>();
+    for (String node :
+        connected().stream()
+            .filter(this::hears)
+            .sorted(
+                Comparator.<String>comparingLong(each -> copies.mayLack(each, changes))
+                    .thenComparing(each -> each))
+            .toList()) {
+      chosen.add(node);
+      if (isQuorum(true, chosen::contains) && isMajority(now, chosen::contains)) {
+        break;
+      }
+    }
+    return chosen;
   }
 
   /** Nobody waits for a node that has been silent for as long as shards last. */

@@ -16,12 +16,14 @@ import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
 import dev.starling.crdt.VersionVector;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +68,9 @@ public final class LockClient {
 
   /** The locks whose data this node has not got in time, and still lacks. */
   private final Set<String> lagging = new HashSet<>();
+
+  /** What the releases of this node have passed on, for each slot of {@link ReleasedWrites}. */
+  private final Map<Integer, VersionVector> passed = new HashMap<>();
 
   private boolean leaving;
 
@@ -224,42 +229,61 @@ public final class LockClient {
     ask(now, claim, caller);
   }
 
-  /** Delays a release until what this node has written since the grant is safe. */
+  /** Delays a release until what its holder may have seen is safe. */
   private void giveBack(Now now, Claim claim, Action how) {
-    VersionVector own = data.ownChanges();
-    boolean wrote = claim.hasWritten(own);
+    boolean wrote = claim.hasWritten(data.ownChanges());
+    boolean used = how == Action.RELEASE && claim.hasUsedData();
     Deadline leaseEnd = claim.isCurrent(now) ? claim.end() : null;
     claim.becomeReturning(now, how, leaseMillis());
     leaveLobby(now, claim);
-    if (claim.isSpoiled() || (leaseEnd == null && claim.hasGuardedWrites())) {
+    if (leaseEnd == null && claim.hasGuardedWrites()) {
       problems.reportUnsafe(now, claim.what());
     }
-    if (!wrote || !claim.terms().carriesData() || !data.isOn()) {
+    if (claim.tenure() == null || !(wrote || (used && leaseEnd != null))) {
       // Writes that are not named make the next holder ask a majority.
       claim.returnWith(wrote ? null : VersionVector.EMPTY);
-      claim.tellOutcome(!wrote);
-    } else if (data.secure(
-        now,
-        () -> claim.is(Phase.SECURING) && claims.containsKey(claim.id),
-        (then, writes) -> handleSecured(then, claim, writes))) {
-      claim.becomeSecuring(leaseEnd);
+      claim.tellOutcome(!wrote && !used);
     } else {
-      claim.returnWith(own);
-      claim.tellOutcome(leaseEnd != null);
+      VersionVector seen = used ? data.seen() : data.ownChanges();
+      claim.becomeSecuring(
+          now, leaseEnd, used ? data.vector() : VersionVector.EMPTY, mandate.leaseNanos(), wrote);
+      VersionVector before = passed.getOrDefault(slotOf(claim), VersionVector.EMPTY);
+      secure(now, claim, new Bequest(seen, before.join(claim.inherited())));
     }
   }
 
-  private void handleSecured(Now now, Claim claim, @Nullable VersionVector writes) {
-    tellOutcome(now, claim, writes != null && claim.untilUnsafeNanos(now) > 0);
-    claim.returnWith(writes);
-    send(now, claim);
-    advance(now, claim);
+  private void secure(Now now, Claim claim, Bequest bequest) {
+    Handovers.Secured goOn =
+        (then, secured) -> {
+          if (secured == null || claim.untilUnsafeNanos(then) == 0) {
+            tellOutcome(then, claim, false);
+          }
+          claim.returnWith(bequest.toName(secured));
+          send(then, claim);
+          advance(then, claim);
+        };
+    VersionVector news = bequest.news();
+    BooleanSupplier waits = () -> claim.is(Phase.SECURING) && claims.containsKey(claim.id);
+    if (!data.secure(now, news, claim.tenure(), waits, goOn)) {
+      claim.returnWith(bequest.toName(news));
+    }
+  }
+
+  private static int slotOf(Claim claim) {
+    return ReleasedWrites.slot(claim.terms().name());
+  }
+
+  /** The commander has the release. */
+  private void notePassed(Claim claim) {
+    if (!claim.passed().isEmpty()) {
+      passed.put(slotOf(claim), claim.passed());
+    }
   }
 
   private void tellOutcome(Now now, Claim claim, boolean safe) {
     if (claim.owesOutcome()) {
       claim.tellOutcome(safe);
-      if (!safe) {
+      if (claim.isSpoiled() || (!safe && claim.hasHolderWritten())) {
         problems.reportUnsafe(now, claim.what());
       }
     }
@@ -285,7 +309,9 @@ public final class LockClient {
       if (claim.action() == Action.WAIT) {
         claim.exchange.sendAt(now.nanos());
       }
-    } else if (answer.number() == claim.exchange.number() || isForced(claim, answer)) {
+    } else if (answer.number() == claim.exchange.number()
+        || isForced(claim, answer)
+        || isReleased(claim, answer)) {
       claim.exchange.resetUnanswered();
       handleResult(now, claim, answer);
     } else {
@@ -315,13 +341,18 @@ public final class LockClient {
     if (claim.is(Phase.DEAF)) {
       claim.becomeAsking(now);
     } else if (answer.result() == Result.FREED) {
-      handleFreed(claim, answer);
+      handleFreed(now, claim, answer);
     } else if (claim.is(Phase.YIELDING)) {
       claim.becomeBehind();
     } else if (claim.is(Phase.SECURING) && answer.result() == Result.DONE) {
-      claim.prolongSecuring(now, answer.validMillis());
+      claim.prolongSecuring(
+          now, answer.validMillis(), data.stampsOf(now, claim.exchange.sent(), answer));
+    } else if (claim.is(Phase.CONFIRMING)) {
+      tellOutcome(now, claim, answer.result() == Result.DONE);
+      claim.exchange.sendAt(now.nanos());
     } else if (!claim.isGranted() && !claim.is(Phase.ASKING)) {
       remove(now, claim);
+      notePassed(claim);
       claim.exchange.answer(answer);
     } else if (answer.result() == Result.DONE && answer.locks().entries().size() == 1) {
       handleHeld(now, claim, answer);
@@ -338,8 +369,17 @@ public final class LockClient {
         && (claim.isGranted() || claim.is(Phase.SECURING));
   }
 
-  private static void handleFreed(Claim claim, Answer answer) {
-    if (claim.is(Phase.RETURNING) || claim.is(Phase.FREED)) {
+  /**
+   * Only the first request of a release finds the lease, so its answer counts also if it is late.
+   */
+  private static boolean isReleased(Claim claim, Answer answer) {
+    return answer.result() == Result.FREED && claim.isReturning() && claim.owesOutcome();
+  }
+
+  private void handleFreed(Now now, Claim claim, Answer answer) {
+    if (claim.isReturning() || claim.is(Phase.FREED)) {
+      tellOutcome(now, claim, true);
+      notePassed(claim);
       claim.becomeFreed();
       claim.exchange.answerEarly(answer);
     }
@@ -398,7 +438,7 @@ public final class LockClient {
   }
 
   private void begin(Now now, Claim claim, Answer grant) {
-    claim.becomeHeld(now, data);
+    claim.becomeHeld(now, data, grant.named());
     leaveLobby(now, claim);
     claim.exchange.answer(grant);
   }
@@ -457,6 +497,7 @@ public final class LockClient {
     if (!claims.containsKey(claim.id) || expire(now, claim)) {
       return;
     }
+    claim.dismissCallersIfDue(now);
     LockException failure = claim.exchange.hasCallers() ? failure(now, claim) : null;
     if (failure != null && !fail(now, claim, failure)) {
       return;
@@ -505,6 +546,7 @@ public final class LockClient {
       claim.exchange.ignoreAnswer();
       return;
     }
+    claim.chooseProof(link.freesEarly(commander.node()));
     if (!renewals.renew(now, commander, claim, leaseMillis())) {
       link.send(now, commander, claim.nextRequest(now, commander.token().term(), leaseMillis()));
     }

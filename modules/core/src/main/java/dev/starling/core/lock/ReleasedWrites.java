@@ -31,7 +31,7 @@ final class ReleasedWrites {
     Arrays.fill(slots, new NamedWrites(0, VersionVector.EMPTY));
   }
 
-  private static int slot(String name) {
+  static int slot(String name) {
     return Math.floorMod(name.hashCode(), SLOTS);
   }
 

@@ -2,7 +2,7 @@ package dev.starling.core.lock;
 
 import dev.starling.core.api.Token;
 import dev.starling.core.message.ShardSet;
-import dev.starling.core.message.Stamps;
+import dev.starling.core.overlay.store.Allowance;
 import dev.starling.core.overlay.store.Tenure;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** This node's part in one group of shards, from its first request to the end of its handover. */
 public final class ShardClaim {
   /** A shard that must move. It is given back when its task has stopped, or else at the end. */
-  private record Stopping(Token token, Deadline end, Stamps stamps) {}
+  private record Stopping(Token token, Deadline end, Allowance stamps) {}
 
   final long id;
   final String name;
@@ -44,7 +44,7 @@ public final class ShardClaim {
   private final Map<Integer, Tenure> tenures = new TreeMap<>();
 
   /** Those of the last renewal. */
-  private Stamps stamps = new Stamps(0, 0);
+  private Allowance stamps = new Allowance(0, 0, 0, 0);
 
   /** When the lease ends; null if there is none. */
   private @Nullable Deadline end;
@@ -117,7 +117,7 @@ public final class ShardClaim {
    *
    * @return whether there are such shards, which run only after {@link #begin}
    */
-  boolean hold(Now now, ShardSet shards, Token token, Deadline until, Stamps allowed) {
+  boolean hold(Now now, ShardSet shards, Token token, Deadline until, Allowance allowed) {
     stopAllBut(new HashSet<>(shards.list()));
     end = until;
     stamps = allowed;
@@ -163,7 +163,7 @@ public final class ShardClaim {
     publish();
   }
 
-  private @Nullable Stamps stampsOf(Now now, int shard) {
+  private @Nullable Allowance stampsOf(Now now, int shard) {
     Stopping stop = stopping.get(shard);
     if (stop != null) {
       return stop.end().leftNanos(now) > 0 ? stop.stamps() : null;
@@ -195,6 +195,12 @@ public final class ShardClaim {
     }
     owned.keySet().retainAll(kept);
     urgent |= arriving.keySet().retainAll(kept);
+  }
+
+  boolean hasWritesUnder(Set<Integer> shards) {
+    return shards.stream()
+        .map(tenures::get)
+        .anyMatch(tenure -> tenure != null && tenure.hasWrites());
   }
 
   /**

@@ -73,16 +73,18 @@ public final class ShardClient {
 
   /** The tasks of these shards, which ran with these tokens, have stopped. */
   public void stopped(Now now, ShardClaim claim, Map<Integer, Token> shards) {
+    boolean wrote = claim.hasWritesUnder(shards.keySet());
     Map<Integer, Token> stopped = claim.stopped(now, shards);
-    GrantData.Secured giveBack =
+    Handovers.Secured giveBack =
         (then, writes) -> {
           claim.expire(then);
-          if (!claim.giveBack(stopped) || writes == null) {
+          if ((!claim.giveBack(stopped) || writes == null) && wrote) {
             problems.reportUnsafe(then, "a shard of \"" + claim.name + "\"");
           }
           advance(then, claim);
         };
-    if (stopped.isEmpty() || !data.secure(now, () -> claims.containsKey(claim.id), giveBack)) {
+    if (stopped.isEmpty()
+        || !data.secure(now, true, () -> claims.containsKey(claim.id), giveBack)) {
       claim.giveBack(stopped);
       advance(now, claim);
     }
@@ -281,7 +283,7 @@ public final class ShardClient {
 
   private boolean mustGiveWay(Now now, ShardClaim claim, Answer answer) {
     return answer.stamps() == null
-        ? hasWaited(now, claim, GrantData.RELEASE_LEASES)
+        ? hasWaited(now, claim, Handovers.RELEASE_LEASES)
         : claim.behind && answer.wanted();
   }
 

@@ -1,7 +1,7 @@
 package dev.starling.core.lock;
 
-import dev.starling.core.message.Stamps;
 import dev.starling.core.overlay.Copies;
+import dev.starling.core.overlay.store.Allowance;
 import dev.starling.core.overlay.store.Tenure;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
@@ -105,12 +105,16 @@ public final class Succession {
     behindTerm = 0;
     long first = copies.swarmStamp(now);
     tenure =
-        data.beginTenure(now, "the command", new Stamps(first, first), then -> stamps(then, first));
+        data.beginTenure(
+            now,
+            "the command",
+            new Allowance(first, first, first, now.nanos()),
+            then -> stamps(then, first));
     Objects.requireNonNull(heir).begin(term, tenure);
   }
 
   /** The next commander reads other clocks, so the timestamps stop half a lease before the end. */
-  private @Nullable Stamps stamps(Now now, long first) {
+  private @Nullable Allowance stamps(Now now, long first) {
     if (mandate.ownTerm(now) != term) {
       return null;
     }
@@ -122,7 +126,7 @@ public final class Succession {
                 Math.min(mandate.commandLeftNanos(now) - leaseNanos / 2, leaseNanos / 10));
     boolean corrected = HybridClock.millisOf(first - time) > HybridClock.DEFAULT_BOUND_MILLIS;
     long floor = Math.max(corrected ? 0 : first, time - LeaseStamps.span(leaseNanos));
-    return new Stamps(floor, Math.max(floor, ceiling));
+    return new Allowance(floor, Math.max(floor, ceiling), time, now.nanos());
   }
 
   /** See {@link dev.starling.core.topology.LockKeeper#mayPassCommand}. */
@@ -133,7 +137,8 @@ public final class Succession {
     if (wanted && phase == Phase.RUNNING) {
       long own = term;
       become(now, Phase.DRAINING);
-      if (!data.secure(now, () -> isIn(own, Phase.DRAINING), (then, writes) -> endJobs(then))) {
+      if (!data.secure(
+          now, false, () -> isIn(own, Phase.DRAINING), (then, writes) -> endJobs(then))) {
         endJobs(now);
       }
     } else if (wanted && phase == Phase.IDLE) {
@@ -171,20 +176,20 @@ public final class Succession {
     if (tenure != null) {
       tenure.close(now);
     }
-    GrantData.Secured done =
+    Handovers.Secured done =
         (then, writes) -> {
           if (writes == null) {
             reportUnsafe(then);
           }
           passOn.accept(then);
         };
-    if (mandate.ownTerm(now) == 0 || !data.secure(now, waits, done)) {
+    if (mandate.ownTerm(now) == 0 || !data.secure(now, tenure != null, waits, done)) {
       passOn.accept(now);
     }
   }
 
   private void reportUnsafe(Now now) {
-    if (tenure != null) {
+    if (tenure != null && tenure.hasWrites()) {
       problems.reportUnsafe(now, "the command");
     }
   }

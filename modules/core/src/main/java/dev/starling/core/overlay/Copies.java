@@ -1,10 +1,11 @@
 package dev.starling.core.overlay;
 
 import dev.starling.core.message.OverlayMessage;
-import dev.starling.core.message.Stamps;
 import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.overlay.peer.SyncPeer;
 import dev.starling.core.overlay.peer.SyncPeers;
+import dev.starling.core.overlay.peer.Vectors;
+import dev.starling.core.overlay.store.Allowance;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.overlay.store.Tenure;
 import dev.starling.core.overlay.store.Tenures;
@@ -28,7 +29,7 @@ public final class Copies {
   private final Majority majority;
 
   private final List<Survey> surveys = new ArrayList<>();
-  private final Tenures tenures = new Tenures();
+  private final Tenures tenures;
   private long lastSurvey;
 
   Copies(
@@ -36,7 +37,9 @@ public final class Copies {
       SyncPeers peers,
       Synchronizer synchronizer,
       OverlayMembers members,
-      Majority majority) {
+      Majority majority,
+      Tenures tenures) {
+    this.tenures = tenures;
     this.replica = replica;
     this.peers = peers;
     this.synchronizer = synchronizer;
@@ -123,6 +126,25 @@ public final class Copies {
     return peer.isKnown() ? vector().newerThan(peer.confirmedVector()) : null;
   }
 
+  /** See {@link dev.starling.core.overlay.sending.DeltaSender#askToKeep}. */
+  public void askToKeep(Now now, String member, VersionVector changes, boolean isFirst) {
+    SyncPeer peer = peers.get(member);
+    if (peer != null) {
+      synchronizer.askToKeep(now, peer, changes, isFirst);
+    }
+  }
+
+  /** Returns how many of these changes a member is not known to have, or to get from this node. */
+  public long mayLack(String member, VersionVector changes) {
+    SyncPeer peer = peers.get(member);
+    return peer == null ? Long.MAX_VALUE : Vectors.changesBeyond(changes, peer.expectedVector());
+  }
+
+  /** See {@link OverlayReplica#sync}. */
+  public void sync() {
+    replica.sync();
+  }
+
   /** Returns the changes that readers of this node see. */
   public VersionVector vector() {
     return replica.vector();
@@ -148,7 +170,7 @@ public final class Copies {
    *
    * @param what names what it holds
    */
-  public Tenure beginTenure(Now now, String what, Stamps first, Tenure.Source source) {
+  public Tenure beginTenure(Now now, String what, Allowance first, Tenure.Source source) {
     return tenures.begin(now, replica, what, first, source);
   }
 

@@ -353,6 +353,11 @@ final class Synchronizer {
     deltas.hurryAll(now, wanted, suppliers::awaitsState);
   }
 
+  /** See {@link DeltaSender#askToKeep}. */
+  void askToKeep(Now now, SyncPeer peer, VersionVector wanted, boolean isFirst) {
+    deltas.askToKeep(now, peer, wanted, isFirst);
+  }
+
   /** See {@link VectorSender#request}. */
   void requestState(Now now, String node, OverlayMessage.StateRequest request) {
     vectors.request(now, node, request);

@@ -22,6 +22,7 @@ import dev.starling.core.overlay.store.Expiry;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.overlay.store.StoreLimits;
 import dev.starling.core.overlay.store.Tenure;
+import dev.starling.core.overlay.store.Tenures;
 import dev.starling.core.port.Ending;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
@@ -150,7 +151,8 @@ public final class TacticalOverlay implements Protocol {
             peers,
             (now, values) -> write(now, values, true, WriteCallback.IGNORED));
     this.acks = new AwaitedAcks(replica, peers, synchronizer, members, majority);
-    this.copies = new Copies(replica, peers, synchronizer, members, majority);
+    this.copies =
+        new Copies(replica, peers, synchronizer, members, majority, new Tenures(this::restamp));
     this.members = members;
     this.majority = majority;
   }
@@ -410,6 +412,17 @@ public final class TacticalOverlay implements Protocol {
       return false;
     }
     durability.store(now, new StateJournal.Changes(deltas), waiter);
+    return true;
+  }
+
+  private boolean restamp(
+      Now now, List<dev.starling.crdt.Write<OverlayKey, Value.Dictionary>> writes) {
+    if (durability.refusal(now) != null) {
+      return false;
+    }
+    List<Delta<OverlayKey, Value.Dictionary>> deltas = replica.restamp(writes);
+    durability.store(
+        now, new StateJournal.Changes(deltas), new Write(deltas, WriteCallback.IGNORED));
     return true;
   }
 

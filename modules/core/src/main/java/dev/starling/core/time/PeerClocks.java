@@ -13,7 +13,7 @@ final class PeerClocks {
   /** That is enough for a good median. The clock that was read longest ago makes room. */
   static final int MAX = 64;
 
-  private record Clock(long millis, long toldMillis) {}
+  private record Clock(long millis, long toldMillis, long highestMillis) {}
 
   private final Map<String, Clock> byNode = new LinkedHashMap<>();
 
@@ -29,7 +29,10 @@ final class PeerClocks {
       byNode.remove(byNode.keySet().iterator().next());
     }
     long believed = cautious && last != null ? Math.max(millis, last.toldMillis()) : millis;
-    byNode.put(node, new Clock(believed, millis));
+    byNode.put(
+        node,
+        new Clock(
+            believed, millis, last == null ? millis : Math.max(millis, last.highestMillis())));
   }
 
   void remove(String node) {
@@ -53,6 +56,15 @@ final class PeerClocks {
         clocks.add(clock.millis());
       }
     }
+    return clocks;
+  }
+
+  /**
+   * Returns the highest reading of each dated clock, which the least delayed message has brought.
+   */
+  Clocks highest(LongPredicate dated) {
+    Clocks clocks = new Clocks();
+    byNode.values().stream().mapToLong(Clock::highestMillis).filter(dated).forEach(clocks::add);
     return clocks;
   }
 

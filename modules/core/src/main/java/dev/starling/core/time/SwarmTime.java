@@ -30,6 +30,9 @@ public final class SwarmTime {
   /** A wall clock that has moved this far against the monotonic one was set. */
   public static final long STEP_MILLIS = 1_000;
 
+  /** A smaller lead over the other clocks may only be the delay of their messages. */
+  private static final long CERTAIN_LEAD_MILLIS = 5_000;
+
   /** The start of 2026. A clock that shows less was never set. */
   private static final long FIRST_DATE_MILLIS = 1_767_225_600_000L;
 
@@ -51,6 +54,10 @@ public final class SwarmTime {
   private @Nullable Agreed agreed;
   private long ownMillis;
   private long chosenMillis;
+
+  /** How far this node's clock is ahead of most clocks of ordinary nodes. */
+  private long leadMillis;
+
   private boolean restsOnLeaves;
   private Certainty certainty = Certainty.UNKNOWN;
 
@@ -76,6 +83,17 @@ public final class SwarmTime {
   public long millis(Now now) {
     long offset = offsetMillis(now);
     return now.epochMillis() + (agree(offset, 0) ? 0 : offset);
+  }
+
+  /**
+   * The same without a lead that is certain. It would pass from each write to those that replace
+   * it, and decide between them.
+   */
+  public long millisForWrites(Now now) {
+    long millis = millis(now);
+    boolean leads =
+        millis == now.epochMillis() && leadMillis > CERTAIN_LEAD_MILLIS && agree(leadMillis, 0);
+    return leads ? millis - leadMillis : millis;
   }
 
   /** Returns how far the swarm's time is ahead of this node's clock, even if they agree. */
@@ -190,6 +208,9 @@ public final class SwarmTime {
   private void choose(Now now) {
     ownMillis = now.epochMillis() - sinceMillis(now);
     LongPredicate dated = dated(now);
+    Clocks highest = ordinary.highest(dated);
+    highest.add(ownMillis);
+    leadMillis = ownMillis - highest.median(ownMillis);
     boolean hasDate =
         dated.test(ownMillis)
             || (agreed != null && dated.test(agreed.millis()))

@@ -152,6 +152,11 @@ public final class SyncPeer {
     expectedVector = expectedVector.join(theirVector);
   }
 
+  /** It probably has these changes from others. It must be asked, and rejects that if not. */
+  public void presume(VersionVector changes) {
+    expectedVector = expectedVector.join(changes);
+  }
+
   /** It is about to retire the incarnations of a name up to that one. */
   public void expectRetired(String name, long through) {
     expectedVector = expectedVector.withRetired(name, through);

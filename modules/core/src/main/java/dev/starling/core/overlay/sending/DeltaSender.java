@@ -306,19 +306,35 @@ public final class DeltaSender {
    */
   public void hurryAll(Now now, VersionVector wanted, Predicate<SyncPeer> spared) {
     for (SyncPeer peer : peers.all()) {
-      Recipient to = recipient(peer);
-      if (!peer.isKnown() || peer.isLeaf() || spared.test(peer)) {
-        continue;
+      if (!peer.isLeaf() && !spared.test(peer)) {
+        askToKeep(now, peer, wanted, false);
       }
-      if (!to.peer.expectedVector().covers(wanted)) {
-        if (to.isStreaming()) {
-          to.hurryAll();
-          sendTo(now, to);
-        }
-      } else if (!to.sent.confirmedOrPrompted().covers(wanted)
-          || (peers.canAskToSync(peer) && !to.sent.syncedVector().covers(wanted))) {
-        prompt(now, to);
+    }
+  }
+
+  /**
+   * Has a member confirm and sync changes of any node, and hurries to it all that it lacks for
+   * that.
+   *
+   * @param asksFirst whether to send them only after a refusal, since it usually has them from
+   *     their writers
+   */
+  public void askToKeep(Now now, SyncPeer peer, VersionVector wanted, boolean asksFirst) {
+    Recipient to = recipient(peer);
+    if (!peer.isKnown()) {
+      return;
+    }
+    if (asksFirst && to.keepsUp()) {
+      peer.presume(wanted);
+    }
+    if (!to.peer.expectedVector().covers(wanted)) {
+      if (to.isStreaming()) {
+        to.hurryAll();
+        sendTo(now, to);
       }
+    } else if (!to.sent.confirmedOrPrompted().covers(wanted)
+        || (peers.canAskToSync(peer) && !to.sent.syncedVector().covers(wanted))) {
+      prompt(now, to);
     }
   }
 

@@ -137,6 +137,11 @@ final class Recipient {
     return wantsAll || follows(writer);
   }
 
+  /** Returns whether it takes prompts, and is not known to lack changes of other nodes. */
+  boolean keepsUp() {
+    return isStreaming() && peer.follows() && !wantsAll && !hasMore();
+  }
+
   /** It has sent its state, which ends any wait but that for a snapshot of this node. */
   void resume(boolean isFirst, boolean takesSnapshot) {
     probesFirst |= isFirst || waits();

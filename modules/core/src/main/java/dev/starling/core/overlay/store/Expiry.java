@@ -270,6 +270,14 @@ public final class Expiry {
     }
   }
 
+  /** A write will be repeated with another timestamp, which must not prolong its life. */
+  void keepLife(Write<OverlayKey, Value.Dictionary> write, long newStamp) {
+    Deadline known = deadlines.get(write.key());
+    if (known != null && known.stamp == write.stamp() && announced.size() < MAX_ANNOUNCED) {
+      announced.put(write.key(), new Announcement(newStamp, known.dueNanos));
+    }
+  }
+
   /** Returns how long those of the writes live that expire. */
   public List<RemainingLife> lives(Now now, Iterable<Write<OverlayKey, Value.Dictionary>> writes) {
     List<RemainingLife> lives = new ArrayList<>();

@@ -66,6 +66,16 @@ final class LocalChanges {
             value == null ? List.of() : List.of(new Write<>(dot, stamp, key, value))));
   }
 
+  /** Adds a write that replaces only the one with the same dot, and none concurrent with that. */
+  void repeat(Write<OverlayKey, Value.Dictionary> write) {
+    Dot dot = new Dot(self, counter + entries.size() + 1);
+    append(
+        new Delta.Entry<>(
+            write.key(),
+            List.of(write.dot()),
+            List.of(new Write<>(dot, write.stamp(), write.key(), write.value()))));
+  }
+
   private void append(Delta.Entry<OverlayKey, Value.Dictionary> entry) {
     long bytes = DeltaLog.size(entry);
     if (DeltaLog.SPAN_BYTES + entryBytes + bytes > DeltaLog.MAX_BATCH_BYTES) {

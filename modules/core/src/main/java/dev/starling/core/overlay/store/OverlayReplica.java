@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,8 @@ public final class OverlayReplica {
   private final EventSink events;
   private final ChangeEvents changeEvents = new ChangeEvents();
   private final Disk disk;
-  private final LeasedClock leased = new LeasedClock();
+  private final WriteClock clock;
+  private final Removals removals = new Removals();
   private Replica self;
   private OwnWrites past = new OwnWrites();
 
@@ -61,14 +63,6 @@ public final class OverlayReplica {
   private final Deque<Replica> closed = new ArrayDeque<>(0);
 
   private long repetitions;
-  private HybridClock clock;
-  private long wallMillis;
-  private boolean resumed;
-
-  /** Whether leaves had set the time at the last reading. Timestamps go back when that ends. */
-  private boolean restsOnLeaves;
-
-  private long stampsAhead;
   private CausalStore<OverlayKey, Value.Dictionary> store;
 
   /** The store including local writes that are not on disk yet. */
@@ -122,7 +116,7 @@ public final class OverlayReplica {
     this.records = new DeltaLog(config.maxRecords(), config.maxRecordBytes());
     this.limits = limits;
     this.self = self;
-    this.clock = HybridClock.of(self, () -> wallMillis);
+    this.clock = new WriteClock(self, time);
     this.expiry = expiry;
     this.time = time;
     this.events = events;
@@ -182,7 +176,7 @@ public final class OverlayReplica {
 
   /** Returns how many received timestamps were ignored because they were too far ahead. */
   public long stampsAhead() {
-    return stampsAhead;
+    return clock.stampsAhead();
   }
 
   /**
@@ -224,7 +218,7 @@ public final class OverlayReplica {
     if (formerSinceNanos.size() > MAX_FORMER) {
       formerSinceNanos.remove(formerSinceNanos.keySet().iterator().next());
     }
-    switchTo(replica);
+    self = replica;
   }
 
   /**
@@ -294,14 +288,7 @@ public final class OverlayReplica {
   private void startOver(Replica replica) {
     past = new OwnWrites();
     formerSinceNanos.clear();
-    switchTo(replica);
-  }
-
-  private void switchTo(Replica replica) {
-    long last = clock.last();
     self = replica;
-    clock = HybridClock.of(replica, () -> wallMillis);
-    clock.resumeAfter(last);
   }
 
   /**
@@ -319,13 +306,22 @@ public final class OverlayReplica {
       Map<OverlayKey, ? extends Value.@Nullable Dictionary> values,
       boolean unlimited,
       List<Tenure> tenures) {
-    readClock(now);
+    clock.read(now, store);
     for (Tenure tenure : tenures) {
-      tenure.check(now, values.keySet(), tenures);
+      tenure.check(now, values, tenures);
     }
     LocalChanges changes =
-        new LocalChanges(staged, self, replaced -> leased.next(clock, tenures, replaced));
+        new LocalChanges(staged, self, replaced -> clock.next(tenures, replaced));
     values.forEach(changes::add);
+    List<Delta<OverlayKey, Value.Dictionary>> deltas = stage(changes, unlimited);
+    for (Tenure tenure : tenures) {
+      long wall = HybridClock.stamp(clock.wallMillis(), 0);
+      deltas.forEach(delta -> tenure.handleStaged(now, delta, wall, tenures));
+    }
+    return deltas;
+  }
+
+  private List<Delta<OverlayKey, Value.Dictionary>> stage(LocalChanges changes, boolean unlimited) {
     List<Delta<OverlayKey, Value.Dictionary>> deltas = changes.toDeltas();
     CausalStore<OverlayKey, Value.Dictionary> after = staged;
     for (Delta<OverlayKey, Value.Dictionary> delta : deltas) {
@@ -337,17 +333,33 @@ public final class OverlayReplica {
     if (!deltas.isEmpty()) {
       waiting.add(new Staged(deltas, staged, after));
       staged = after;
-      for (Tenure tenure : tenures) {
-        tenure.handleStaged(values.keySet());
-      }
+      deltas.forEach(removals::add);
     }
     return deltas;
   }
 
+  /** Stages the live writes with these dots again, with the given timestamps. */
+  public List<Delta<OverlayKey, Value.Dictionary>> restamp(
+      List<Write<OverlayKey, Value.Dictionary>> writes) {
+    LocalChanges changes = new LocalChanges(staged, self, LongUnaryOperator.identity());
+    for (Write<OverlayKey, Value.Dictionary> write : writes) {
+      changes.repeat(write);
+      Write<OverlayKey, Value.Dictionary> shown = store.write(write.key());
+      if (shown != null && shown.dot().equals(write.dot())) {
+        expiry.keepLife(shown, write.stamp());
+      }
+    }
+    return stage(changes, true);
+  }
+
+  Removals removals() {
+    return removals;
+  }
+
   /** All further writes get a higher timestamp, unless that is too far ahead. */
   void stampAbove(Now now, long stamp) {
-    readClock(now);
-    clock.observe(stamp);
+    clock.read(now, store);
+    clock.stayAbove(stamp);
   }
 
   /** Applies the oldest staged writes, and returns their number. */
@@ -408,10 +420,11 @@ public final class OverlayReplica {
       return false;
     }
     limits.checkReceived(before, after);
-    readClock(now);
+    clock.read(now, store);
     // A loop here would make the JIT compiler optimize this large method early and repeatedly.
-    delta.entries().forEach(entry -> entry.writes().forEach(this::observe));
+    delta.entries().forEach(entry -> entry.writes().forEach(clock::countIfAhead));
     if (!after.vector().equals(before.vector())) {
+      removals.add(taken);
       long bytes = DeltaLog.size(taken);
       staged = waiting.isEmpty() ? after : staged.apply(taken);
       setStore(after);
@@ -443,53 +456,21 @@ public final class OverlayReplica {
   }
 
   /**
-   * Reads the wall clock, and sets the hybrid clock back if it turns out to be ahead. That is safe,
-   * because timestamps only choose among concurrent writes.
-   */
-  private void readClock(Now now) {
-    wallMillis = time.millis(now);
-    boolean restedOnLeaves = restsOnLeaves;
-    restsOnLeaves = time.restsOnLeaves(now);
-    if (!resumed) {
-      // Resume after all timestamps in the store. Those of this node's earlier incarnations count
-      // no matter how far ahead they are.
-      resumed = true;
-      store.forEach(
-          write -> {
-            if (write.dot().replica().node().equals(self.node())) {
-              clock.resumeAfter(write.stamp());
-            } else if (!clock.observe(write.stamp())) {
-              stampsAhead++;
-            }
-          });
-    }
-    if (HybridClock.millisOf(clock.last()) - wallMillis > clock.boundMillis()
-        && (wallMillis < now.epochMillis()
-            || restedOnLeaves
-            || time.certainty(now) == SwarmTime.Certainty.CONFIRMED)) {
-      clock = HybridClock.of(self, () -> wallMillis);
-    }
-  }
-
-  private void observe(Write<OverlayKey, Value.Dictionary> write) {
-    if (!clock.observe(write.stamp())) {
-      stampsAhead++;
-    }
-  }
-
-  /**
    * Merges the complete store of another member.
    *
    * @throws StoreLimits.NoMemoryException if there is no memory for it
    */
   public void merge(Now now, CausalStore<OverlayKey, Value.Dictionary> that) {
-    readClock(now);
+    clock.read(now, store);
     CausalStore<OverlayKey, Value.Dictionary> before = store;
     CausalStore<OverlayKey, Value.Dictionary> after = before.merge(that);
     limits.checkReceived(before, after);
     journalSuperseded(before, after);
     Set<Replica> jumped = new HashSet<>();
     after.vector().forEachNewerThan(before.vector(), (replica, known, upTo) -> jumped.add(replica));
+    if (!jumped.isEmpty()) {
+      removals.addUnknown();
+    }
     records.forget(jumped);
     records.forgetRetired(after.vector());
     shares.handleRetired();
@@ -499,7 +480,7 @@ public final class OverlayReplica {
     before.forEachDifference(
         after,
         key -> {
-          after.writes(key).forEach(this::observe);
+          after.writes(key).forEach(clock::countIfAhead);
           emitChange(now, key, before);
         });
   }
@@ -602,7 +583,7 @@ public final class OverlayReplica {
       Now now, OverlayKey key, CausalStore<OverlayKey, Value.Dictionary> before) {
     Write<OverlayKey, Value.Dictionary> shown = store.write(key);
     if (SharedKey.isShared(key)) {
-      expiry.changed(now, key, shown, self, wallMillis);
+      expiry.changed(now, key, shown, self, clock.wallMillis());
     }
     if (shares.covers(key)) {
       shares.update(now.epochMillis(), key, store, staged.get(key) != null, events);

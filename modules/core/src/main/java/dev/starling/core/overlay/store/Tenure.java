@@ -2,14 +2,14 @@ package dev.starling.core.overlay.store;
 
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.message.Stamps;
+import dev.starling.core.api.Value;
 import dev.starling.core.port.Now;
+import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.VersionVector;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,10 +17,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Invariant: a write under it does not hide the value of a later holder.</b> It could do so
  * in two ways. It could be concurrent and have the higher timestamp, so it stays within the {@link
- * Stamps} of the lease. Or it could replace that value, so after the end of the lease it may only
- * replace what the node had before, and its own late writes.
+ * Allowance} of the lease. Or it could replace that value or undo its removal, so after the end of
+ * the lease it may only replace what the node had before, and its own late writes.
  *
- * <p>Belongs to the event loop, apart from {@link #isSucceeded} and {@link #hasWrites}.
+ * <p>Belongs to the event loop, apart from {@link #isSucceeded}, {@link #hasWrites} and {@link
+ * #markUsed}.
  */
 public final class Tenure {
   /** Beyond this many keys, a second late write of a key is refused. */
@@ -29,67 +30,132 @@ public final class Tenure {
   /** Follows the lease. */
   public interface Source {
     /** Returns the timestamps of the last renewal; null if the lease has ended. */
-    @Nullable Stamps stamps(Now now);
+    @Nullable Allowance stamps(Now now);
   }
 
   private enum Phase {
     CURRENT,
-    ENDED,
+    /** The holder is done, and the lease may still be renewed for its release. */
+    CLOSED,
+    LOST,
     /** A later holder may have begun on this node. */
     SUCCEEDED
   }
 
+  /** What this node had at one moment. */
+  private record Seen(VersionVector changes, long removals) {}
+
+  /** A late write, or without a dot a late removal, and the position of the removals after it. */
+  private record Late(@Nullable Dot dot, long removals) {}
+
+  private final HeldBackWrites heldBack = new HeldBackWrites();
   private final OverlayReplica replica;
   private final Tenures all;
   private final String what;
   private final Source source;
-  private final Map<OverlayKey, Dot> late = new HashMap<>();
+  private final Map<OverlayKey, Late> late = new HashMap<>();
   private final long firstFloor;
-  private Stamps stamps;
+  private Allowance stamps;
 
   /** What this node had when the lease was last seen to last. */
-  private VersionVector seen;
+  private Seen seen;
 
   private volatile Phase phase = Phase.CURRENT;
   private volatile boolean written;
+  private volatile boolean used;
   private boolean spoiled;
 
-  Tenure(OverlayReplica replica, Tenures all, String what, Stamps first, Source source) {
+  Tenure(OverlayReplica replica, Tenures all, String what, Allowance first, Source source) {
     this.replica = replica;
     this.all = all;
     this.what = what;
     this.source = source;
     this.stamps = first;
     this.firstFloor = first.floor();
-    this.seen = replica.staged().vector();
+    this.seen = present();
   }
 
-  /** Reads the lease again. */
+  private Seen present() {
+    return new Seen(replica.staged().vector(), replica.removals().position());
+  }
+
+  /** The lease may have been renewed. */
   public void refresh(Now now) {
-    Stamps latest = hasEnded() ? null : source.stamps(now);
+    readLease(now);
+    if (!heldBack.isEmpty() && !all.restamp(now, heldBack.takeAllowed(replica))) {
+      spoil();
+    }
+  }
+
+  /** The lease was renewed after {@link #close}. */
+  public void prolong(Now now, Allowance renewed) {
+    if (phase == Phase.CLOSED) {
+      stamps = renewed;
+      refresh(now);
+    }
+  }
+
+  private void readLease(Now now) {
+    if (hasEnded()) {
+      return;
+    }
+    Allowance latest = source.stamps(now);
     if (latest == null) {
       lose();
     } else {
       stamps = latest;
-      seen = replica.staged().vector();
+      seen = present();
     }
   }
 
   /** The holder gives the lease back. */
   public void close(Now now) {
     refresh(now);
-    lose();
+    end(Phase.CLOSED);
   }
 
   /** The lease has ended, perhaps a while ago. */
   public void lose() {
+    heldBack.clear();
+    end(Phase.LOST);
+  }
+
+  private void end(Phase how) {
     if (phase == Phase.CURRENT) {
-      phase = Phase.ENDED;
       all.handleEnded(what, this);
+    }
+    if (!isLost()) {
+      phase = how;
     }
   }
 
+  boolean isLost() {
+    return phase == Phase.LOST || phase == Phase.SUCCEEDED;
+  }
+
+  /** Returns whether writes wait for a renewal, to get their true timestamps. */
+  public boolean holdsBack() {
+    return !heldBack.isEmpty();
+  }
+
+  boolean allows(long stamp) {
+    return stamp <= stamps.ceiling();
+  }
+
+  /** The holder reads or changes shared data. */
+  public void markUsed() {
+    if (!used) {
+      used = true;
+    }
+  }
+
+  public boolean isUsed() {
+    return used;
+  }
+
   void becomeSucceeded() {
+    spoiled |= holdsBack();
+    heldBack.clear();
     phase = Phase.SUCCEEDED;
   }
 
@@ -124,44 +190,73 @@ public final class Tenure {
     return firstFloor;
   }
 
+  long floor() {
+    return stamps.floor();
+  }
+
   /** A late write gets the floor, because the next holder may have begun below the ceiling. */
-  Stamps allowed() {
-    return hasEnded() ? new Stamps(stamps.floor(), stamps.floor()) : stamps;
+  long ceiling() {
+    return hasEnded() ? stamps.floor() : stamps.ceiling();
   }
 
   /**
-   * Throws an {@link OverlayException} if a change of these keys would replace a later write. That
-   * spoils all leases of the change.
+   * Throws an {@link OverlayException} if a change would replace a later one. That spoils all
+   * leases of the change.
    */
-  void check(Now now, Set<OverlayKey> keys, List<Tenure> ofChange) {
-    refresh(now);
+  void check(
+      Now now,
+      Map<OverlayKey, ? extends Value.@Nullable Dictionary> values,
+      List<Tenure> ofChange) {
+    readLease(now);
     if (!hasEnded()) {
       return;
     }
-    for (OverlayKey key : keys) {
-      for (var write : replica.staged().writes(key)) {
-        boolean own = write.dot().equals(late.get(key));
-        if (!own && !seen.contains(write.dot())) {
-          ofChange.forEach(Tenure::spoil);
-          throw new OverlayException(
-              OverlayException.Reason.NOT_ALLOWED,
-              "the lease of %s has ended, and this write would replace a later one of %s"
-                  .formatted(what, write.dot().replica().node()));
-        }
-      }
-    }
+    values.forEach(
+        (key, value) -> {
+          String harm = harmOfLate(key, value == null);
+          if (harm != null) {
+            ofChange.forEach(Tenure::spoil);
+            throw new OverlayException(
+                OverlayException.Reason.NOT_ALLOWED,
+                "the lease of %s has ended, and this write %s; release it before other work"
+                    .formatted(what, harm));
+          }
+        });
   }
 
-  void handleStaged(Set<OverlayKey> keys) {
+  private @Nullable String harmOfLate(OverlayKey key, boolean removes) {
+    Late own = late.getOrDefault(key, new Late(null, seen.removals()));
+    var live = replica.staged().writes(key);
+    for (var write : live) {
+      if (!write.dot().equals(own.dot()) && !seen.changes().contains(write.dot())) {
+        return "would replace a later one of " + write.dot().replica().node();
+      }
+    }
+    return !removes && live.isEmpty() && replica.removals().mayInclude(key, own.removals())
+        ? "could undo a later removal"
+        : null;
+  }
+
+  /**
+   * A change under this lease was made.
+   *
+   * @param time this node's time, as a timestamp
+   */
+  void handleStaged(
+      Now now, Delta<OverlayKey, Value.Dictionary> change, long time, List<Tenure> ofChange) {
     written = true;
     if (!hasEnded()) {
-      seen = replica.staged().vector();
+      seen = present();
+      long due = Math.min(time, stamps.timeAt(now));
+      change
+          .entries()
+          .forEach(entry -> entry.writes().forEach(write -> heldBack.add(write, due, ofChange)));
       return;
     }
-    for (OverlayKey key : keys) {
-      var write = replica.staged().write(key);
-      if (write != null && (late.size() < MAX_LATE_KEYS || late.containsKey(key))) {
-        late.put(key, write.dot());
+    for (var entry : change.entries()) {
+      if (late.size() < MAX_LATE_KEYS || late.containsKey(entry.key())) {
+        Dot dot = entry.writes().isEmpty() ? null : entry.writes().get(0).dot();
+        late.put(entry.key(), new Late(dot, replica.removals().position()));
       }
     }
   }

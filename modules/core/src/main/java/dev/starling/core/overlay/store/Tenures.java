@@ -1,10 +1,13 @@
 package dev.starling.core.overlay.store;
 
-import dev.starling.core.message.Stamps;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
 import dev.starling.core.port.Now;
+import dev.starling.crdt.Write;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -16,6 +19,22 @@ public final class Tenures {
 
   private final Map<String, Tenure> open = new HashMap<>();
   private final Map<String, Tenure> ended = new LinkedHashMap<>();
+
+  private final Restamper restamper;
+
+  /** Stores the result of {@link OverlayReplica#restamp}. */
+  public interface Restamper {
+    /** Returns false if the disk takes no writes. */
+    boolean restamp(Now now, List<Write<OverlayKey, Value.Dictionary>> writes);
+  }
+
+  public Tenures(Restamper restamper) {
+    this.restamper = restamper;
+  }
+
+  boolean restamp(Now now, List<Write<OverlayKey, Value.Dictionary>> writes) {
+    return writes.isEmpty() || restamper.restamp(now, writes);
+  }
 
   private void handleBegun(String what, Tenure tenure) {
     Tenure before = open.put(what, tenure);
@@ -37,7 +56,7 @@ public final class Tenures {
 
   /** A holder begins. Also the writes that are under no lease stay above its floor. */
   public Tenure begin(
-      Now now, OverlayReplica replica, String what, Stamps first, Tenure.Source source) {
+      Now now, OverlayReplica replica, String what, Allowance first, Tenure.Source source) {
     replica.stampAbove(now, first.floor());
     Tenure tenure = new Tenure(replica, this, what, first, source);
     handleBegun(what, tenure);

@@ -7,6 +7,8 @@ import dev.starling.spring.internal.support.Transaction;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.Exclusive;
+import dev.starling.swarm.internal.host.LeaseScope;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
@@ -63,16 +65,19 @@ public record LockedMethod(String title, KeyExpression key, Duration waitFor) {
     Transaction ofCaller = null;
     Interrupter interrupter = new Interrupter();
     Throwable failure = null;
+    // Unlike the guard of asLock, this one lasts also after the method has seen its lease end.
+    LeaseScope writes = LeaseScope.enter(lease);
     try {
       ofCaller = guardTransaction(held);
       if (!isNested(held)) {
         lease.onLost(why -> interrupter.interrupt());
       }
-      return proceed(invocation, held);
+      return proceed(invocation, held, lease);
     } catch (Throwable t) {
       failure = t;
       throw t;
     } finally {
+      writes.close();
       interrupter.end();
       EnteredLock.leave(held);
       if (ofCaller == null) {
@@ -119,7 +124,8 @@ public record LockedMethod(String title, KeyExpression key, Duration waitFor) {
     return false;
   }
 
-  private @Nullable Object proceed(MethodInvocation invocation, EnteredLock held) throws Throwable {
+  private @Nullable Object proceed(MethodInvocation invocation, EnteredLock held, Lease lease)
+      throws Throwable {
     Object result;
     try {
       result = invocation.proceed();
@@ -132,7 +138,9 @@ public record LockedMethod(String title, KeyExpression key, Duration waitFor) {
       }
       throw lost(held, "while " + title + " ran, which has failed").initCause(e);
     }
-    require(held, "while " + title + " ran; what it has committed or done stays");
+    if (!Exclusive.holds(lease)) {
+      throw lost(held, "while " + title + " ran; what it has committed or done stays");
+    }
     return result;
   }
 

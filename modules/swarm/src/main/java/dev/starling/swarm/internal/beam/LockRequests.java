@@ -62,7 +62,7 @@ public final class LockRequests implements ProcessHandler {
   private final Locks locks;
   private final Map<Key, Holder> holders = new HashMap<>();
 
-  /** The leases of these holders, also the lost ones. */
+  /** The leases of these holders, also lost ones of which they may not know. */
   private final Map<Pid, List<Lease>> leases = new HashMap<>();
 
   /** Monitors the holders, also after their links have ended. */
@@ -244,6 +244,9 @@ public final class LockRequests implements ProcessHandler {
       throw args.wrong(1, "a process of the node that asks");
     }
     Holder holder = holders.get(new Key(pid, args.name(0)));
+    if (holder != null && holder.lost && pid.equals(args.caller())) {
+      holder.endGuard(); // The holder knows now, so its further writes are other work.
+    }
     if (holder == null || holder.lease == null || holder.lost) {
       throw new IllegalStateException("that process does not hold that lock");
     }
@@ -378,13 +381,17 @@ public final class LockRequests implements ProcessHandler {
       return lease == null ? CompletableFuture.completedFuture(null) : lease.closeAsync();
     }
 
+    void endGuard() {
+      List<Lease> held = leases.get(key.pid);
+      if (held != null && held.remove(lease) && held.isEmpty()) {
+        leases.remove(key.pid);
+      }
+    }
+
     private void forget() {
       if (holders.remove(key, this)) {
         watcher.demonitor(monitor);
-        List<Lease> held = leases.get(key.pid);
-        if (held != null && held.remove(lease) && held.isEmpty()) {
-          leases.remove(key.pid);
-        }
+        endGuard();
         if (!lost) {
           process.unlink(key.pid);
           process.exit(Atom.of("normal"));

@@ -3,10 +3,13 @@ package dev.starling.swarm.internal.lock;
 import dev.starling.core.api.Token;
 import dev.starling.core.lock.Claim;
 import dev.starling.core.lock.Deadline;
+import dev.starling.core.lock.LockClient;
 import dev.starling.core.lock.LockTerms;
 import dev.starling.core.overlay.store.Tenure;
+import dev.starling.core.port.Now;
 import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.swarm.Lease;
+import dev.starling.swarm.internal.host.Exclusive;
 import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.host.LeaseScope;
 import java.lang.System.Logger.Level;
@@ -14,11 +17,13 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Lease}. A program sees it only once it is granted. */
-final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived {
+final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclusive {
   private final Locks locks;
   private final LockTerms terms;
 
@@ -30,12 +35,18 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived {
   private final CompletableFuture<Boolean> outcome = new CompletableFuture<>();
   private volatile @Nullable Guard guard;
 
+  /** Guards the thread of {@code asLock}; null for a plain lease. */
+  private volatile @Nullable LeaseScope scope;
+
+  private volatile BooleanSupplier threadHasWritten;
+  private volatile BooleanSupplier nodeHasRead = () -> false;
+
   /** Belongs to the event loop. */
   private @Nullable Claim claim;
 
   private @Nullable Token token;
 
-  /** Null before the grant, and after the end. */
+  /** Null before the grant, and after the end. A node that leaves still renews it. */
   private @Nullable Deadline end;
 
   private boolean ended;
@@ -45,6 +56,8 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived {
     this.locks = locks;
     this.terms = terms;
     this.thread = thread;
+    this.threadHasWritten =
+        thread == null ? () -> false : locks.core.shared().use().watchOwnWrites();
     this.lost = new OffloadedFuture<>(locks.calls.callbacks());
   }
 
@@ -79,15 +92,15 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived {
   @Override
   public synchronized void held(Token granted, Deadline until) {
     token = granted;
+    end = ended && end == null ? null : until;
     if (!ended) {
-      end = until;
       locks.grants.add(locks.open.add(this) ? 1 : 0);
     }
   }
 
   @Override
   public void lost(String why) {
-    if (stop()) {
+    if (why.equals(LockClient.LEAVING) ? giveNotice() : stop()) {
       locks.core.afterInput(() -> reportLoss(why));
     }
   }
@@ -95,7 +108,31 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived {
   @Override
   public void guards(Tenure tenure) {
     guard = new Guard(locks.core.shared(), tenure);
+    nodeHasRead = locks.core.shared().use().watchReads();
     locks.core.afterInput(locks.core.shared()::dropSucceeded);
+  }
+
+  /** Guards the thread that has acquired this lease. From now on only its reads count. */
+  void enterScope() {
+    scope = LeaseScope.enter(this);
+  }
+
+  /** Has no effect on other threads. */
+  void leaveScope() {
+    LeaseScope entered = scope;
+    if (entered != null && isAcquiredByThisThread()) {
+      entered.close();
+    }
+  }
+
+  @Override
+  public boolean mayHaveRead() {
+    return scope == null && nodeHasRead.getAsBoolean();
+  }
+
+  @Override
+  public boolean hasWritten() {
+    return threadHasWritten.getAsBoolean();
   }
 
   @Override
@@ -139,9 +176,14 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived {
 
   /** Returns whether this call has ended the lease. */
   private synchronized boolean stop() {
+    end = null;
+    return giveNotice();
+  }
+
+  /** The same, but nobody else can get the lock yet. */
+  private synchronized boolean giveNotice() {
     boolean first = !ended;
     ended = true;
-    end = null;
     locks.open.remove(this);
     return first;
   }
@@ -179,6 +221,20 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived {
 
   @Override
   public Duration remaining() {
+    Duration left = exclusiveFor();
+    if (left.isZero()) {
+      leaveScope(); // The thread knows now, so its further writes are other work.
+    }
+    return hasEnded() ? Duration.ZERO : left;
+  }
+
+  /** Unlike {@link #isCurrent}, stays true while the node leaves, and ends no guard. */
+  @Override
+  public boolean isExclusive() {
+    return !exclusiveFor().isZero();
+  }
+
+  private Duration exclusiveFor() {
     synchronized (this) {
       long leftNanos = end == null ? 0 : end.leftNanos(locks.clock.get());
       if (leftNanos > 0 || !stop()) {
@@ -262,16 +318,18 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived {
     }
     Claim.Caller caller = locks.caller(released, answer -> null);
     locks.closing.add(this);
-    boolean runs =
-        locks.input(
-            (client, now) -> {
-              if (claim == null) {
-                secured(true);
-                caller.done(null);
-              } else {
-                client.release(now, claim, used, caller);
-              }
-            });
+    boolean wrote = hasWritten();
+    threadHasWritten = () -> wrote;
+    BiConsumer<LockClient, Now> giveBack =
+        (client, now) -> {
+          if (claim == null) {
+            secured(true);
+            caller.done(null);
+          } else {
+            client.release(now, claim, used, caller);
+          }
+        };
+    boolean runs = locks.core.shared().afterShown(() -> locks.input(giveBack));
     if (!runs) {
       settle(false);
     }

@@ -2,7 +2,6 @@ package dev.starling.swarm.internal.lock;
 
 import dev.starling.core.api.LockException;
 import dev.starling.core.message.LockEntry;
-import dev.starling.swarm.internal.host.LeaseScope;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +16,7 @@ final class ThreadLock implements Lock {
   record Key(String name, Thread thread) {}
 
   /** A lease, and how often its thread has locked it. */
-  record Hold(HeldLease lease, LeaseScope scope, long count) {}
+  record Hold(HeldLease lease, long count) {}
 
   private final LockRequest request;
   private final Locks locks;
@@ -69,12 +68,12 @@ final class ThreadLock implements Lock {
     if (hold == null) {
       throw new IllegalMonitorStateException("this thread does not hold the " + request);
     }
-    boolean current = hold.lease().isCurrent();
+    boolean current = hold.lease().isExclusive();
     if (hold.count() > 1) {
-      locks.holds.put(key(), new Hold(hold.lease(), hold.scope(), hold.count() - 1));
+      locks.holds.put(key(), new Hold(hold.lease(), hold.count() - 1));
     } else {
       locks.holds.remove(key());
-      hold.scope().close();
+      hold.lease().leaveScope();
       hold.lease().close();
       if (current && hold.lease().mayHaveLostWrites()) {
         throw Locks.notHandedOver(hold.lease());
@@ -95,16 +94,17 @@ final class ThreadLock implements Lock {
     if (hold == null) {
       return false;
     }
-    if (!hold.lease().isCurrent()) {
+    if (!hold.lease().isExclusive()) {
       throw lost(hold);
     }
-    locks.holds.put(key(), new Hold(hold.lease(), hold.scope(), hold.count() + 1));
+    locks.holds.put(key(), new Hold(hold.lease(), hold.count() + 1));
     return true;
   }
 
   private boolean enter(@Nullable HeldLease lease) {
     if (lease != null) {
-      locks.holds.put(key(), new Hold(lease, LeaseScope.enter(lease), 1));
+      lease.enterScope();
+      locks.holds.put(key(), new Hold(lease, 1));
     }
     return lease != null;
   }

@@ -73,6 +73,7 @@ public final class SharedIndex {
   private final OverlayIndex overlay = new OverlayIndex();
   private final DataFaults faults = new DataFaults();
   private final EarlyReads early = new EarlyReads();
+  private final DataUse use = new DataUse(this);
 
   /**
    * Gives drafts the order in which their writes reach the event loop. Taken before the monitor.
@@ -128,6 +129,17 @@ public final class SharedIndex {
   /** The node has ended. */
   public void close() {
     faults.close();
+  }
+
+  public DataUse use() {
+    return use;
+  }
+
+  /** Submits an input behind all writes that readers have seen. Returns the result of that. */
+  public boolean afterShown(BooleanSupplier submit) {
+    synchronized (writers) {
+      return submit.getAsBoolean();
+    }
   }
 
   public EarlyReads earlyReads() {
@@ -327,24 +339,28 @@ public final class SharedIndex {
 
   /** Returns the value of a key of a map, or of an element of a set. */
   public @Nullable Value get(SharedKind kind, String collection, String key) {
+    use.noteRead();
     early.note(kind, collection);
     return collections.get(kind, collection, key);
   }
 
   /** Returns the keys of a map or the elements of a set. */
   public TextTree<Boolean> keys(SharedKind kind, String collection) {
+    use.noteRead();
     early.note(kind, collection);
     TextTable<Value.Dictionary> table = collections.tables(kind).get(collection);
     return table == null ? TextTree.empty() : table.keys();
   }
 
   public int size(SharedKind kind, String collection) {
+    use.noteRead();
     early.note(kind, collection);
     TextTable<Value.Dictionary> table = collections.tables(kind).get(collection);
     return table == null ? 0 : table.size();
   }
 
   public long counterValue(String name) {
+    use.noteRead();
     early.note(SharedKind.COUNTER, name);
     CounterTotal counter = counters.get(name);
     return counter == null ? 0 : counter.value();
@@ -352,14 +368,17 @@ public final class SharedIndex {
 
   /** Returns the names of all collections of a kind that have an entry. */
   public TextTree<Boolean> names(SharedKind kind) {
+    use.noteRead();
     return kind == SharedKind.COUNTER ? counterNames : collections.tables(kind).keys();
   }
 
   public TextTree<Value.Dictionary> entries(OverlayKind kind) {
+    use.noteRead();
     return overlay.entries(kind);
   }
 
   public OverlaySnapshot snapshot() {
+    use.noteRead();
     return overlay.snapshot();
   }
 }

@@ -24,7 +24,11 @@ record Guards(List<Tenure> named, boolean scoped) {
       throw new IllegalArgumentException(
           "this node has not granted that lease or term; read and write on the node that holds it");
     }
-    return guard == null ? this : new Guards(with(named, guard), scoped);
+    if (guard == null) {
+      return this;
+    }
+    guard.tenure().markUsed(); // Perhaps on another thread.
+    return new Guards(with(named, guard), scoped);
   }
 
   /** Returns the leases of a write that the calling thread makes now. */

@@ -231,6 +231,10 @@ final class OverlayWrites {
       if (outcome.call.isDone()) {
         outcome.drafts.clear(); // The node is closing.
       } else {
+        index.use().noteWrite();
+        if (guards.scoped()) {
+          index.use().noteRead();
+        }
         loop.backlog().enter(bytes);
         if (!index.show(outcome.drafts, tenures, () -> loop.input(this))) {
           loop.backlog().leave(bytes);

@@ -1,0 +1,209 @@
+package dev.starling.core.lock;
+
+import dev.starling.core.api.Commander;
+import dev.starling.core.message.LockMessage.Answer;
+import dev.starling.core.overlay.Copies;
+import dev.starling.core.overlay.store.Tenure;
+import dev.starling.core.port.Now;
+import dev.starling.core.topology.Mandate;
+import dev.starling.crdt.VersionVector;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The releases of this node that wait until a majority has what their holders have seen. */
+final class Handovers {
+  /** A release waits for at most this many leases of the commander. Then its holder has failed. */
+  static final int RELEASE_LEASES = 12;
+
+  /** Gets the end of a wait. */
+  interface Secured {
+    /**
+     * The release may go on.
+     *
+     * @param changes those that are safe now; null if they have not become safe in time
+     */
+    void done(Now now, @Nullable VersionVector changes);
+  }
+
+  private final CommanderLink link;
+  private final Mandate mandate;
+  private final Copies copies;
+  private final Keepers keepers;
+  private final LongSupplier ids;
+  private final Alarm alarm;
+  private final List<Release> releases = new ArrayList<>();
+
+  /** Secures the oldest release through the commander, which takes one errand at a time. */
+  private @Nullable Errand errand;
+
+  Handovers(CommanderLink link, Copies copies, Keepers keepers, LongSupplier ids, Alarm alarm) {
+    this.link = link;
+    this.mandate = link.mandate;
+    this.copies = copies;
+    this.keepers = keepers;
+    this.ids = ids;
+    this.alarm = alarm;
+  }
+
+  /** See {@link GrantData#secure}. */
+  boolean add(
+      Now now, VersionVector changes, @Nullable Tenure tenure, BooleanSupplier waits, Secured to) {
+    Release release = new Release(now, changes, tenure, waits, to);
+    if (!release.ofOthers.isEmpty()) {
+      copies.sync();
+    }
+    // Also if a majority has them, since the next holder may be on another node.
+    release.hurryOwn(now);
+    return !(release.isComplete() && isKnownSafe(now, changes)) && releases.add(release);
+  }
+
+  void handleAnswer(Answer answer) {
+    if (errand != null) {
+      errand.handleAnswer(answer);
+    }
+  }
+
+  boolean isEmpty() {
+    return releases.isEmpty();
+  }
+
+  boolean hasWaitedSince(long nanos) {
+    return !isEmpty() && nanos - releases.get(0).sinceNanos >= 0;
+  }
+
+  /** Releases end in order, but one that needs only own writes overtakes those that need more. */
+  void update(Now now) {
+    releases.removeIf(release -> !release.waits.getAsBoolean());
+    boolean blocked = false;
+    for (Release release : List.copyOf(releases)) {
+      boolean onlyOwn = release.ofOthers.isEmpty();
+      if (!release.isComplete()) {
+        endIfOverdue(now, release);
+      } else if ((onlyOwn || !blocked) && !advance(now, release, !blocked)) {
+        if (onlyOwn) {
+          return;
+        }
+        blocked = true;
+      }
+    }
+    errand = blocked ? errand : null;
+  }
+
+  /** Returns whether the release has ended. */
+  private boolean advance(Now now, Release release, boolean isOldest) {
+    VersionVector changes = copies.withoutRefused(release.changes);
+    if (isKnownSafe(now, changes) || (isOldest && isSafeByErrand(now, release, changes))) {
+      end(now, release, changes);
+      return true;
+    }
+    release.hurryOwn(now);
+    release.hurryOthers(now);
+    return endIfOverdue(now, release);
+  }
+
+  private boolean endIfOverdue(Now now, Release release) {
+    boolean overdue = now.nanos() - release.sinceNanos >= RELEASE_LEASES * mandate.leaseNanos();
+    if (overdue) {
+      end(now, release, null);
+    }
+    return overdue;
+  }
+
+  private void end(Now now, Release release, @Nullable VersionVector safe) {
+    releases.remove(release);
+    release.to.done(now, safe);
+  }
+
+  private boolean isKnownSafe(Now now, VersionVector changes) {
+    return link.needsErrands() ? changes.isEmpty() : keepers.keep(now, changes);
+  }
+
+  /** Asks the commander once it has the changes, if the other voters do not confirm them. */
+  private boolean isSafeByErrand(Now now, Release release, VersionVector changes) {
+    VersionVector secured = errand == null ? null : errand.result();
+    if (secured != null && secured.covers(changes)) {
+      return true;
+    }
+    Commander commander = link.commanderForErrands();
+    if (commander != null
+        && copies.isConfirmedBy(commander.node(), changes)
+        && !release.isPatient(now)) {
+      errand =
+          errand == null || secured != null ? new Errand(link, ids.getAsLong(), changes) : errand;
+      errand.ask(now, commander);
+    }
+    return false;
+  }
+
+  private final class Release {
+    final long sinceNanos;
+    final BooleanSupplier waits;
+    final Secured to;
+    VersionVector changes;
+
+    /** The part of the changes that other processes have made. */
+    final VersionVector ofOthers;
+
+    /** The keepers that were asked for that part. */
+    private final Set<String> asked = new HashSet<>();
+
+    /** The lease, while some of its writes are still to be repeated. */
+    private @Nullable Tenure holdingBack;
+
+    Release(
+        Now now,
+        VersionVector changes,
+        @Nullable Tenure tenure,
+        BooleanSupplier waits,
+        Secured to) {
+      this.sinceNanos = now.nanos();
+      this.changes = changes;
+      this.ofOthers = changes.newerThan(copies.ownChanges());
+      this.holdingBack = tenure != null && tenure.holdsBack() ? tenure : null;
+      this.waits = waits;
+      this.to = to;
+    }
+
+    /** Returns whether no further write belongs to it. */
+    boolean isComplete() {
+      if (holdingBack != null && !holdingBack.holdsBack()) {
+        holdingBack = null;
+        changes = changes.join(copies.ownChanges());
+      }
+      return holdingBack == null;
+    }
+
+    /**
+     * Returns whether it still counts on the cheapest way, and sets the alarm for the end of that.
+     */
+    boolean isPatient(Now now) {
+      long untilNanos = sinceNanos + mandate.leaseNanos() / 5 - now.nanos();
+      boolean patient =
+          untilNanos > 0 && !link.needsErrands() && keepers.isQuorum(true, keepers::hears);
+      if (patient) {
+        alarm.setWithin(now, untilNanos);
+      }
+      return patient;
+    }
+
+    void hurryOwn(Now now) {
+      if (changes.size() > ofOthers.size()) {
+        copies.hurryOwnWrites(now);
+      }
+    }
+
+    /** A keeper that lags would get its backlog twice, so it is spared while others suffice. */
+    void hurryOthers(Now now) {
+      if (!ofOthers.isEmpty()) {
+        for (String node : isPatient(now) ? keepers.nearest(now, changes) : keepers.connected()) {
+          copies.askToKeep(now, node, ofOthers, asked.add(node));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package dev.starling.core.overlay.store;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
+import dev.starling.crdt.Delta;
+import java.util.stream.LongStream;
+
+/**
+ * The keys that were removed last, of which the store keeps no trace. It has only their hash codes,
+ * and answers in doubt that a key was removed.
+ */
+final class Removals {
+  static final int MAX = 16_384;
+
+  /** A ring. Empty until somebody takes a {@link #position}. */
+  private int[] hashes = new int[0];
+
+  private long count;
+
+  long position() {
+    if (hashes.length == 0) {
+      hashes = new int[MAX];
+    }
+    return count;
+  }
+
+  void add(Delta<OverlayKey, Value.Dictionary> applied) {
+    if (hashes.length > 0) {
+      for (Delta.Entry<OverlayKey, Value.Dictionary> entry : applied.entries()) {
+        if (entry.writes().isEmpty()) {
+          hashes[(int) (count++ % MAX)] = entry.key().hashCode();
+        }
+      }
+    }
+  }
+
+  /** A snapshot does not tell which keys were written and removed before it. */
+  void addUnknown() {
+    count += MAX + 1;
+  }
+
+  boolean mayInclude(OverlayKey key, long sincePosition) {
+    int hash = key.hashCode();
+    return count - sincePosition > MAX
+        || LongStream.range(sincePosition, count).anyMatch(at -> hashes[(int) (at % MAX)] == hash);
+  }
+}
