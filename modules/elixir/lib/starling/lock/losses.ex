@@ -21,7 +21,11 @@ defmodule Starling.Lock.Losses do
   @doc "Tells a node of the losses that the caller has read. `ask` sends a request to that node."
   @spec report(node(), (term() -> term())) :: :ok
   def report(node, ask) do
-    for {{^node, name}, senders} <- all(), read?(senders) do
+    held = all()
+    {:links, links} = if held == %{}, do: {:links, []}, else: Process.info(self(), :links)
+    linked = Map.new(links, &{&1, true})
+
+    for {{^node, name}, senders} <- held, read?(senders, linked) do
       with {:error, text} when is_binary(text) <- ask.({:remaining, name, self()}),
            do: forget(node, name)
     end
@@ -32,11 +36,10 @@ defmodule Starling.Lock.Losses do
   @spec all() :: %{{node(), String.t()} => senders()}
   defp all, do: Process.get(__MODULE__, %{})
 
-  @spec read?(senders()) :: boolean()
-  defp read?(senders) do
-    {:links, links} = Process.info(self(), :links)
+  @spec read?(senders(), map()) :: boolean()
+  defp read?(senders, linked) do
     guard = if :atomics.get(senders.signaled, 1) == 1, do: [senders.guard], else: []
-    Enum.any?(guard ++ (senders.links -- links), &(not unread?(&1)))
+    Enum.any?(guard ++ Enum.reject(senders.links, &linked[&1]), &(not unread?(&1)))
   end
 
   @spec unread?(pid()) :: boolean()

@@ -77,6 +77,7 @@ class GuardedWritesTest extends ThreeVoters {
     swarm.advance(ofSeconds(1));
     assertFalse(
         CompletableFuture.supplyAsync(lease::isCurrent, task -> new Thread(task).start()).join());
+    assertEquals(Duration.ZERO, lease.remaining());
     assertRefused(map("c").put("n", 1));
     assertFalse(lease.isCurrent());
     assertRefused(map("c").guardedBy(lease).put("n", 1));

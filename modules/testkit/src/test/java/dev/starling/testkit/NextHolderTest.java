@@ -62,6 +62,41 @@ class NextHolderTest extends ThreeVoters {
   }
 
   @Test
+  void aReaderThatReachesOnlyTheLeaderPassesOnTheChangesOfManyWriters()
+      throws InterruptedException {
+    swarm.add("leaf");
+    swarm.configure("leaf", builder -> builder.leaf(true));
+    swarm.cut("leaf", "b");
+    swarm.cut("leaf", "c");
+    swarm.start("leaf");
+    for (int start = 1; start <= 20; start++) {
+      swarm.kill("leaf");
+      swarm.start("leaf");
+      swarm.advance(ofSeconds(3));
+      write(map("leaf").withAck(Ack.ONE), start);
+    }
+    swarm.cut("a", "b");
+    write(map("leaf"), 21);
+    Lease lease = lock("leaf").acquire(WAIT);
+    assertEquals(21, read("leaf"));
+    lease.close();
+    assertTrue(await(lease.handedOver()));
+    assertEquals(21, read("c"));
+  }
+
+  @Test
+  void theRemovalOfAnAbsentKeyIsConfirmedLikeAWrite() {
+    warmUp();
+    overload("c", "c");
+    await(map("c").remove("n"));
+    Lock lock = lock("c").asLock();
+    lock.lock();
+    assertFalse(await(map("c").remove("n")));
+    lock.unlock();
+    assertEquals(0, Math.min(read("a"), read("b")));
+  }
+
+  @Test
   void theLockOfAReaderIsFreeAfterUnlock() {
     warmUp();
     await(map("a").withAck(Ack.ALL).put("n", 1));

@@ -219,6 +219,10 @@ final class CommanderLink {
     return peers.supports(node, Feature.EARLY_RELEASE);
   }
 
+  boolean securesAll(String commander) {
+    return peers.supports(commander, Feature.OUTLINES);
+  }
+
   private boolean lacksLocks(String node) {
     return peers.supports(node, Feature.TOPOLOGY) && !peers.supports(node, Feature.LOCKS);
   }

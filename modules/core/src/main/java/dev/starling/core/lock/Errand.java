@@ -41,10 +41,16 @@ final class Errand {
       Action action = writes == null ? Action.SURVEY : Action.SECURE;
       term = commander.token().term();
       long millis = leaseNanos / NANOS_PER_MILLI;
+      // The commander has them all, and without a vector it secures all that it has.
+      boolean isLong =
+          writes != null
+              && writes.size() > ReleasedWrites.MAX_WRITERS
+              && link.securesAll(commander.node());
       link.send(
           now,
           commander,
-          new Request(term, id, ++number, action, "", "", millis, 0, 0, null, writes));
+          new Request(
+              term, id, ++number, action, "", "", millis, 0, 0, null, isLong ? null : writes));
     }
   }
 

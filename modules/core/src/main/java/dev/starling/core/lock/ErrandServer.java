@@ -12,14 +12,15 @@ import dev.starling.crdt.VersionVector;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 
 /** Does the {@link Errand}s of members: for each, at most one survey and one release at a time. */
 final class ErrandServer {
   private record Key(String node, Action action) {}
 
-  /** An errand, which ends unless it is repeated. */
-  private record Open(Request request, long endNanos, boolean surveyed) {}
+  /** An errand, which ends unless it is repeated, with the changes that it secures. */
+  private record Open(Request request, long endNanos, boolean surveyed, VersionVector changes) {}
 
   private final GrantData data;
   private final BiConsumer<String, Answer> send;
@@ -39,10 +40,18 @@ final class ErrandServer {
         new Open(
             request,
             now.nanos() + 2 * request.leaseMillis() * NANOS_PER_MILLI,
-            repeated && before != null && before.surveyed()));
+            repeated && before != null && before.surveyed(),
+            repeated && before != null ? before.changes() : changesOf(request)));
     if (!repeated && request.action() == Action.SURVEY) {
       data.survey(now, () -> isOpen(key, request), then -> answerSurvey(key, request));
     }
+  }
+
+  private VersionVector changesOf(Request request) {
+    VersionVector named = request.wrote();
+    return named == null && request.action() == Action.SECURE
+        ? GrantData.news(data.vector(), VersionVector.EMPTY)
+        : Objects.requireNonNullElse(named, VersionVector.EMPTY);
   }
 
   /**
@@ -54,7 +63,8 @@ final class ErrandServer {
       answer(key, request, found);
     } else if (isOpen(key, request)) {
       open.computeIfPresent(
-          key, (same, errand) -> new Open(errand.request(), errand.endNanos(), true));
+          key,
+          (same, errand) -> new Open(errand.request(), errand.endNanos(), true, errand.changes()));
     }
   }
 
@@ -75,10 +85,8 @@ final class ErrandServer {
               VersionVector writes = errand.request().wrote();
               if (errand.surveyed()) {
                 answerSurvey(key, errand.request());
-              } else if (key.action() == Action.SECURE
-                  && writes != null
-                  && data.passOn(now, writes)) {
-                answer(key, errand.request(), writes);
+              } else if (key.action() == Action.SECURE && data.passOn(now, errand.changes())) {
+                answer(key, errand.request(), writes == null ? VersionVector.EMPTY : writes);
               }
             });
   }

@@ -38,8 +38,8 @@ final class Handovers {
   private final Alarm alarm;
   private final List<Release> releases = new ArrayList<>();
 
-  /** Secures the oldest release through the commander, which takes one errand at a time. */
-  private @Nullable Errand errand;
+  /** What the commander has secured last, which may cover the releases that still wait. */
+  private VersionVector secured = VersionVector.EMPTY;
 
   Handovers(CommanderLink link, Copies copies, Keepers keepers, LongSupplier ids, Alarm alarm) {
     this.link = link;
@@ -63,8 +63,10 @@ final class Handovers {
   }
 
   void handleAnswer(Answer answer) {
-    if (errand != null) {
-      errand.handleAnswer(answer);
+    for (Release release : releases) {
+      if (release.errand != null) {
+        release.errand.handleAnswer(answer);
+      }
     }
   }
 
@@ -91,7 +93,7 @@ final class Handovers {
         blocked = true;
       }
     }
-    errand = blocked ? errand : null;
+    secured = blocked ? secured : VersionVector.EMPTY;
   }
 
   /** Returns whether the release has ended. */
@@ -125,17 +127,20 @@ final class Handovers {
 
   /** Asks the commander once it has the changes, if the other voters do not confirm them. */
   private boolean isSafeByErrand(Now now, Release release, VersionVector changes) {
-    VersionVector secured = errand == null ? null : errand.result();
-    if (secured != null && secured.covers(changes)) {
+    if (release.errand != null && release.errand.result() != null) {
+      secured = changes;
+    }
+    if (secured.covers(changes)) {
       return true;
     }
     Commander commander = link.commanderForErrands();
     if (commander != null
         && copies.isConfirmedBy(commander.node(), changes)
         && !release.isPatient(now)) {
-      errand =
-          errand == null || secured != null ? new Errand(link, ids.getAsLong(), changes) : errand;
-      errand.ask(now, commander);
+      if (release.errand == null) {
+        release.errand = new Errand(link, ids.getAsLong(), changes);
+      }
+      release.errand.ask(now, commander);
     }
     return false;
   }
@@ -145,6 +150,9 @@ final class Handovers {
     final BooleanSupplier waits;
     final Secured to;
     VersionVector changes;
+
+    /** Only the oldest release asks, since the commander takes one errand of a node at a time. */
+    @Nullable Errand errand;
 
     /** The part of the changes that other processes have made. */
     final VersionVector ofOthers;

@@ -244,9 +244,11 @@ public final class LockClient {
       claim.returnWith(wrote ? null : VersionVector.EMPTY);
       claim.tellOutcome(!wrote && !used);
     } else {
+      // Unless its release is stored, a crash would leave the lock taken until its maximum.
+      boolean detains = wrote || claim.terms().maxMillis() > 0;
       VersionVector seen = used ? data.seen() : data.ownChanges();
       claim.becomeSecuring(
-          now, leaseEnd, used ? data.vector() : VersionVector.EMPTY, mandate.leaseNanos(), wrote);
+          now, leaseEnd, used ? data.vector() : VersionVector.EMPTY, mandate.leaseNanos(), detains);
       VersionVector before = passed.getOrDefault(slotOf(claim), VersionVector.EMPTY);
       secure(now, claim, new Bequest(seen, before.join(claim.inherited())));
     }

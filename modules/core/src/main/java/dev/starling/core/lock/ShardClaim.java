@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** This node's part in one group of shards, from its first request to the end of its handover. */
@@ -197,10 +198,10 @@ public final class ShardClaim {
     urgent |= arriving.keySet().retainAll(kept);
   }
 
-  boolean hasWritesUnder(Set<Integer> shards) {
+  boolean anyTenure(Set<Integer> shards, Predicate<Tenure> test) {
     return shards.stream()
         .map(tenures::get)
-        .anyMatch(tenure -> tenure != null && tenure.hasWrites());
+        .anyMatch(tenure -> tenure != null && test.test(tenure));
   }
 
   /**

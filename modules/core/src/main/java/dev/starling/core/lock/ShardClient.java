@@ -10,6 +10,7 @@ import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Request;
 import dev.starling.core.message.LockMessage.Result;
 import dev.starling.core.message.ShardSet;
+import dev.starling.core.overlay.store.Tenure;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Unfinished;
 import java.util.LinkedHashMap;
@@ -73,13 +74,17 @@ public final class ShardClient {
 
   /** The tasks of these shards, which ran with these tokens, have stopped. */
   public void stopped(Now now, ShardClaim claim, Map<Integer, Token> shards) {
-    boolean wrote = claim.hasWritesUnder(shards.keySet());
+    boolean wrote = claim.anyTenure(shards.keySet(), Tenure::hasWrites);
+    String what = "a shard of \"" + claim.name + "\"";
+    if (claim.anyTenure(shards.keySet(), tenure -> tenure.holdsBack() || tenure.isSpoiled())) {
+      problems.reportUnsafe(now, what);
+    }
     Map<Integer, Token> stopped = claim.stopped(now, shards);
     Handovers.Secured giveBack =
         (then, writes) -> {
           claim.expire(then);
           if ((!claim.giveBack(stopped) || writes == null) && wrote) {
-            problems.reportUnsafe(then, "a shard of \"" + claim.name + "\"");
+            problems.reportUnsafe(then, what);
           }
           advance(then, claim);
         };

@@ -175,6 +175,9 @@ public final class Succession {
   void secure(Now now, BooleanSupplier waits, Consumer<Now> passOn) {
     if (tenure != null) {
       tenure.close(now);
+      if (tenure.holdsBack() || tenure.isSpoiled()) {
+        reportUnsafe(now);
+      }
     }
     Handovers.Secured done =
         (then, writes) -> {

@@ -415,15 +415,26 @@ public final class TacticalOverlay implements Protocol {
     return true;
   }
 
-  private boolean restamp(
-      Now now, List<dev.starling.crdt.Write<OverlayKey, Value.Dictionary>> writes) {
+  private void restamp(
+      Now now,
+      List<dev.starling.crdt.Write<OverlayKey, Value.Dictionary>> writes,
+      Runnable refused) {
     if (durability.refusal(now) != null) {
-      return false;
+      refused.run();
+      return;
     }
+    WriteCallback outcome =
+        new WriteCallback() {
+          @Override
+          public void done() {}
+
+          @Override
+          public void refused(OverlayException why) {
+            refused.run();
+          }
+        };
     List<Delta<OverlayKey, Value.Dictionary>> deltas = replica.restamp(writes);
-    durability.store(
-        now, new StateJournal.Changes(deltas), new Write(deltas, WriteCallback.IGNORED));
-    return true;
+    durability.store(now, new StateJournal.Changes(deltas), new Write(deltas, outcome));
   }
 
   private void checkAdmitted() {

@@ -154,7 +154,9 @@ public final class SyncPeer {
 
   /** It probably has these changes from others. It must be asked, and rejects that if not. */
   public void presume(VersionVector changes) {
-    expectedVector = expectedVector.join(changes);
+    if (!expectedVector.covers(changes)) {
+      expectedVector = expectedVector.join(changes);
+    }
   }
 
   /** It is about to retire the incarnations of a name up to that one. */

@@ -10,6 +10,7 @@ import dev.starling.crdt.VersionVector;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,8 +83,8 @@ public final class Tenure {
   /** The lease may have been renewed. */
   public void refresh(Now now) {
     readLease(now);
-    if (!heldBack.isEmpty() && !all.restamp(now, heldBack.takeAllowed(replica))) {
-      spoil();
+    if (holdsBack()) {
+      all.restamp(now, heldBack.takeAllowed(replica), this::spoil);
     }
   }
 
@@ -209,6 +210,8 @@ public final class Tenure {
       List<Tenure> ofChange) {
     readLease(now);
     if (!hasEnded()) {
+      // The removal of an absent key changes nothing here, but the next holder must see it, too.
+      written = written || values.values().stream().anyMatch(Objects::isNull);
       return;
     }
     values.forEach(

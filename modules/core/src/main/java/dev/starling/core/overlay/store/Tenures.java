@@ -24,16 +24,18 @@ public final class Tenures {
 
   /** Stores the result of {@link OverlayReplica#restamp}. */
   public interface Restamper {
-    /** Returns false if the disk takes no writes. */
-    boolean restamp(Now now, List<Write<OverlayKey, Value.Dictionary>> writes);
+    /** Runs {@code refused}, now or later, if the disk does not take them. */
+    void restamp(Now now, List<Write<OverlayKey, Value.Dictionary>> writes, Runnable refused);
   }
 
   public Tenures(Restamper restamper) {
     this.restamper = restamper;
   }
 
-  boolean restamp(Now now, List<Write<OverlayKey, Value.Dictionary>> writes) {
-    return writes.isEmpty() || restamper.restamp(now, writes);
+  void restamp(Now now, List<Write<OverlayKey, Value.Dictionary>> writes, Runnable refused) {
+    if (!writes.isEmpty()) {
+      restamper.restamp(now, writes, refused);
+    }
   }
 
   private void handleBegun(String what, Tenure tenure) {

@@ -216,15 +216,16 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
 
   @Override
   public boolean isCurrent() {
-    return !remaining().isZero();
+    boolean exclusive = isExclusive();
+    if (!exclusive) {
+      leaveScope(); // The thread knows now, so its further writes are other work.
+    }
+    return exclusive && !hasEnded();
   }
 
   @Override
   public Duration remaining() {
     Duration left = exclusiveFor();
-    if (left.isZero()) {
-      leaveScope(); // The thread knows now, so its further writes are other work.
-    }
     return hasEnded() ? Duration.ZERO : left;
   }
 
@@ -266,7 +267,11 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
 
   @Override
   public boolean extend(Duration atLeast, Duration atMost) {
-    return locks.join(extendAsync(atLeast, atMost));
+    boolean extended = locks.join(extendAsync(atLeast, atMost));
+    if (!extended && !isExclusive()) {
+      leaveScope();
+    }
+    return extended;
   }
 
   @Override
@@ -274,7 +279,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     long min = LockRequest.millis("atLeast", atLeast, 0);
     long max = LockRequest.millis("atMost", atMost, 1);
     LockRequest.checkOrder(min, max);
-    if (!isCurrent()) {
+    if (remaining().isZero()) {
       return CompletableFuture.completedFuture(false);
     }
     CompletableFuture<Boolean> extended = locks.calls.open();
