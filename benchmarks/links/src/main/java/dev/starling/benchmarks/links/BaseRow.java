@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class BaseRow {
   private static final int VEHICLES = 200;
-  private static final int SETTLE_SECONDS = 15;
+  private static final int SETTLE_MOVES = 4;
   private static final int MEASURE_SECONDS = 20;
 
   private final Session session;
@@ -39,12 +39,13 @@ final class BaseRow {
     session.network.setShaped(session.contender == Contender.STARLING);
     Process vehicles = session.network.start(Host.ROVER, session.log("vehicles"), command);
     try {
+      long settled = truck.ask("positions") + (long) SETTLE_MOVES * count;
       new Remote(vehicles).await("started", 1);
       session.network.setShaped(true);
-      if (!Measurements.until(this::isComplete)) {
+      if (!Measurements.until(() -> isComplete() && truck.ask("positions") >= settled)) {
         throw new IOException("the vehicles do not connect");
       }
-      TimeUnit.SECONDS.sleep(SETTLE_SECONDS);
+
       Map<Figure, Double> figures = new EnumMap<>(Figure.class);
       figures.put(time, processorMillisPerSecond());
       if (time == Figure.BASE_TIME) {
@@ -70,10 +71,10 @@ final class BaseRow {
     long before = base.ask("processor");
     TimeUnit.SECONDS.sleep(MEASURE_SECONDS);
     long millis = base.ask("processor") - before;
+    long arrived = truck.ask("positions") - positions;
     // The last turn of a sync interval may fall just outside.
-    if (truck.ask("positions") - positions < count * (MEASURE_SECONDS / Vehicles.MOVE_SECONDS - 1L)
-        || !isComplete()) {
-      throw new IOException("the positions do not arrive");
+    if (arrived < count * (MEASURE_SECONDS / Vehicles.MOVE_SECONDS - 1L) || !isComplete()) {
+      throw new IOException("the fleet does not keep up: " + arrived + " positions have arrived");
     }
     return (double) millis / MEASURE_SECONDS;
   }

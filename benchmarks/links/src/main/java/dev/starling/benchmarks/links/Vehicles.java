@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import org.eclipse.paho.client.mqttv3.MqttAsyncClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 import org.eclipse.paho.client.mqttv3.MqttException;
@@ -25,6 +27,8 @@ final class Vehicles {
   /** The arguments are the contender, the number of vehicles, and the sync interval in ms. */
   public static void main(String[] arguments)
       throws MqttException, IOException, InterruptedException {
+    // Each leaf would log the arrival of each other one.
+    Logger.getLogger("").setLevel(Level.WARNING);
     boolean leaves = Contender.valueOf(arguments[0]) == Contender.STARLING;
     int count = Integer.parseInt(arguments[1]);
     Duration sync = Duration.ofMillis(Long.parseLong(arguments[2]));
