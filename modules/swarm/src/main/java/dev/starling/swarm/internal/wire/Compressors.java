@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compresses the slow links of one node. As many as the memory allows get a {@link Deflater} of
- * their own. The others share one, and give it their last bytes before each piece, which takes more
- * processor time. A receiver reads both kinds of stream in the same way. Not thread-safe.
+ * their own. The others share one, and give it their last bytes when their turn begins, which takes
+ * more processor time. A receiver reads both kinds of stream in the same way. Not thread-safe.
  */
 public final class Compressors {
   /** What a {@link Deflater} takes outside the heap. */
@@ -22,6 +22,9 @@ public final class Compressors {
   private long freeDeflaters;
   private int sharing;
   private @Nullable Deflater shared;
+
+  /** The link whose bytes the shared deflater has seen last. */
+  private @Nullable Sharing lastUser;
 
   public Compressors(long memoryBytes) {
     this.freeDeflaters = Math.max(MIN_OWN, memoryBytes / DEFLATER_BYTES);
@@ -72,8 +75,11 @@ public final class Compressors {
 
     @Override
     public Deflater prepare(ByteBuffer piece) {
-      deflater.reset();
-      deflater.setDictionary(ZlibBuffers.get().input().put(history, 0, length).flip());
+      if (!equals(lastUser)) {
+        lastUser = this;
+        deflater.reset();
+        deflater.setDictionary(ZlibBuffers.get().input().put(history, 0, length).flip());
+      }
       int added = Math.min(piece.remaining(), HISTORY_BYTES);
       int kept = Math.min(length, HISTORY_BYTES - added);
       System.arraycopy(history, length - kept, history, 0, kept);
