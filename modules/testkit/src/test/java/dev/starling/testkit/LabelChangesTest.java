@@ -79,6 +79,17 @@ class LabelChangesTest {
   }
 
   @Test
+  void changesInARowDoNotPauseForAllTopics() {
+    start();
+    subscribeToMany();
+    for (int i = 0; i < 20; i++) {
+      swarm.node("a").setTag("load", "" + i);
+      swarm.advance(ofMillis(30));
+      assertEquals("" + i, swarm.node("b").monitor().tags("a").get("load"));
+    }
+  }
+
+  @Test
   void theNextChangeRepairsOneThatWasLost() {
     start();
     subscribeToMany();

@@ -52,6 +52,9 @@ public final class LabelExchange implements Protocol {
   /** Later messages could overtake a hello of several fragments. */
   private static final int MAX_HELLO_WEIGHT = 4 << 10;
 
+  /** Receivers still copy the labels that a change leaves out, so a part of them counts. */
+  private static final int PARTS_OF_UNCHANGED = 16;
+
   private static final int MAX_MISSING = 1_024;
 
   private static final class Peer {
@@ -320,7 +323,30 @@ public final class LabelExchange implements Protocol {
     lookedNanos = now.nanos();
     allowedNanos =
         ROUNDS.nextNanos(now, allowedNanos, BURST_NANOS, listed.size())
-            + (onlyOwn.isEmpty() ? 0 : own.weight() * GAP_NANOS_PER_OWN_BYTE);
+            + weightOfRound(all, changes) * GAP_NANOS_PER_OWN_BYTE;
+  }
+
+  /**
+   * Returns what the own record has cost. A forwarded one counts only if an earlier release gets it
+   * whole, since its owner may have paused for a change alone.
+   */
+  private long weightOfRound(List<LabelRecord> records, Map<String, LabelMessage.Change> changes) {
+    long most = 0;
+    for (LabelRecord record : records) {
+      boolean isOwn = record.node().equals(sent.own().node());
+      LabelMessage.Change change = changes.get(record.node());
+      if (change == null ? isOwn : needsWholeRecords(isOwn)) {
+        most = Math.max(most, record.weight());
+      } else if (change != null && isOwn) {
+        most = Math.max(most, change.changed().weight() + record.weight() / PARTS_OF_UNCHANGED);
+      }
+    }
+    return most;
+  }
+
+  private boolean needsWholeRecords(boolean own) {
+    return peers.values().stream()
+        .anyMatch(peer -> (own || peer.follows) && !sessions.supports(peer.node, Feature.RELABEL));
   }
 
   /**
