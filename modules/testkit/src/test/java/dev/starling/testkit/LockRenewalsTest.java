@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The node {@code b} holds many locks, and {@code a} commands. */
 class LockRenewalsTest {
@@ -140,12 +142,14 @@ class LockRenewalsTest {
     assertFalse(forced.isCurrent());
   }
 
-  @Test
-  void aLeaseBesideOthersGetsNearlyAllOfItsMaximumAndNoMore() {
-    hold(5);
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5})
+  void aLeaseBesideOthersGetsNearlyAllOfItsMaximumAndNoMore(int takenBefore) {
+    hold(takenBefore);
     Lease limited =
         await(swarm.node("b").lock("job").atMost(ofSeconds(600)).acquireAsync(ofSeconds(5)));
-    swarm.advance(ofSeconds(500));
+    hold(5);
+    swarm.advance(ofSeconds(490));
     assertTrue(limited.remaining().toSeconds() >= 88, limited.remaining()::toString);
     swarm.advance(ofSeconds(98));
     assertTrue(limited.isCurrent());

@@ -19,6 +19,7 @@ final class Exchange {
 
   private Now sent;
   private long ownNanos;
+  private long ownNumber;
   private long term;
   private long sendNanos;
 
@@ -32,7 +33,12 @@ final class Exchange {
   /** A request leaves for the commander of a term. Returns its number. */
   long next(Now now, long toTerm) {
     ownNanos = now.nanos();
-    return nextInRound(now, toTerm);
+    ownNumber = nextInRound(now, toTerm);
+    return ownNumber;
+  }
+
+  boolean awaitsOwnAnswer() {
+    return number == ownNumber && unanswered > 0;
   }
 
   /** Returns the time since the last request that was not part of a round of {@link Renewals}. */

@@ -82,8 +82,12 @@ final class Renewals {
     return claim.is(Claim.Phase.HELD)
         && !claim.hasRunOut(now)
         && !refused.contains(claim.id)
-        && (claim.terms().maxMillis() == 0
-            || claim.exchange.sinceOwnNanos(now) < claim.end().leftNanos(now) / PARTS_OF_REST);
+        && (claim.terms().maxMillis() == 0 || !needsOwnAnswer(now, claim));
+  }
+
+  private static boolean needsOwnAnswer(Now now, Claim claim) {
+    return claim.exchange.awaitsOwnAnswer()
+        || claim.exchange.sinceOwnNanos(now) >= claim.end().leftNanos(now) / PARTS_OF_REST;
   }
 
   private void begin(Now now, Commander commander, long validMillis) {

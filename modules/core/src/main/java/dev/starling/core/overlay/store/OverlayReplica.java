@@ -43,6 +43,12 @@ public final class OverlayReplica {
 
   private static final int MAX_FORMER = 1_024;
 
+  /** Bounds the stores that waiting writes keep, since each has a copy of the version vector. */
+  private static final int MAX_KEPT_COUNTERS = 1 << 18;
+
+  /** A store with a shorter vector counts as this, for its copied part of the trie. */
+  private static final int MIN_COUNTERS = 256;
+
   private final DeltaLog records;
   private final SwarmTime time;
   private final ShareListener shares;
@@ -331,7 +337,9 @@ public final class OverlayReplica {
       limits.checkWritten(staged, after);
     }
     if (!deltas.isEmpty()) {
-      waiting.add(new Staged(deltas, staged, after));
+      boolean keeps =
+          waiting.size() < MAX_KEPT_COUNTERS / Math.max(MIN_COUNTERS, after.vector().size());
+      waiting.add(keeps ? new Staged(deltas, staged, after) : new Staged(deltas));
       staged = after;
       deltas.forEach(removals::add);
     }
