@@ -57,6 +57,12 @@ public final class NodeOutput implements OverlayOutput {
   }
 
   @Override
+  public boolean reconnect(String node) {
+    links.disconnect(node);
+    return true;
+  }
+
+  @Override
   public boolean pings() {
     return true;
   }

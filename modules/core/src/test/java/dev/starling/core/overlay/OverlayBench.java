@@ -12,6 +12,7 @@ import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.store.DeltaLog;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
+import dev.starling.core.port.StateJournal.Image;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Replica;
 import java.time.Duration;
@@ -46,6 +47,9 @@ public final class OverlayBench {
 
   /** All sent messages, in order. */
   public final List<Message> sent = new ArrayList<>();
+
+  /** The connections that a node has asked to renew, as "from>to". The bench keeps them. */
+  public final Set<String> reconnects = new TreeSet<>();
 
   /** Writes that nodes have set aside, as "node: id". */
   final Set<String> superseded = new TreeSet<>();
@@ -155,6 +159,12 @@ public final class OverlayBench {
                   awake.add(node + ">" + to);
                 }
                 return !alone.contains(node);
+              }
+
+              @Override
+              public boolean reconnect(String other) {
+                reconnects.add(node + ">" + other);
+                return false;
               }
 
               @Override

@@ -23,6 +23,11 @@ public interface OverlayOutput extends ProtocolEffects {
     send(node, message);
   }
 
+  /** Closes the connection to a member, so that a new one is made. Returns false if it cannot. */
+  default boolean reconnect(String node) {
+    return false;
+  }
+
   /** Returns whether the link to a member shares a crowded channel. */
   default boolean isCrowded(String node) {
     return false;

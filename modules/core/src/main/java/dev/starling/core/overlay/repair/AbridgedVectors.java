@@ -79,12 +79,12 @@ final class AbridgedVectors {
    * Returns the form in which a state leaves.
    *
    * @param whole the vector of this node, of which the state may have only the news
-   * @param isHeard whether the member has sent a state. Before that or an outline, it may be a leaf
-   *     that compares swarms, and reads only plain ones
+   * @param readsAbridged false if the member may be a leaf that compares swarms, unless it has sent
+   *     an outline
    */
-  OverlayMessage abridge(State state, VersionVector whole, boolean isHeard) {
+  OverlayMessage abridge(State state, VersionVector whole, boolean readsAbridged) {
     OverlayMessage message = state;
-    if (asked != null || ((isHeard || firstSent != null) && state.vector().size() > SHORT)) {
+    if (asked != null || ((readsAbridged || firstSent != null) && state.vector().size() > SHORT)) {
       VectorPatch patch = asked == null ? patch(whole) : VectorOutline.patch(asked, whole);
       message = new Abridged(replace(state, vector -> VersionVector.EMPTY), List.of(patch));
       firstSent = firstSent == null ? whole : firstSent;

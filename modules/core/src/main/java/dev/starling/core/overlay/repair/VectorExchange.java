@@ -115,10 +115,13 @@ public final class VectorExchange {
   }
 
   void sendState(SyncPeer peer, OverlayMessage.State state) {
+    // The receiver of an outline is no leaf, and its answer may only be slow.
+    boolean readsAbridged =
+        peer.isKnown() || (outlinesTo(peer) && state.vector().size() > PLAIN_OPENING);
     AbridgedVectors vectors = connections.get(peer.node());
     output.send(
         peer.node(),
-        vectors == null ? state : vectors.abridge(state, replica.vector(), peer.isKnown()));
+        vectors == null ? state : vectors.abridge(state, replica.vector(), readsAbridged));
   }
 
   /** Sends any other message than a state. */

@@ -2,6 +2,7 @@ package dev.starling.core.overlay.repair;
 
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.message.Completeness;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.peer.OverlayMembers;
@@ -61,6 +62,8 @@ public final class VectorSender {
 
     /** For each node, the last retired incarnation of which it is known to have all changes. */
     private VersionVector adoptable = VersionVector.EMPTY;
+
+    private boolean hasState;
 
     /** Whether the regular state is due, and leaves with the next ping. */
     private boolean awaitsPing;
@@ -361,6 +364,18 @@ public final class VectorSender {
     }
   }
 
+  /**
+   * An earlier release ignores the mark, and adopts from any state but the first of a connection.
+   */
+  private boolean mayAdoptWrongly(SyncPeer peer, Told told) {
+    return told.hasState
+        && !members.supports(peer.node(), Feature.OUTLINES)
+        && !peer.theirVector()
+            .join(told.adoptable)
+            .join(told.sentVector)
+            .coversRetired(replica.vector());
+  }
+
   private void send(Now now, String node, boolean full, long survey) {
     SyncPeer peer = peers.get(node);
     if (peer == null || exchange.isOpening(node)) {
@@ -371,6 +386,10 @@ public final class VectorSender {
     VersionVector news = full ? vector : vector.newerThan(told.sentVector);
     // Any other retirement may cover changes that this node has not reported, as after a merge.
     boolean unadoptable = !peer.theirVector().join(told.adoptable).coversRetired(vector);
+    if (unadoptable && mayAdoptWrongly(peer, told) && output.reconnect(node)) {
+      return;
+    }
+    told.hasState = true;
     if (peer.theirVector().coversRetired(told.adoptable)) {
       told.adoptable = VersionVector.EMPTY;
     }

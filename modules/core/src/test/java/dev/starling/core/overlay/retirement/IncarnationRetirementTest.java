@@ -18,6 +18,7 @@ import dev.starling.crdt.VersionVector;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -278,6 +279,7 @@ class IncarnationRetirementTest {
     bench.advance(SOON);
     bench.connect("restored", "a");
     assertTrue(bench.converges(SLACK));
+    assertEquals(earlierRelease ? Set.of("restored>parked") : Set.of(), bench.reconnects);
     for (String node : bench.overlays.keySet()) {
       assertEquals("of 100", bench.text(node, "x"), node);
     }
