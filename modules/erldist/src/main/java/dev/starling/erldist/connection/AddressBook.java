@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up the socket addresses of a destination, and remembers which of them has worked. A
@@ -18,21 +19,30 @@ final class AddressBook {
   private static final int MAX_DESTINATIONS = 4_096;
   private static final long JUST_LOST_NANOS = 1_000_000_000;
 
+  /** Where a node was found, and whether the last try there has had no answer so far. */
+  private record Success(InetSocketAddress address, String node, boolean isSilent) {}
+
   private final NodeResolver resolver;
-  private final Map<String, InetSocketAddress> worked = new BoundedMap<>(MAX_DESTINATIONS, true);
+  private final Map<String, Success> worked = new BoundedMap<>(MAX_DESTINATIONS, true);
   private final Map<String, Long> lostNanos = new BoundedMap<>(MAX_DESTINATIONS, true);
 
   AddressBook(NodeResolver resolver) {
     this.resolver = resolver;
   }
 
-  /** Returns the addresses, the one that has last worked first. May complete on any thread. */
-  CompletionStage<List<InetSocketAddress>> lookUp(String destination) {
-    InetSocketAddress last = worked.get(destination);
-    Comparator<InetSocketAddress> lastFirst = Comparator.comparing(each -> !each.equals(last));
+  /**
+   * Returns the addresses, the one that has last worked first. May complete on any thread.
+   *
+   * @param takesAnyNode whether that one comes last instead while it is silent
+   */
+  CompletionStage<List<InetSocketAddress>> lookUp(String destination, boolean takesAnyNode) {
+    Success last = worked.get(destination);
+    int rank = takesAnyNode && last != null && last.isSilent() ? 1 : -1;
+    Comparator<InetSocketAddress> order =
+        Comparator.comparingInt(each -> last != null && each.equals(last.address()) ? rank : 0);
     try {
       return resolve(destination)
-          .thenApply(all -> all.stream().sorted(lastFirst).limit(MAX_ADDRESSES).toList());
+          .thenApply(all -> all.stream().sorted(order).limit(MAX_ADDRESSES).toList());
     } catch (Throwable e) {
       return CompletableFuture.failedStage(e);
     }
@@ -43,18 +53,32 @@ final class AddressBook {
       return resolver.resolveAll(destination);
     }
     HostPort address = HostPort.parse(destination);
-    InetSocketAddress last = worked.get(destination);
+    Success last = worked.get(destination);
     CompletionStage<List<InetSocketAddress>> found =
         resolver.resolveHost(address.host(), address.port());
-    return last == null ? found : found.exceptionally(noNameServer -> List.of(last));
+    return last == null ? found : found.exceptionally(noNameServer -> List.of(last.address()));
   }
 
-  void handleWorked(String destination, InetSocketAddress address) {
-    worked.put(destination, address);
+  void handleWorked(String destination, InetSocketAddress address, String node) {
+    worked.put(destination, new Success(address, node, false));
+  }
+
+  void setSilent(String destination, InetSocketAddress address, boolean isSilent) {
+    Success last = worked.get(destination);
+    if (last != null && last.address().equals(address)) {
+      worked.put(destination, new Success(address, last.node(), isSilent));
+    }
+  }
+
+  /** Returns the node that was last found at a destination, or null. */
+  @Nullable String lastNodeAt(String destination) {
+    Success last = worked.get(destination);
+    return last == null ? null : last.node();
   }
 
   boolean hasWorked(String destination, InetSocketAddress address) {
-    return address.equals(worked.get(destination));
+    Success last = worked.get(destination);
+    return last != null && last.address().equals(address);
   }
 
   void handleLost(String node) {

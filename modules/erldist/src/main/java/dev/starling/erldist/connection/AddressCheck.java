@@ -38,6 +38,9 @@ final class AddressCheck implements Runnable {
         .resolve(connection.peer().node())
         .whenComplete(
             (found, error) -> {
+              if (error == null) {
+                connection.handleNameLeadsTo(found);
+              }
               boolean isUnknownThere =
                   error instanceof ConnectException failed
                       && (failed.failure() == ConnectFailure.NOT_IN_EPMD

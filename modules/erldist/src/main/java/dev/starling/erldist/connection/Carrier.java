@@ -24,6 +24,7 @@ final class Carrier extends ChannelInboundHandlerAdapter {
   }
 
   private static final long NEAR_NANOS = 20_000_000;
+  private static final int HANDSHAKE_ROUND_TRIPS = 3;
 
   private final Channel channel;
   private final SocketTransport transport;
@@ -64,7 +65,10 @@ final class Carrier extends ChannelInboundHandlerAdapter {
 
   /** Returns whether the other end of the socket seems to be in the same network. */
   boolean isNear() {
-    return transport.roundTripNanos(channel) < NEAR_NANOS;
+    long measuredNanos = transport.roundTripNanos(channel);
+    return measuredNanos > 0
+        ? measuredNanos < NEAR_NANOS
+        : connection.peer().handshake().toNanos() < HANDSHAKE_ROUND_TRIPS * NEAR_NANOS;
   }
 
   boolean isAbandoned() {

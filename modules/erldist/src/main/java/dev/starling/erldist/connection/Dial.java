@@ -85,6 +85,9 @@ final class Dial implements HandshakeHandler.Listener {
   private DialTargets targets;
   private @Nullable Initiator initiator;
 
+  /** The connection in favor of which a dial of {@code host:port} abandons its handshake. */
+  private @Nullable TcpConnection shared;
+
   /**
    * @param node a node name, or {@code host:port}
    * @param isProbe whether to end with {@link ConnectFailure#LISTENING} instead of the handshake
@@ -166,7 +169,7 @@ final class Dial implements HandshakeHandler.Listener {
     int current = ++attempt;
     (guess != null
             ? CompletableFuture.completedStage(List.of(guess))
-            : table.addresses().lookUp(targets.destination()))
+            : table.addresses().lookUp(targets.destination(), HostPort.isAddress(node)))
         .whenCompleteAsync(
             (found, problem) -> {
               if (state == State.CONNECTING && attempt == current) {
@@ -319,8 +322,8 @@ final class Dial implements HandshakeHandler.Listener {
             HostPort.isAddress(node) ? null : node,
             cookies.get(0),
             table.newChallenge(),
-            message -> checkChallenge(opened, message),
-            () -> table.hasRoomFor(node) && isNeeded.getAsBoolean());
+            new ChallengeCheck(opened),
+            this::answerAlive);
     initiator = started;
     started.use(table.resumptionOn(opened));
     Duration timeout = settings.handshakeTimeout();
@@ -333,15 +336,62 @@ final class Dial implements HandshakeHandler.Listener {
     opened.pipeline().addLast(new HandshakeHandler(started, this, firstTimeout, timeout));
   }
 
+  /**
+   * Returns whether to go on with a peer that has a connection to this node. An Erlang node then
+   * drops that connection before it tells its name, so two of its addresses would take turns.
+   */
+  private boolean answerAlive() {
+    String expected = HostPort.isAddress(node) ? table.addresses().lastNodeAt(node) : null;
+    if (expected != null
+        && table.connection(expected) instanceof TcpConnection existing
+        && !existing.isResumable()) {
+      shared = existing;
+      return false;
+    }
+    return table.hasRoomFor(node) && isNeeded.getAsBoolean();
+  }
+
+  private final class ChallengeCheck implements Initiator.Check {
+    private final Channel opened;
+
+    ChallengeCheck(Channel opened) {
+      this.opened = opened;
+    }
+
+    @Override
+    public void accept(HandshakeMessages.Challenge message) throws HandshakeException {
+      checkChallenge(opened, message);
+    }
+
+    @Override
+    public void verifyOther(String name) throws HandshakeException {
+      TlsHandlers tls = table.tls();
+      if (tls == null || targets.hostPort() == null) {
+        return;
+      }
+      if (!NodeName.isValid(name)) {
+        throw new HandshakeException(ConnectFailure.PROTOCOL_ERROR, "the peer has no valid name");
+      }
+      tls.verifyDialed(opened, name, targets.hostPort());
+    }
+  }
+
   private void checkChallenge(Channel opened, HandshakeMessages.Challenge message)
       throws HandshakeException {
     table.checkChallenge(opened, message, targets.hostPort());
     if (HostPort.isAddress(node)
         && table.connection(message.peer().node()) instanceof TcpConnection existing) {
-      targets.handleWorked();
-      existing.addDestination(node);
-      endWith(existing);
-      throw new HandshakeException(ConnectFailure.LOCAL, "this node is connected already");
+      if (!existing.isWith(message.peer(), PeerTable.isEncrypted(opened))) {
+        throw new HandshakeException(
+            ConnectFailure.WRONG_NODE,
+            existing.peer().node()
+                + " is connected already, as another process or with other encryption");
+      }
+      // Otherwise the peer may have dropped the connection, see answerAlive.
+      if (existing.isResumable() || !Objects.requireNonNull(initiator).peerHasConnection()) {
+        shared = existing;
+        throw new HandshakeException(ConnectFailure.LOCAL, "this node is connected already");
+      }
     }
     if (table.isInterrupted(node) && !Objects.requireNonNull(initiator).peerHasConnection()) {
       // It may have closed on purpose, so the owner of this endpoint decides about a new one.
@@ -366,7 +416,7 @@ final class Dial implements HandshakeHandler.Listener {
       ChannelHandlerContext context, HandshakePeer peer, Resumption resumption, Duration took) {
     if (channel == context.channel()) {
       channel = null;
-      targets.handleWorked();
+      targets.handleWorked(peer.node());
       table.established(context, peer, resumption, targets.destination(), took);
       if (HostPort.isAddress(node) && state != State.OVER) {
         endWith(table.connection(peer.node()));
@@ -379,6 +429,12 @@ final class Dial implements HandshakeHandler.Listener {
   @Override
   public void failed(ChannelHandlerContext context, ConnectFailure failure, String message) {
     if (channel != context.channel()) {
+      return;
+    }
+    if (shared != null) {
+      targets.handleWorked(shared.peer().node());
+      shared.addDestination(node);
+      endWith(shared);
       return;
     }
     boolean isTlsStalled = message.equals(TlsFailures.NO_ANSWER) && !mayBePlain;
@@ -429,7 +485,13 @@ final class Dial implements HandshakeHandler.Listener {
   }
 
   private void end(ConnectFailure failure, String message, List<String> nodesThere) {
-    ConnectException outcome = new ConnectException(node, failure, message, nodesThere);
+    ConnectException outcome =
+        message.equals(TlsFailures.CLOSED) && targets.hostPort() != null
+            ? new ConnectException(
+                node,
+                ConnectFailure.CLOSED,
+                message + " If it is a load balancer, does a node run behind it?")
+            : new ConnectException(node, failure, message, nodesThere);
     boolean isOfAddress =
         failure != ConnectFailure.LOCAL
             && failure != ConnectFailure.LISTENING

@@ -2,6 +2,7 @@ package dev.starling.erldist.connection;
 
 import dev.starling.erldist.internal.HostPort;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -14,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class DialTargets {
   /** A load balancer may pass the next socket to the wanted node. */
-  static final int TRIES_AT_A_BALANCER = 4;
+  private static final int MAX_MISSES = 16;
+
+  /** So many tries are made however long they take. */
+  private static final int MIN_MISSES = 4;
 
   private static final long HURRIED_MILLIS = 100;
   private static final int HURRIED_ROUND_TRIPS = 4;
@@ -23,18 +27,29 @@ final class DialTargets {
   private final boolean awaitsVerdict;
   private final Deque<String> destinations;
   private final Deque<InetSocketAddress> addresses = new ArrayDeque<>();
+  private final @Nullable Duration searchTime;
+  private final long createdNanos = System.nanoTime();
   private String destination;
   private @Nullable InetSocketAddress address;
   private @Nullable ConnectException failure;
   private long startedNanos;
   private long limitMillis = Long.MAX_VALUE;
-  private int otherNodes;
+
+  /** The tries that have met another node, or were closed after one that has. */
+  private int misses;
 
   /**
    * @param awaitsVerdict whether the node has just lost its socket. After a refusal, silent
    *     addresses must then not delay the news of its death
+   * @param searchTime how long to look for the peer of a connection behind a load balancer; null if
+   *     there is no connection
    */
-  DialTargets(AddressBook book, List<String> destinations, boolean awaitsVerdict) {
+  DialTargets(
+      AddressBook book,
+      List<String> destinations,
+      boolean awaitsVerdict,
+      @Nullable Duration searchTime) {
+    this.searchTime = searchTime;
     this.book = book;
     this.awaitsVerdict = awaitsVerdict;
     this.destinations = new ArrayDeque<>(destinations);
@@ -62,6 +77,10 @@ final class DialTargets {
   boolean nextAddress() {
     address = addresses.poll();
     startedNanos = System.nanoTime();
+    if (address != null && misses == 0) {
+      // Noted in advance, because the dial may be cancelled before it times out.
+      book.setSilent(destination, address, true);
+    }
     return address != null;
   }
 
@@ -79,18 +98,14 @@ final class DialTargets {
     return limitMillis;
   }
 
-  void handleWorked() {
-    book.handleWorked(destination, address());
+  void handleWorked(String node) {
+    book.handleWorked(destination, address(), node);
   }
 
   /** Notes a failure at the current address, and returns the one that tells most so far. */
   ConnectException handleFailed(ConnectException next) {
     if (HostPort.isAddress(destination)) {
-      if (next.failure() == ConnectFailure.WRONG_NODE
-          && ++otherNodes < TRIES_AT_A_BALANCER
-          && book.hasWorked(destination, address())) {
-        addresses.addFirst(address());
-      }
+      handleFailedAtHostPort(next.failure());
     } else if (awaitsVerdict && failure == null && next.failure() == ConnectFailure.REFUSED) {
       limitMillis =
           HURRIED_MILLIS + HURRIED_ROUND_TRIPS * (System.nanoTime() - startedNanos) / 1_000_000;
@@ -101,9 +116,33 @@ final class DialTargets {
     return failure;
   }
 
+  private void handleFailedAtHostPort(ConnectFailure how) {
+    if (address == null || how == ConnectFailure.TIMEOUT || how == ConnectFailure.UNREACHABLE) {
+      return;
+    }
+    book.setSilent(destination, address, false);
+    // A close just before the last message of a handshake looks like a wrong cookie.
+    boolean isClosed = how == ConnectFailure.CLOSED || how == ConnectFailure.COOKIE_REJECTED;
+    boolean isMiss = how == ConnectFailure.WRONG_NODE || (isClosed && misses > 0);
+    if (searchTime == null || !isMiss) {
+      return;
+    }
+    misses++;
+    boolean hasTime =
+        destinations.isEmpty() && System.nanoTime() - createdNanos < searchTime.toNanos();
+    if (misses >= (hasTime ? MAX_MISSES : MIN_MISSES)) {
+      return;
+    }
+    if (book.hasWorked(destination, address)) {
+      addresses.addFirst(address);
+    } else {
+      addresses.addLast(address);
+    }
+  }
+
   /** Returns whether a {@code host:port} of the node has led to another one. */
   boolean hasMetAnotherNode() {
-    return otherNodes > 0;
+    return misses > 0;
   }
 
   private static boolean isRejection(ConnectException failed) {

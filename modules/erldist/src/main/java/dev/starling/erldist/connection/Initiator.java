@@ -16,6 +16,9 @@ final class Initiator extends Handshake {
   /** Checks a challenge before it is answered. */
   interface Check {
     void accept(HandshakeMessages.Challenge message) throws HandshakeException;
+
+    /** Checks a peer that has another name than the wanted one, before that is believed. */
+    default void verifyOther(String name) throws HandshakeException {}
   }
 
   private final HandshakePeer self;
@@ -144,6 +147,7 @@ final class Initiator extends Handshake {
       throws HandshakeException {
     String name = message.peer().node();
     if (node == null ? !NodeName.isValid(name) || name.equals(self.node()) : !name.equals(node)) {
+      check.verifyOther(name);
       answeredAs = message.peer().node();
       throw new HandshakeException(
           ConnectFailure.WRONG_NODE,

@@ -190,8 +190,8 @@ final class PeerTable implements TcpConnection.Table {
   DialTargets targetsOf(String node) {
     TcpConnection old = connections.get(node);
     return old == null
-        ? new DialTargets(addresses, List.of(node), addresses.isJustLost(node))
-        : new DialTargets(addresses, old.destinations(), old.isInterrupted());
+        ? new DialTargets(addresses, List.of(node), addresses.isJustLost(node), null)
+        : new DialTargets(addresses, old.destinations(), old.isInterrupted(), old.promptDial());
   }
 
   /** Only other nodes answer where a stalled connection was made, so it cannot resume. */
@@ -219,7 +219,7 @@ final class PeerTable implements TcpConnection.Table {
         });
   }
 
-  private static boolean isEncrypted(Channel channel) {
+  static boolean isEncrypted(Channel channel) {
     return channel.pipeline().get(SslHandler.class) != null;
   }
 
@@ -343,8 +343,11 @@ final class PeerTable implements TcpConnection.Table {
     // is down. A lookup that was put off has ended with the previous socket.
     NodeResolver resolver = settings.resolver();
     boolean isNew = resumption.agreement() == null;
-    if ((isNew ? resolver.guess(peer.node()) : resolver.lastKnown(peer.node())) == null) {
+    InetSocketAddress known = isNew ? resolver.guess(peer.node()) : resolver.lastKnown(peer.node());
+    if (known == null) {
       lookUp(peer.node(), context.channel());
+    } else if (connection(peer.node()) instanceof TcpConnection connection) {
+      connection.handleNameLeadsTo(known);
     }
   }
 

@@ -11,6 +11,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import java.lang.System.Logger.Level;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +85,7 @@ final class TcpConnection implements Connection, PacedConnection {
   private long lastReceivedNanos = System.nanoTime();
 
   private final AtomicBoolean atItsAddress = new AtomicBoolean(true);
+  private volatile boolean cameFromItsHost;
   private long allowedSilenceNanos;
   private boolean mayDial = true;
   private Runnable interrupted = () -> {};
@@ -172,11 +174,14 @@ final class TcpConnection implements Connection, PacedConnection {
 
   /** Returns the ledger if that process may resume this connection now, otherwise null. */
   @Nullable Ledger ledgerFor(HandshakePeer other, boolean encrypted) {
-    boolean isSame =
-        other.creation() == peer.creation()
-            && other.flags() == peer.flags()
-            && encrypted == peer.encrypted();
-    return isSame && untilTooLateNanos() > 0 ? ledger : null;
+    return isWith(other, encrypted) && untilTooLateNanos() > 0 ? ledger : null;
+  }
+
+  /** Returns whether a handshake under the peer's name has the same process and encryption. */
+  boolean isWith(HandshakePeer other, boolean encrypted) {
+    return other.creation() == peer.creation()
+        && other.flags() == peer.flags()
+        && encrypted == peer.encrypted();
   }
 
   /** Handshakes do not count as input, or a path that carries nothing else would never fail. */
@@ -203,7 +208,8 @@ final class TcpConnection implements Connection, PacedConnection {
   /** Unless the peer has announced the end, a proxy may have closed the socket. */
   void handleClosedByPeer() {
     boolean isNeighbor =
-        carrier.isNear() && (mayDial ? atItsAddress.get() : AddressCheck.isProven(peer));
+        carrier.isNear()
+            && (mayDial ? atItsAddress.get() : (cameFromItsHost || AddressCheck.isProven(peer)));
     handleSocketFailed(CloseReason.REMOTE_CLOSED);
     if (interruption != null && isNeighbor) {
       interruption.expectSocketWithin(
@@ -238,7 +244,7 @@ final class TcpConnection implements Connection, PacedConnection {
    * Returns how long a dial may take on a path that works. If that does not mend a sudden reset,
    * the peer has probably crashed, and its links and monitors must not wait any longer.
    */
-  private Duration promptDial() {
+  Duration promptDial() {
     return settings.connectTimeout().dividedBy(3).plus(peer.handshake().multipliedBy(4));
   }
 
@@ -387,6 +393,11 @@ final class TcpConnection implements Connection, PacedConnection {
   @Override
   public BooleanSupplier isAtItsAddress() {
     return atItsAddress::get;
+  }
+
+  /** Takes the result of a lookup of the peer, on any thread. */
+  void handleNameLeadsTo(InetSocketAddress found) {
+    cameFromItsHost = peer.address().getAddress().equals(found.getAddress());
   }
 
   void setAtItsAddress(boolean there) {

@@ -17,6 +17,9 @@ final class TlsFailures {
           + "; does it use TLS?"
           + " If so, the path may drop large packets: lower the MTU";
 
+  static final String CLOSED =
+      "the peer closed the connection during the TLS handshake; does it use TLS?";
+
   private static final String ALERT = "Received fatal alert: ";
 
   private TlsFailures() {}
@@ -44,8 +47,10 @@ final class TlsFailures {
     if (message.startsWith("Empty client certificate chain")) {
       return "the peer has no certificate";
     }
-    return find(error, ClosedChannelException.class) != null || message.contains("closed")
-        ? "the peer closed the connection during the TLS handshake; does it use TLS?"
+    return find(error, ClosedChannelException.class) != null
+            || message.contains("closed")
+            || message.startsWith("failure when writing")
+        ? CLOSED
         : "TLS failed: " + message;
   }
 

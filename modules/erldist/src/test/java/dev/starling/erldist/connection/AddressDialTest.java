@@ -1,10 +1,13 @@
 package dev.starling.erldist.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.internal.PacedConnection;
 import dev.starling.erldist.tls.PrivateAuthority;
 import dev.starling.erldist.tls.TlsFiles;
 import java.io.IOException;
@@ -172,7 +175,7 @@ class AddressDialTest {
     truck.endpoint.reconnect(ONE, Duration.ZERO);
 
     truck.handler.awaitEvents("connected " + ONE, "closed " + ONE + " UNREACHABLE");
-    assertEquals(1 + 4, balancer.sockets());
+    assertEquals(1 + 16, balancer.sockets());
     assertEquals(TWO, Await.result(truck.endpoint.connectAt(DEPOT)).peer().node());
   }
 
@@ -191,6 +194,129 @@ class AddressDialTest {
 
     log.await(ONE + ": connection resumed");
     assertEquals(List.of("connected " + TRUCK), one.handler.events);
+  }
+
+  @Test
+  void aConnectionResumesAfterManyMissesAndAClosedSocket() throws IOException {
+    TestNode truck = node(TRUCK);
+    TestNode one = node(ONE);
+    TestNode two = node(TWO);
+    FaultyPath balancer = open(new FaultyPath(truck, one));
+    balancer.balance(one, two, two, two, two, two, two, two, two);
+    balancer.closeAtOnce(2);
+    publish(balancer.port());
+    Connection connection = Await.result(truck.endpoint.connectAt(DEPOT));
+    balancer.silence();
+
+    assertSame(connection, Await.result(truck.endpoint.reconnect(ONE, Duration.ZERO)));
+  }
+
+  @Test
+  void theSecondAddressOfABalancerGetsSeveralTries() throws IOException {
+    TestNode truck = node(TRUCK);
+    TestNode one = node(ONE);
+    FaultyPath second = open(new FaultyPath(truck, one));
+    second.balance(node(TWO), one);
+    publish(one.endpoint.port());
+    Connection connection = Await.result(truck.endpoint.connectAt(DEPOT));
+    publish(refusingPort(), second.port());
+
+    assertSame(connection, Await.result(truck.endpoint.reconnect(ONE, Duration.ZERO)));
+  }
+
+  @Test
+  void aFailoverWaitsForASilentHostOnlyOnce() throws IOException {
+    TestNode truck = node(TRUCK, options -> options.handshakeTimeout(Duration.ofSeconds(2)));
+    FaultyPath dead = open(new FaultyPath(truck, node(ONE)));
+    publish(dead.port(), node(TWO).endpoint.port());
+    Await.result(truck.endpoint.connectAt(DEPOT));
+    dead.setDown(true);
+    dead.silence();
+    truck.endpoint.reconnect(ONE, Duration.ZERO);
+    truck.handler.awaitEvent("closed " + ONE + " UNREACHABLE");
+
+    assertEquals(TWO, Await.result(truck.endpoint.connectAt(DEPOT)).peer().node());
+    assertEquals(2, dead.sockets());
+  }
+
+  @Test
+  void anotherProcessOfAConnectedNameDoesNotShareItsConnection() {
+    TestNode truck = node(TRUCK);
+    publish(node(ONE).endpoint.port());
+    Await.result(truck.endpoint.connectAt(DEPOT));
+
+    TestNode namesake = node(ONE, options -> options.creation(2));
+    var dial = truck.endpoint.connectAt("127.0.0.1:" + namesake.endpoint.port());
+
+    assertEquals(ConnectFailure.WRONG_NODE, Await.failure(dial).failure());
+    assertEquals(List.of("connected " + ONE), truck.handler.events);
+  }
+
+  @Test
+  void twoAddressesOfANodeThatCannotResumeReplaceItsConnectionOnce() {
+    TestNode truck = node(TRUCK);
+    TestNode one = open(TestNode.start(ONE));
+    publish(one.endpoint.port());
+    Connection first = Await.result(truck.endpoint.connectAt(DEPOT));
+    Connection second = Await.result(truck.endpoint.connectAt("other.test:443"));
+
+    assertNotSame(first, second);
+    assertSame(second, Await.result(truck.endpoint.connectAt(DEPOT)));
+    assertSame(second, Await.result(truck.endpoint.connectAt("other.test:443")));
+  }
+
+  @Test
+  void aLeafThatComesFromItsHostNameIsANeighbor() throws IOException {
+    // A neighbor gets 3 s of this timeout, and any other node 35 s.
+    TestNode base =
+        open(
+            TestNode.start(
+                ONE,
+                options -> options.resumeWithin(LONG).connectTimeout(Duration.ofSeconds(105))));
+    TestNode leaf = open(TestNode.start(TRUCK, options -> options.resumeWithin(LONG)));
+    FaultyPath path = open(new FaultyPath(leaf, base.knows(leaf)));
+    Await.result(leaf.endpoint.connect(ONE));
+    base.handler.awaitEvent("connected " + TRUCK);
+    base.onLoop(() -> ((PacedConnection) base.handler.connected.get(0)).leaveDialsToPeer());
+    leaf.ports.clear();
+
+    path.finish();
+
+    base.handler.awaitEvent("closed " + TRUCK + " REMOTE_CLOSED");
+  }
+
+  @Test
+  void withoutEpollASlowHandshakeShowsThatANodeIsFar() throws IOException {
+    TestNode truck = open(TestNode.startOn(SocketTransport.NIO, TRUCK));
+    open(new FaultyPath(truck, node(ONE))).limit(500);
+
+    TcpConnection connection = (TcpConnection) Await.result(truck.endpoint.connect(ONE));
+
+    truck.onLoop(() -> assertFalse(connection.carrier().isNear()));
+  }
+
+  @Tag("slow")
+  @Test
+  void aBalancerThatClosesHasNotRejectedTls() throws IOException {
+    TestNode truck = certified(TRUCK);
+    FaultyPath balancer = open(new FaultyPath(truck, node(ONE)));
+    balancer.closeAtOnce(0);
+    publish(balancer.port());
+
+    assertEquals(ConnectFailure.CLOSED, Await.failure(truck.endpoint.connectAt(DEPOT)).failure());
+  }
+
+  @Tag("slow")
+  @Test
+  void aNodeWithoutACertificateForTheHostDisplacesNoConnection() throws IOException {
+    TestNode truck = certified(TRUCK);
+    publish(certified(ONE, "depot.test").endpoint.port());
+    Connection connection = Await.result(truck.endpoint.connectAt(DEPOT));
+    publish(certified(TWO).endpoint.port());
+
+    assertEquals(
+        ConnectFailure.TLS, Await.failure(truck.endpoint.reconnect(ONE, Duration.ZERO)).failure());
+    truck.onLoop(() -> assertSame(connection, truck.endpoint.connection(ONE)));
   }
 
   @Tag("slow")

@@ -17,6 +17,7 @@ final class FaultyPath implements AutoCloseable {
 
   private volatile int bytesPerSecond = Integer.MAX_VALUE;
   private volatile boolean down;
+  private volatile int closedSocket = -1;
 
   FaultyPath(TestNode from, TestNode to) throws IOException {
     targets = List.of(to);
@@ -47,6 +48,11 @@ final class FaultyPath implements AutoCloseable {
         pair.far.shutdownOutput();
       }
     }
+  }
+
+  /** Closes the socket of this number, counted from 0, as soon as it is accepted. */
+  void closeAtOnce(int socket) {
+    closedSocket = socket;
   }
 
   void limit(int rate) {
@@ -85,6 +91,10 @@ final class FaultyPath implements AutoCloseable {
         Socket near = listener.accept();
         int targetPort = targets.get(pairs.size() % targets.size()).endpoint.port();
         Pair pair = new Pair(near, new Socket(listener.getInetAddress(), targetPort));
+        if (pairs.size() == closedSocket) {
+          pair.silent = true;
+          near.shutdownOutput();
+        }
         pairs.add(pair);
         start(() -> pair.copy(pair.near, pair.far));
         start(() -> pair.copy(pair.far, pair.near));
