@@ -462,7 +462,7 @@ public final class HealthChecker implements Observer {
     }
     long silentNanos = self.awakeNanos() - peer.latestSignNanos - slackNanos() - maxSilenceNanos();
     long mostNanos =
-        strict && peer.status == NodeStatus.HEALTHY && peer.shownAsConnected
+        strict && peer.status == NodeStatus.HEALTHY && peer.shownAsConnected && !peer.shownVia
             ? allowed.mostUntilSuspect(peer.node)
             : allowed.mostUntilDown(peer.node);
     check(
