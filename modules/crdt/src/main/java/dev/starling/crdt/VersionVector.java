@@ -500,6 +500,7 @@ public final class VersionVector {
   }
 
   @Override
+  @SuppressWarnings("InconsistentHashCode") // The field only caches a function of the entries.
   public int hashCode() {
     return Long.hashCode(digest());
   }

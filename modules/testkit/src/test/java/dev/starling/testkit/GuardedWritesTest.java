@@ -147,6 +147,18 @@ class GuardedWritesTest extends ThreeVoters {
   }
 
   @Test
+  void whatArrivesBeforeTheNewsOfAForceIsGuardedAfterwards() throws InterruptedException {
+    Lease lease = lock("c").atMost(Duration.ofHours(1)).acquire(WAIT);
+    swarm.cut("c", "a");
+    assertTrue(await(lock("b").forceRelease(lease.token())));
+    add("b", 50);
+    assertTrue(swarm.advanceUntil(() -> read("c") == 50, WAIT));
+    await(map("c").guardedBy(lease).put("other", 1));
+    heal();
+    assertRefused(map("c").guardedBy(lease).put("n", 1));
+  }
+
+  @Test
   void aConnectedHolderLearnsOfTheForceAtOnce() throws InterruptedException {
     Lease lease = lock("c").acquire(WAIT);
     assertTrue(await(lock("b").forceRelease(lease.token())));

@@ -12,6 +12,7 @@ import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Result;
+import dev.starling.core.overlay.store.Tenure;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
 import dev.starling.crdt.VersionVector;
@@ -340,6 +341,10 @@ public final class LockClient {
   }
 
   private void handleResult(Now now, Claim claim, Answer answer) {
+    Tenure tenure = claim.tenure();
+    if (tenure != null && answer.result() == Result.GONE) {
+      tenure.revoke();
+    }
     if (claim.is(Phase.DEAF)) {
       claim.becomeAsking(now);
     } else if (answer.result() == Result.FREED) {

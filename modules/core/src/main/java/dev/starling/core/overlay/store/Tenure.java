@@ -61,6 +61,9 @@ public final class Tenure {
   /** What this node had when the lease was last seen to last. */
   private Seen seen;
 
+  /** The same at the last renewal. */
+  private Seen renewed;
+
   private volatile Phase phase = Phase.CURRENT;
   private volatile boolean written;
   private volatile boolean used;
@@ -74,6 +77,7 @@ public final class Tenure {
     this.stamps = first;
     this.firstFloor = first.floor();
     this.seen = present();
+    this.renewed = seen;
   }
 
   private Seen present() {
@@ -83,15 +87,20 @@ public final class Tenure {
   /** The lease may have been renewed. */
   public void refresh(Now now) {
     readLease(now);
+    renewed = seen;
+    restamp(now);
+  }
+
+  private void restamp(Now now) {
     if (holdsBack()) {
       all.restamp(now, heldBack.takeAllowed(replica), this::spoil);
     }
   }
 
   /** The lease was renewed after {@link #close}. */
-  public void prolong(Now now, Allowance renewed) {
+  public void prolong(Now now, Allowance latest) {
     if (phase == Phase.CLOSED) {
-      stamps = renewed;
+      stamps = latest;
       refresh(now);
     }
   }
@@ -111,7 +120,8 @@ public final class Tenure {
 
   /** The holder gives the lease back. */
   public void close(Now now) {
-    refresh(now);
+    readLease(now);
+    restamp(now);
     end(Phase.CLOSED);
   }
 
@@ -119,6 +129,11 @@ public final class Tenure {
   public void lose() {
     heldBack.clear();
     end(Phase.LOST);
+  }
+
+  /** The lease was ended early, so what has arrived since its renewal may be of later holders. */
+  public void revoke() {
+    seen = renewed;
   }
 
   private void end(Phase how) {
