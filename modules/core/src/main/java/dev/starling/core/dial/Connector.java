@@ -413,7 +413,7 @@ public final class Connector implements Protocol {
     long dialedNanos = selection.dialedNanos(now, node);
     if (failure == DialFailure.STALLED) {
       budget.handleStalled(now, node);
-    } else if (failure != DialFailure.SUPERSEDED && !members.isLive(node)) {
+    } else if (failure != DialFailure.SUPERSEDED && !members.isLive(node) && !policy.awaitsHost()) {
       budget.giveTurnBack(node);
     }
     retryLater(now, node, failure, detail);

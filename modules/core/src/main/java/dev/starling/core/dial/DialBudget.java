@@ -24,6 +24,8 @@ final class DialBudget implements ChannelListener {
     URGENT(false, 0),
     /** This node hears nothing, so it cannot tell a jam from an outage. */
     CUT_OFF(false, 1),
+    /** Likewise, but the dial to a configured host will show the end of an outage. */
+    BESIDE_HOST(false, 40),
     /** A configured host. */
     HOST(true, 0),
     /** No relay may lead to the node. */

@@ -148,12 +148,29 @@ final class DialPolicy {
           ? Need.URGENT
           : Need.HOST;
     }
+    if (awaitsHost()) {
+      return isPromising ? Need.BESIDE_HOST : Need.MESH;
+    }
     if (isAlone()) {
       return isPromising ? Need.CUT_OFF : Need.PATH;
     }
     return candidate.attempts.failure() == null && members.isSuspect(candidate.node)
         ? Need.PATH
         : Need.MESH;
+  }
+
+  /**
+   * Returns whether this node has lost all connections, and among them one to a configured host. If
+   * the whole channel has faded, all dials that are under way at its end succeed at once.
+   */
+  boolean awaitsHost() {
+    return isAlone()
+        && candidates.unconnected().stream()
+            .anyMatch(
+                each ->
+                    each.sighting.isConfigured()
+                        && each.attempts.wasConnected()
+                        && each.attempts.isOutOfReach());
   }
 
   /** Returns whether this node has no connection. On a leaf, only those to bases count. */

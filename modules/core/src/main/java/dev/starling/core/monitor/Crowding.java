@@ -100,16 +100,28 @@ public final class Crowding implements Protocol {
     } else {
       judge(now, wide, onWide, WIDE_QUEUE_NANOS, 3 * Paces.BUDGET);
     }
-    if (2 * onNarrow.size() < monitor.connected().size() && wide.sharing(now) == 0) {
+    // After a fade, the new connections say nothing against what the old ones have shown.
+    long narrowLinks = onNarrow.size();
+    if (narrow.sharing(now) > 0) {
+      narrowLinks +=
+          monitor.connected().stream().filter(this::isUnknown).count()
+              - onNarrow.stream().filter(this::isUnknown).count();
+    }
+    if (2 * narrowLinks < monitor.connected().size() && wide.sharing(now) == 0) {
       dials.handleRoom();
     }
     if (!monitor.connected().isEmpty()) {
       long stretched = far.stream().filter(each -> each.deadlines().isStretched()).count();
       dials.handleLinks(
           2 * stretched > monitor.connected().size(),
-          narrow.sharing(now) > 0 && 2 * onNarrow.size() > monitor.connected().size());
+          narrow.sharing(now) > 0 && 2 * narrowLinks > monitor.connected().size());
     }
     paces.report(now);
+  }
+
+  private boolean isUnknown(MonitoredNode member) {
+    long nanos = member.pings.lastRttNanos();
+    return links.lineBytesPerSecond(member.node) == 0 && (nanos == 0 || nanos > LOCAL_NANOS);
   }
 
   /** Tells the members on a channel of it, if pings can take more than {@code leastShare} of it. */

@@ -42,7 +42,6 @@ final class Fleet {
   private @Nullable VirtualLink channel;
   private double stretchedSeconds;
   private int pingSeconds;
-  private boolean mayJam;
 
   Fleet(long seed, boolean printed) {
     this.swarm = new VirtualSwarm(seed);
@@ -134,7 +133,7 @@ final class Fleet {
 
   /** Returns by how much a crowded channel may stretch the interval of pings. */
   double secondsGainedByPings() {
-    return Math.max(0, Math.min(30, (mayJam ? 3 : 1) * stretchedSeconds) - pingSeconds);
+    return Math.max(0, Math.min(30, stretchedSeconds) - pingSeconds);
   }
 
   boolean hasChannel() {
@@ -144,8 +143,6 @@ final class Fleet {
   /** Lets the whole channel lose every packet for a while. */
   void fade(int seconds) {
     log("--- the channel fades for " + seconds + " s");
-    // After down-after, all may connect anew at once. That is a jam, which triples the intervals.
-    mayJam |= seconds >= 30;
     Objects.requireNonNull(channel).fade(Duration.ofSeconds(seconds));
     edges.values().stream()
         .flatMap(each -> each.values().stream())

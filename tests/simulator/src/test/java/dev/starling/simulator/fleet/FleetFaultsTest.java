@@ -30,6 +30,12 @@ class FleetFaultsTest {
   }
 
   @Test
+  @Tag("long")
+  void aFleetMeetsAgainInTimeAfterAFadeHasEndedAllConnections() {
+    assertTrue(passes(336, false));
+  }
+
+  @Test
   void theCheckerNoticesALinkThatFailsWithoutItsKnowledge() {
     RandomFleet chain = new RandomFleet(5, false);
     String base = chain.fleet.names().get(0);
