@@ -166,11 +166,21 @@ class CrowdedChannelTest {
 
   @Test
   void noCrowdHidesASilentNodeForLongerThanTheManualSays() {
-    VirtualLink radio = radio(8, 64_000);
-    start(10);
-    swarm.advance(ofMinutes(2));
+    VirtualLink radio = radio(12, 64_000);
+    start(15);
+    swarm.advance(ofMinutes(3));
+    // In a jam, the pings of 66 pairs would need an interval of 40 s.
     radio.rate(9_600);
-    swarm.advance(ofMinutes(2));
+    long longestNanos = 0;
+    for (int second = 0; second < 120; second++) {
+      swarm.advance(ofSeconds(1));
+      for (String node : swarm.nodes()) {
+        Pace pace = pace("u0", node);
+        longestNanos = Math.max(longestNanos, pace == null ? 0 : pace.intervalNanos());
+      }
+    }
+    assertEquals(ofSeconds(30), Duration.ofNanos(longestNanos), "the longest interval");
+
     radio.fade(ofMinutes(10));
     swarm.advance(ofMinutes(7));
     assertEquals(NodeStatus.DOWN, swarm.node("u0").monitor().health("u4").orElseThrow().status());

@@ -321,6 +321,12 @@ public final class HealthChecker implements Observer {
   private void recordRelayReport(ObservedPeer peer, boolean awake) {
     NodeHealth before = peer.inspected;
     NodeHealth health = Objects.requireNonNull(peer.compared);
+    if (health.via() != null
+        && health.lastSeenMillis() == self.now().epochMillis()
+        && isReportPossible(peer.node)) {
+      // While the wall clock stands still, a report leaves the entry as it is.
+      recordTraffic(peer.node);
+    }
     if (health == before) {
       return;
     }
@@ -462,7 +468,7 @@ public final class HealthChecker implements Observer {
     }
     long silentNanos = self.awakeNanos() - peer.latestSignNanos - slackNanos() - maxSilenceNanos();
     long mostNanos =
-        strict && peer.status == NodeStatus.HEALTHY && peer.shownAsConnected && !peer.shownVia
+        strict && peer.status == NodeStatus.HEALTHY && peer.shownAsConnected
             ? allowed.mostUntilSuspect(peer.node)
             : allowed.mostUntilDown(peer.node);
     check(
