@@ -16,6 +16,8 @@ import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.testkit.support.Await;
 import dev.starling.testkit.support.HttpProgram;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -265,6 +267,39 @@ class BalancedBasesTest {
 
     assertTrue(out.contains("WRONG  bases       127.0.0.3:" + basePort), out);
     assertTrue(out.contains("ok     found       " + BASES.get(0)), out);
+  }
+
+  @Test
+  void theDoctorSaysWhichCertificateItNeeds() {
+    assertEquals(0, Run.of("certs", TRUCK, "--dir=" + folder).exitCode());
+
+    String out =
+        Run.of(
+                "doctor",
+                "--name=" + TRUCK,
+                "--cookie=x",
+                "--leaf",
+                "--epmd=none",
+                "--strategy=none",
+                "--bases=127.0.0.2:" + basePort,
+                "--tls-cert=" + folder.resolve(TRUCK + ".pem"),
+                "--tls-key=" + folder.resolve(TRUCK + "-key.pem"),
+                "--tls-ca=" + folder.resolve("ca.pem"))
+            .out();
+
+    assertTrue(out.contains("starling certs HOST"), out);
+  }
+
+  @Test
+  void aBalancerThatClosesMayHaveNoBase() throws Exception {
+    ServerSocket balancer = open(new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1")));
+    balancer.setSoTimeout((int) MINUTE.toMillis());
+    Swarm truck =
+        open(node(TRUCK).leaf(true).bases("127.0.0.1:" + balancer.getLocalPort()).start());
+
+    balancer.accept().close();
+
+    Await.until("it says so", () -> truck.problems().toString().contains("no running base"));
   }
 
   @ParameterizedTest

@@ -37,6 +37,11 @@ import picocli.CommandLine.TypeConversionException;
       "Exits with 1 if something is wrong."
     })
 public final class DoctorCommand extends AppCommand {
+  private static final String OWN_CERTIFICATE =
+      "; the doctor takes a name of its own, so as not to displace your node, and needs a"
+          + " certificate for the whole host in --name: make one with \"starling certs HOST\", and"
+          + " pass it with --tls-cert and --tls-key";
+
   @Parameters(
       paramLabel = "NODE",
       arity = "0..1",
@@ -76,7 +81,9 @@ public final class DoctorCommand extends AppCommand {
         doctor.examine(node);
       }
     } catch (SwarmException e) {
-      print(new CheckResult(false, "this node", String.valueOf(e.getMessage())));
+      String why = String.valueOf(e.getMessage());
+      boolean isForOthers = why.contains(", not for doctor-");
+      print(new CheckResult(false, "this node", isForOthers ? why + OWN_CERTIFICATE : why));
     } catch (IllegalArgumentException e) {
       throw usageError(e);
     }

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeafElection implements Election {
   private static final String NO_BASE =
-      "this leaf reaches none of its bases; it needs the name or address of a running node that is no leaf";
+      "this leaf reaches none of its bases; its other problems say why, unless it was given"
+          + " no name or address of a node that is no leaf";
 
   private final Electorate electorate;
   private final PeerStates peers;

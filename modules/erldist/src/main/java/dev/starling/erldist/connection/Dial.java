@@ -485,12 +485,13 @@ final class Dial implements HandshakeHandler.Listener {
   }
 
   private void end(ConnectFailure failure, String message, List<String> nodesThere) {
+    boolean isClosed = failure == ConnectFailure.CLOSED || message.equals(TlsFailures.CLOSED);
     ConnectException outcome =
-        message.equals(TlsFailures.CLOSED) && targets.hostPort() != null
+        isClosed && targets.hostPort() != null
             ? new ConnectException(
                 node,
                 ConnectFailure.CLOSED,
-                message + " If it is a load balancer, does a node run behind it?")
+                "if this is a load balancer, it may have no running base: " + message)
             : new ConnectException(node, failure, message, nodesThere);
     boolean isOfAddress =
         failure != ConnectFailure.LOCAL

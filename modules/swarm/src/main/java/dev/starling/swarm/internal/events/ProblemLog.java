@@ -3,15 +3,22 @@ package dev.starling.swarm.internal.events;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Problem.Kind;
 import dev.starling.erldist.callback.BackgroundLogger;
+import dev.starling.erldist.internal.HostPort;
 import dev.starling.erldist.internal.Throttle;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** Logs a problem once when it begins and once when it ends. */
+/**
+ * Logs a problem once when it begins and once when it ends. An address of bases has no events, so
+ * each new reason for its failure is logged, too.
+ */
 public final class ProblemLog {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.problems");
 
@@ -19,6 +26,11 @@ public final class ProblemLog {
   private static final Logger REACHING = BackgroundLogger.of("dev.starling.problems.reaching");
 
   private static final Set<Kind> HAVE_EVENTS = Set.of(Kind.DISCOVERY, Kind.PEER, Kind.CANDIDATE);
+
+  private static final int MAX_REASONS = 8;
+
+  /** What has been logged of each address that fails. */
+  private final Map<String, Set<String>> reasons = new HashMap<>();
 
   /** Anybody on the network can announce nodes that do not exist. */
   private final Throttle candidates;
@@ -33,15 +45,28 @@ public final class ProblemLog {
   /** Logs the difference between two lists of problems. */
   public void log(List<Problem> before, List<Problem> now) {
     for (Problem problem : now) {
-      if (!contains(before, problem)) {
+      if (isOfAddress(problem) ? takeReason(problem) : !contains(before, problem)) {
         write(problem, Level.WARNING, "{0}: {1}: {2}");
       }
     }
     for (Problem problem : before) {
       if (!contains(now, problem)) {
+        reasons.remove(problem.subject());
         write(problem, Level.INFO, "{0}: {1}: solved, was: {2}");
       }
     }
+  }
+
+  private static boolean isOfAddress(Problem problem) {
+    return problem.kind() == Kind.PEER
+        && problem.about().equals(problem.subject())
+        && problem.subject().contains(":")
+        && HostPort.isAddress(problem.subject());
+  }
+
+  private boolean takeReason(Problem problem) {
+    Set<String> logged = reasons.computeIfAbsent(problem.subject(), any -> new HashSet<>());
+    return logged.size() < MAX_REASONS && logged.add(problem.text());
   }
 
   private static boolean contains(List<Problem> problems, Problem wanted) {
@@ -56,7 +81,7 @@ public final class ProblemLog {
     // A cause with a code of its own only borrows the kind, and has no event.
     boolean hasEvent =
         HAVE_EVENTS.contains(problem.kind()) && problem.about().equals(problem.subject());
-    Logger logger = hasEvent ? REACHING : LOG;
+    Logger logger = hasEvent && !isOfAddress(problem) ? REACHING : LOG;
     logger.log(isFlood ? Level.DEBUG : level, format, self, problem.subject(), problem.text());
   }
 }

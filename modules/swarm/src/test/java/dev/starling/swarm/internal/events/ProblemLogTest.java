@@ -13,6 +13,32 @@ import org.junit.jupiter.api.Test;
 
 class ProblemLogTest {
   @Test
+  void eachReasonWhyAnAddressFailsIsLoggedOnce() throws InterruptedException {
+    BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+    Logger logger = Logger.getLogger("dev.starling.problems");
+    logger.setFilter(
+        entry -> {
+          String text = new SimpleFormatter().formatMessage(entry);
+          return !text.contains("depot:443") || !lines.add(text);
+        });
+    try {
+      ProblemLog log = new ProblemLog("a@h", () -> 0);
+      List<Problem> before = List.of();
+      for (String why : List.of("unknown host", "refused", "unknown host", "certificate")) {
+        List<Problem> now = List.of(new Problem(0, Problem.Kind.PEER, "depot:443", why));
+        log.log(before, now);
+        before = now;
+      }
+
+      for (String why : List.of("unknown host", "refused", "certificate")) {
+        assertEquals("a@h: depot:443: " + why, lines.poll(60, TimeUnit.SECONDS));
+      }
+    } finally {
+      logger.setFilter(null);
+    }
+  }
+
+  @Test
   void aCauseWithoutAnEventIsNotSilencedWithThoseOfItsKind() throws InterruptedException {
     BlockingQueue<String> lines = new LinkedBlockingQueue<>();
     Logger logger = Logger.getLogger("dev.starling.problems");
