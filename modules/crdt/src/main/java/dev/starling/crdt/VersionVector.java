@@ -29,6 +29,7 @@ import java.util.TreeMap;
  *
  * <p>Source: D. S. Parker et al., Detection of Mutual Inconsistency in Distributed Systems, 1983.
  */
+@SuppressWarnings("InconsistentHashCode") // The digest only caches a function of the entries.
 public final class VersionVector {
   public static final VersionVector EMPTY =
       new VersionVector(new Replica[0], new long[0], new History[0], 0);
@@ -500,7 +501,6 @@ public final class VersionVector {
   }
 
   @Override
-  @SuppressWarnings("InconsistentHashCode") // The field only caches a function of the entries.
   public int hashCode() {
     return Long.hashCode(digest());
   }

@@ -48,6 +48,10 @@ class PeerInputTest {
           "voters",
           "claim");
 
+  /** The same for single messages: a hash, and random numbers that name a round. */
+  private static final Set<String> ANY_IN_ONE =
+      Set.of("labels_change.hash", "lock_renew.round", "lock_renew.since", "lock_renewed.round");
+
   private static MessageCodec.Decoded receive(Term term) {
     return MessageCodec.receive(term, NOW_MILLIS);
   }
@@ -73,7 +77,7 @@ class PeerInputTest {
         assertInstanceOf(MessageCodec.Known.class, receive(term), example.getKey());
         for (Map.Entry<Term, Term> field : fields.entries().entrySet()) {
           String name = ((Atom) field.getKey()).name();
-          if (ANY.contains(name)) {
+          if (ANY.contains(name) || ANY_IN_ONE.contains(example.getKey() + "." + name)) {
             continue;
           }
           for (Term value : withOneNumberFalse(field.getValue())) {
