@@ -190,7 +190,7 @@ final class DialPolicy {
     return (!peers.joinsMesh() || candidate.sighting.isConfigured())
         && peers.expectsDials(candidate.node)
         && candidate.attempts.failure() != DialFailure.REJECTED
-        && (candidate.attempts.wasConnected() || isAlone())
+        && (candidate.attempts.wasConnected() || isAlone() || !members.isLive(candidate.node))
         && lacksBase();
   }
 }

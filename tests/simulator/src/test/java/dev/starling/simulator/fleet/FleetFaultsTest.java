@@ -36,6 +36,11 @@ class FleetFaultsTest {
   }
 
   @Test
+  void aNodeWithOtherNeighborsSoonFindsAHostThatStartsLate() {
+    assertTrue(passes(437, false));
+  }
+
+  @Test
   void theCheckerNoticesALinkThatFailsWithoutItsKnowledge() {
     RandomFleet chain = new RandomFleet(5, false);
     String base = chain.fleet.names().get(0);
