@@ -91,6 +91,10 @@ class LinkQualityProcessesTest {
     try (LinkedPair pair = new LinkedPair(OverlayProcess.Times.SHORT, BUFFER_BYTES)) {
       pair.link.cut();
       pair.awaitQuality("disconnected", SOON);
+      Await.until(
+          "the connection no longer waits to resume",
+          SOON,
+          () -> send(pair, "low", "probe").equals("dropped:not_connected"));
       assertEquals("queued", send(pair, "critical", "waits"));
       assertEquals("queued", send(pair, "high", "expires"));
       assertEquals("dropped:not_connected", send(pair, "normal", "n"));

@@ -35,7 +35,7 @@ class ReadmeTest {
     import dev.starling.core.api.Quorum;
     import dev.starling.discovery.gossip.Gossip;
     import dev.starling.swarm.*;
-    import java.time.Duration;
+    import java.util.concurrent.locks.Lock;
     class Opening { void run() throws InterruptedException { %s } }
     """
             .formatted(readme.split("```(java)?\n", 3)[1]);
