@@ -201,6 +201,7 @@ public final class Demo {
       if (election.commander() == null) {
         problems.add(election.describe());
       }
+      pollNodes(); // On a busy machine, the first round can take all the time.
       if (killAfter != null && killed == null) {
         problems.add("the demo ended before the commander was killed");
       }

@@ -292,7 +292,7 @@ class BalancedBasesTest {
 
   @Test
   void aBalancerThatClosesMayHaveNoBase() throws Exception {
-    ServerSocket balancer = open(new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1")));
+    ServerSocket balancer = open(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
     balancer.setSoTimeout((int) MINUTE.toMillis());
     Swarm truck =
         open(node(TRUCK).leaf(true).bases("127.0.0.1:" + balancer.getLocalPort()).start());
