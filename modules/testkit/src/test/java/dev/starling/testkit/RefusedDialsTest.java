@@ -70,6 +70,33 @@ class RefusedDialsTest {
     assertEquals(List.of(), downs);
   }
 
+  /** Here the nodes keep each other's lists of links, so a lost node at once has a route. */
+  private void startIncompleteMesh() {
+    start(node -> {});
+    swarm.add("far");
+    swarm.cut("far", TWO);
+    swarm.configure("far", builder -> builder.discovery("epmd", Map.of("hosts", "base")));
+    swarm.start("far");
+    swarm.advance(ofSeconds(60));
+  }
+
+  @Test
+  void aKilledNeighborIsDownAsSoonAsTheRelaysHaveLostItToo() {
+    startIncompleteMesh();
+    swarm.kill(ONE);
+    swarm.advance(ofMillis(500));
+    assertEquals(2, downs.size());
+  }
+
+  @Test
+  void aNeighborThatBeginsToRejectStaysUpWhileARelayHasIt() {
+    startIncompleteMesh();
+    swarm.world().reject(ONE, TWO);
+    swarm.world().reset(ONE, TWO);
+    swarm.advance(ofSeconds(60));
+    assertEquals(List.of(), downs);
+  }
+
   @Test
   void aKilledNeighborIsDownAtOnce() {
     start(node -> {});

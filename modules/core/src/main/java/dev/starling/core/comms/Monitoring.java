@@ -17,6 +17,9 @@ public interface Monitoring {
   /** A relay has a link to a node that is not connected to this one. */
   default void reachableVia(Now now, Route route) {}
 
+  /** The last route to a node has ended. */
+  default void routeEnded(Now now, Route last) {}
+
   /** Returns the monitoring of a whole node. */
   static Monitoring of(NodeMonitor monitor, Connector connector) {
     return new Monitoring() {
@@ -28,6 +31,11 @@ public interface Monitoring {
       @Override
       public boolean isJoiningLargeSwarm() {
         return connector.isJoiningLargeSwarm();
+      }
+
+      @Override
+      public void routeEnded(Now now, Route last) {
+        monitor.indirect().handleRouteEnded(now, last.node(), last.via(), last.sinceNanos());
       }
 
       @Override

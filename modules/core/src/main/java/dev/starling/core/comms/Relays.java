@@ -356,7 +356,13 @@ final class Relays {
     }
     grownNeighbors = Math.min(grownNeighbors, neighbors);
     long digest = routes.digest().digest();
+    List<Route> before = List.copyOf(routes.all().values());
     boolean changed = routes.refresh(now.nanos(), links);
+    for (Route route : before) {
+      if (routes.to(route.node()) == null) {
+        monitoring.routeEnded(now, route);
+      }
+    }
     outdated = routes.hasUnannouncedLinks();
     if (changed) {
       // Round-trip times and routes only matter to neighbors that have other links. A member

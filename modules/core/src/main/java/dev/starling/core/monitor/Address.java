@@ -33,6 +33,11 @@ final class Address {
     phase = phase == Phase.REACHED ? Phase.IN_DOUBT : phase;
   }
 
+  /** What others have said was outdated, so this node has heard it last after all. */
+  void endDoubt() {
+    phase = phase == Phase.IN_DOUBT ? Phase.REACHED : phase;
+  }
+
   void distrust() {
     phase = Phase.WRONG;
     refusal = null;

@@ -94,6 +94,28 @@ public final class IndirectHealth {
     }
   }
 
+  /**
+   * No relay reports a node any more. When a process dies, the others' lists of links give a route
+   * to it for a moment. That is no reason to doubt a refusal, whether it came before or follows.
+   *
+   * @param sinceNanos since when there had been a route
+   */
+  public void handleRouteEnded(Now now, String node, String lastRelay, long sinceNanos) {
+    MonitoredNode member = members.get(node);
+    if (member == null
+        || member.isConnected()
+        || member.hasPath()
+        || now.nanos() - sinceNanos >= deadlines.suspectAfterNanos
+        || !monitor.members().hasAnsweredRecently(now, lastRelay)) {
+      return;
+    }
+    member.address.endDoubt();
+    DownReason refusal = member.address.refusal();
+    if (refusal != null) {
+      monitor.declareDown(now, member, refusal);
+    }
+  }
+
   /** Returns whether a member that is down was reported for so long that it must be alive. */
   private boolean mayReturn(Now now, MonitoredNode member, long reportedSinceNanos) {
     // The slow pace of a leaf does not delay the lists of its bases.

@@ -116,7 +116,9 @@ public final class HealthChecker implements Observer {
     boolean isKnown =
         other != null && self.core().monitor().members().hasProcess(node, other.creation());
     peers.get(node).visible = visible;
-    peers.get(node).expectedSinceNanos = visible && isKnown ? self.awakeNanos() : Long.MAX_VALUE;
+    // A known process that says nothing is listed after one ping interval, and not one second.
+    long dueNanos = self.awakeNanos() + Math.max(0, intervalNanos - SECOND_NANOS);
+    peers.get(node).expectedSinceNanos = visible && isKnown ? dueNanos : Long.MAX_VALUE;
     NodeStatus status = peers.get(node).status;
     if (status == null || status == NodeStatus.DOWN) {
       recordSignOfLife(node);
