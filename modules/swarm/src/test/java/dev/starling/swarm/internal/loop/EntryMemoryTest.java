@@ -47,8 +47,8 @@ class EntryMemoryTest {
   /** The sizes in {@code docs/reference/limits.md}. */
   @Test
   void entriesTakeAsMuchMemoryAsDocumented() {
-    check(250, 460, i -> mapKey(i), i -> entry(Value.of(i)));
-    check(350, 780, i -> mapKey(i), i -> entry(Value.from(new Price("EUR", i))));
+    check(210, 460, i -> mapKey(i), i -> entry(Value.of(i)));
+    check(320, 780, i -> mapKey(i), i -> entry(Value.from(new Price("EUR", i))));
     check(450, 600, i -> mapKey(i), i -> new SharedEntry(Value.of(i), 1_000_000).toStored());
     check(
         500,
