@@ -4,25 +4,29 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Quorum;
 import dev.starling.core.lock.Claim;
 import dev.starling.core.message.LockMessage;
 import dev.starling.swarm.Lease;
+import dev.starling.swarm.TaskTerm;
 import dev.starling.testkit.world.CoreInput;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The node {@code b} holds many locks, and {@code a} commands. */
+/** The node {@code b} holds or awaits many locks or shards, and {@code a} commands. */
 class LockRenewalsTest {
   private final VirtualSwarm swarm = new VirtualSwarm(1, true, Quorum.majorityOf(3));
   private final List<Lease> leases = new ArrayList<>();
+  private final List<TaskTerm> terms = new ArrayList<>();
   private final VirtualLink link;
 
   LockRenewalsTest() {
@@ -155,5 +159,108 @@ class LockRenewalsTest {
     assertTrue(limited.isCurrent());
     bytesWhileAllLast(ofSeconds(2));
     assertFalse(limited.isCurrent());
+  }
+
+  private CompletableFuture<Lease> waitFor(String node, String name, int seconds) {
+    CompletableFuture<Lease> lease = swarm.node(node).lock(name).acquireAsync(ofSeconds(seconds));
+    swarm.advance(ofMillis(20));
+    return lease;
+  }
+
+  private long bytesOfWaitingFor(int count) {
+    while (leases.size() < count) {
+      String name = "device-" + leases.size();
+      leases.add(acquire("c", name));
+      assertFalse(waitFor("b", name, 600).isDone());
+    }
+    swarm.advance(ofSeconds(10));
+    return bytesWhileAllLast(ofSeconds(30));
+  }
+
+  @Test
+  void waitingForTenTimesTheLocksCostsTheSameBytes() {
+    long few = bytesOfWaitingFor(20);
+    long many = bytesOfWaitingFor(200);
+    assertTrue(many <= 1.2 * few, many + " bytes instead of " + few);
+  }
+
+  @Test
+  void waitersKeepTheirOrderAndLearnOfTheNextHolder() {
+    Lease first = acquire("a", "job");
+    CompletableFuture<Lease> second = waitFor("b", "job", 600);
+    swarm.advance(ofSeconds(30));
+    CompletableFuture<Lease> third = waitFor("c", "job", 40);
+    swarm.advance(ofSeconds(30));
+    var unused = first.closeAsync();
+    assertTrue(swarm.advanceUntil(second::isDone, ofMillis(100)));
+    String why = assertThrows(CompletionException.class, () -> await(third)).toString();
+    assertTrue(why.contains("is held by b"), why);
+  }
+
+  @Test
+  void aWaiterThatMissesItsTurnGetsTheLockWithTheNextRound() {
+    Lease first = acquire("c", "job");
+    CompletableFuture<Lease> second = waitFor("b", "job", 600);
+    swarm.advance(ofSeconds(30));
+    loseTurns();
+    var unused = first.closeAsync();
+    assertTrue(swarm.advanceUntil(second::isDone, ofMillis(2_600)));
+    assertTrue(second.join().isCurrent());
+  }
+
+  private void loseTurns() {
+    swarm
+        .world()
+        .requireProcess("a")
+        .lose(
+            (to, message) ->
+                message instanceof LockMessage.Answer answer
+                    && answer.result() == LockMessage.Result.TURN);
+  }
+
+  private void join(int firstGroup, int endGroup, String... nodes) {
+    for (String node : nodes) {
+      for (int i = firstGroup; i < endGroup; i++) {
+        swarm.node(node).shards("group-" + i, 3).whileOwner((shard, term) -> terms.add(term));
+      }
+    }
+    swarm.advance(ofSeconds(5));
+  }
+
+  private List<TaskTerm> currentTerms() {
+    return terms.stream().filter(TaskTerm::isCurrent).toList();
+  }
+
+  @Test
+  void tenTimesTheGroupsOfShardsCostTheSameBytes() {
+    join(0, 5, "a", "b", "c");
+    long few = bytesWhileAllLast(ofSeconds(30));
+    join(5, 50, "a", "b", "c");
+    List<TaskTerm> before = currentTerms();
+    long many = bytesWhileAllLast(ofSeconds(30));
+    assertEquals(150, before.size());
+    assertEquals(before, currentTerms());
+    assertTrue(many <= 1.2 * few, many + " bytes instead of " + few);
+  }
+
+  @Test
+  void theNextCommanderContinuesTheLeasesOfAllGroups() {
+    join(0, 20, "a", "b", "c");
+    swarm.advance(ofSeconds(30));
+    List<TaskTerm> others =
+        currentTerms().stream().filter(term -> !term.token().node().equals("a")).toList();
+    swarm.kill("a");
+    swarm.advance(ofSeconds(10));
+    assertEquals(40, others.size());
+    assertTrue(others.stream().allMatch(TaskTerm::isCurrent));
+    assertEquals(60, currentTerms().size());
+  }
+
+  @Test
+  void shardsMoveAlthoughTheirOwnerMissesItsTurn() {
+    join(0, 2, "b");
+    loseTurns();
+    join(0, 1, "c");
+    assertEquals(1, swarm.node("c").shards("group-0", 3).owned().size());
   }
 }

@@ -119,6 +119,8 @@ public final class Claim {
   /** Who has the lock, according to the last answer; null if none has said that it is taken. */
   private @Nullable String taken;
 
+  private boolean settled;
+
   private @Nullable Token token;
 
   /** When the lease ends, or the attempts to release it; null before the grant. */
@@ -238,7 +240,7 @@ public final class Claim {
   }
 
   /** Returns whether this process has written since the holder began. */
-  boolean hasWritten(VersionVector own) {
+  boolean hasNodeWritten(VersionVector own) {
     return !isAwaited() && !own.equals(began);
   }
 
@@ -262,6 +264,7 @@ public final class Claim {
   }
 
   Request nextRequest(Now now, long term, long leaseMillis) {
+    settled = false;
     // Each repetition prolongs the lease in the table, of which this node could make no use.
     if (exchange.isDeafTo(term) && phase == Phase.ASKING) {
       phase = Phase.DEAF;
@@ -286,6 +289,18 @@ public final class Claim {
   void handleTaken(String byWhom) {
     taken = byWhom;
     exchange.waitUntil(waitNanos);
+  }
+
+  /**
+   * Returns whether it waits and only has to keep its place: its last request is answered, and has
+   * found the same holder as the one before.
+   */
+  boolean isSettled() {
+    return settled && phase == Phase.ASKING;
+  }
+
+  void setSettled(boolean settled) {
+    this.settled = settled;
   }
 
   /** A commander has granted, renewed or extended the lease. */
@@ -441,7 +456,7 @@ public final class Claim {
     return tenure != null && (tenure.isUsed() || Objects.requireNonNull(holder).mayHaveRead());
   }
 
-  /** Unlike {@link #hasWritten}, leaves out the writes of other threads. */
+  /** Unlike {@link #hasNodeWritten}, leaves out the writes of other threads. */
   boolean hasHolderWritten() {
     return hasGuardedWrites() || (holder != null && holder.hasWritten());
   }

@@ -15,16 +15,13 @@ import dev.starling.core.message.LockMessage.Result;
 import dev.starling.core.overlay.store.Tenure;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
-import dev.starling.crdt.VersionVector;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +58,7 @@ public final class LockClient {
   private final Map<Long, Claim> claims = new LinkedHashMap<>();
   private final Agenda agenda = new Agenda();
   private final Renewals renewals;
+  private final Releases releases;
 
   private final Lobby lobby = new Lobby();
 
@@ -70,9 +68,6 @@ public final class LockClient {
   /** The locks whose data this node has not got in time, and still lacks. */
   private final Set<String> lagging = new HashSet<>();
 
-  /** What the releases of this node have passed on, for each slot of {@link ReleasedWrites}. */
-  private final Map<Integer, VersionVector> passed = new HashMap<>();
-
   private boolean leaving;
 
   LockClient(CommanderLink link, GrantData data, LockProblems problems, LongSupplier ids) {
@@ -81,7 +76,9 @@ public final class LockClient {
     this.link = link;
     this.mandate = link.mandate;
     this.ids = ids;
-    this.renewals = new Renewals(link, claims.values(), ids);
+    this.renewals = new Renewals(link, claims, ids);
+    this.releases =
+        new Releases(mandate, data, problems, claim -> claims.containsKey(claim.id), this::sendNow);
   }
 
   /**
@@ -178,7 +175,7 @@ public final class LockClient {
     claims.remove(claim.id);
     agenda.remove(claim);
     claim.handleRemoved();
-    tellOutcome(now, claim, false);
+    releases.tellOutcome(now, claim, false);
     leaveLobby(now, claim);
   }
 
@@ -199,8 +196,7 @@ public final class LockClient {
     claim.becomeExtending(now, minMillis, maxMillis);
     addCaller(now, claim, caller);
     // Also if the new maximum is so short that the lease has ended already.
-    send(now, claim);
-    advance(now, claim);
+    sendNow(now, claim);
   }
 
   /**
@@ -223,73 +219,17 @@ public final class LockClient {
     }
     if (claim.isGranted() || claim.isAwaited()) {
       claim.exchange.answer(null);
-      giveBack(now, claim, used ? Action.RELEASE : Action.WITHDRAW);
+      releases.begin(now, claim, used ? Action.RELEASE : Action.WITHDRAW, leaseMillis());
+      leaveLobby(now, claim);
     } else if (!claim.owesOutcome()) {
       claim.tellOutcome(false);
     }
     ask(now, claim, caller);
   }
 
-  /** Delays a release until what its holder may have seen is safe. */
-  private void giveBack(Now now, Claim claim, Action how) {
-    boolean wrote = claim.hasWritten(data.ownChanges());
-    boolean used = how == Action.RELEASE && claim.hasUsedData();
-    Deadline leaseEnd = claim.isCurrent(now) ? claim.end() : null;
-    claim.becomeReturning(now, how, leaseMillis());
-    leaveLobby(now, claim);
-    if (leaseEnd == null && claim.hasGuardedWrites()) {
-      problems.reportUnsafe(now, claim.what());
-    }
-    if (claim.tenure() == null || !(wrote || (used && leaseEnd != null))) {
-      // Writes that are not named make the next holder ask a majority.
-      claim.returnWith(wrote ? null : VersionVector.EMPTY);
-      claim.tellOutcome(!wrote && !used);
-    } else {
-      // Unless its release is stored, a crash would leave the lock taken until its maximum.
-      boolean detains = wrote || claim.terms().maxMillis() > 0;
-      VersionVector seen = used ? data.seen() : data.ownChanges();
-      claim.becomeSecuring(
-          now, leaseEnd, used ? data.vector() : VersionVector.EMPTY, mandate.leaseNanos(), detains);
-      VersionVector before = passed.getOrDefault(slotOf(claim), VersionVector.EMPTY);
-      secure(now, claim, new Bequest(seen, before.join(claim.inherited())));
-    }
-  }
-
-  private void secure(Now now, Claim claim, Bequest bequest) {
-    Handovers.Secured goOn =
-        (then, secured) -> {
-          if (secured == null || claim.untilUnsafeNanos(then) == 0) {
-            tellOutcome(then, claim, false);
-          }
-          claim.returnWith(bequest.toName(secured));
-          send(then, claim);
-          advance(then, claim);
-        };
-    VersionVector news = bequest.news();
-    BooleanSupplier waits = () -> claim.is(Phase.SECURING) && claims.containsKey(claim.id);
-    if (!data.secure(now, news, claim.tenure(), waits, goOn)) {
-      claim.returnWith(bequest.toName(news));
-    }
-  }
-
-  private static int slotOf(Claim claim) {
-    return ReleasedWrites.slot(claim.terms().name());
-  }
-
-  /** The commander has the release. */
-  private void notePassed(Claim claim) {
-    if (!claim.passed().isEmpty()) {
-      passed.put(slotOf(claim), claim.passed());
-    }
-  }
-
-  private void tellOutcome(Now now, Claim claim, boolean safe) {
-    if (claim.owesOutcome()) {
-      claim.tellOutcome(safe);
-      if (claim.isSpoiled() || (!safe && claim.hasHolderWritten())) {
-        problems.reportUnsafe(now, claim.what());
-      }
-    }
+  private void sendNow(Now now, Claim claim) {
+    send(now, claim);
+    advance(now, claim);
   }
 
   private void ask(Now now, Claim claim, Claim.Caller caller) {
@@ -310,11 +250,12 @@ public final class LockClient {
     if (answer.result() == Result.TURN) {
       claim.exchange.resetUnanswered();
       if (claim.action() == Action.WAIT) {
+        claim.setSettled(false);
         claim.exchange.sendAt(now.nanos());
       }
     } else if (answer.number() == claim.exchange.number()
         || isForced(claim, answer)
-        || isReleased(claim, answer)) {
+        || Releases.isReleased(claim, answer)) {
       claim.exchange.resetUnanswered();
       handleResult(now, claim, answer);
     } else {
@@ -348,18 +289,18 @@ public final class LockClient {
     if (claim.is(Phase.DEAF)) {
       claim.becomeAsking(now);
     } else if (answer.result() == Result.FREED) {
-      handleFreed(now, claim, answer);
+      releases.handleFreed(now, claim, answer);
     } else if (claim.is(Phase.YIELDING)) {
       claim.becomeBehind();
     } else if (claim.is(Phase.SECURING) && answer.result() == Result.DONE) {
       claim.prolongSecuring(
           now, answer.validMillis(), data.stampsOf(now, claim.exchange.sent(), answer));
     } else if (claim.is(Phase.CONFIRMING)) {
-      tellOutcome(now, claim, answer.result() == Result.DONE);
+      releases.tellOutcome(now, claim, answer.result() == Result.DONE);
       claim.exchange.sendAt(now.nanos());
     } else if (!claim.isGranted() && !claim.is(Phase.ASKING)) {
       remove(now, claim);
-      notePassed(claim);
+      releases.notePassed(claim);
       claim.exchange.answer(answer);
     } else if (answer.result() == Result.DONE && answer.locks().entries().size() == 1) {
       handleHeld(now, claim, answer);
@@ -374,22 +315,6 @@ public final class LockClient {
     return answer.result() == Result.GONE
         && answer.number() == 0
         && (claim.isGranted() || claim.is(Phase.SECURING));
-  }
-
-  /**
-   * Only the first request of a release finds the lease, so its answer counts also if it is late.
-   */
-  private static boolean isReleased(Claim claim, Answer answer) {
-    return answer.result() == Result.FREED && claim.isReturning() && claim.owesOutcome();
-  }
-
-  private void handleFreed(Now now, Claim claim, Answer answer) {
-    if (claim.isReturning() || claim.is(Phase.FREED)) {
-      tellOutcome(now, claim, true);
-      notePassed(claim);
-      claim.becomeFreed();
-      claim.exchange.answerEarly(answer);
-    }
   }
 
   private void handleHeld(Now now, Claim claim, Answer answer) {
@@ -466,6 +391,7 @@ public final class LockClient {
       remove(now, claim);
       claim.exchange.fail(new LockException(Reason.TAKEN, taken));
     } else {
+      claim.setSettled(taken.equals(claim.taken()));
       claim.handleTaken(taken);
       claim.exchange.sendAt(now.nanos() + mandate.leaseNanos() / 2);
     }
@@ -599,7 +525,7 @@ public final class LockClient {
   /** Ends a claim whose time is over. Returns whether it has. */
   private boolean expire(Now now, Claim claim) {
     if (claim.untilUnsafeNanos(now) == 0) {
-      tellOutcome(now, claim, false);
+      releases.tellOutcome(now, claim, false);
     }
     if (!claim.hasRunOut(now) || !claims.containsKey(claim.id)) {
       return false;

@@ -303,7 +303,12 @@ public final class LockManager implements Protocol, LockKeeper {
     }
   }
 
-  private void handleStore(Now now, String from, LockChanges changes) {
+  private void handleStore(Now now, String from, LockMessage.Store store) {
+    LockMessage.Prolonged prolonged = store.prolonged();
+    LockChanges changes =
+        prolonged == null
+            ? store.locks()
+            : store.locks().with(table(now).entriesOf(now, prolonged));
     long ownTerm = server == null ? 0 : server.replication.term;
     if (changes.term() > ownTerm && table(now).accepts(changes)) {
       server = null;
@@ -314,15 +319,15 @@ public final class LockManager implements Protocol, LockKeeper {
           version -> stored.put(from, new LockMessage.Stored(changes.term(), version)));
       if (changes.whole()) {
         for (Transfers.Early early : transfers.takeEarly()) {
-          if (early.changes().isAfter(changes.term(), changes.version())) {
-            handleStore(now, early.from(), early.changes());
+          if (early.store().locks().isAfter(changes.term(), changes.version())) {
+            handleStore(now, early.from(), early.store());
           }
         }
       }
     } else if (table.term() > changes.term()) {
       send(from, new LockMessage.Stored(table.term(), 0));
     } else if (!changes.whole() && changes.isAfter(table.term(), table.version())) {
-      transfers.keep(from, changes);
+      transfers.keep(from, store);
     }
   }
 
@@ -372,6 +377,7 @@ public final class LockManager implements Protocol, LockKeeper {
     public void handle(LockMessage.Renewed renewed) {
       clients(now).link().handleAnswer(from, renewed.stamps());
       client(now).handleRenewed(now, renewed);
+      shards(now).handleRenewed(now, renewed);
     }
 
     @Override
@@ -396,7 +402,7 @@ public final class LockManager implements Protocol, LockKeeper {
 
     @Override
     public void handle(LockMessage.Store store) {
-      handleStore(now, from, store.locks());
+      handleStore(now, from, store);
     }
 
     @Override

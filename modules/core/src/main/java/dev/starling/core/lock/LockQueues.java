@@ -1,6 +1,8 @@
 package dev.starling.core.lock;
 
+import dev.starling.core.api.Token;
 import dev.starling.core.port.Now;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +19,7 @@ final class LockQueues {
 
   /** The place of one waiter, which ends unless the waiter asks again. */
   static final class Place {
+    final String name;
     final String node;
     final long claim;
     long endNanos;
@@ -24,13 +27,18 @@ final class LockQueues {
     /** Whether it was told since its last request that the lock is free. */
     boolean called;
 
-    Place(String node, long claim) {
+    /** The lease that its last request has found; null if there was none. */
+    @Nullable Token behind;
+
+    Place(String name, String node, long claim) {
+      this.name = name;
       this.node = node;
       this.claim = claim;
     }
   }
 
   private final Map<String, Map<Long, Place>> queues = new TreeMap<>();
+  private final Map<Long, Place> byClaim = new HashMap<>();
   private int places;
 
   /** The locks that were refused to a request that does not wait, since their last grant. */
@@ -57,17 +65,19 @@ final class LockQueues {
   }
 
   /** Adds a waiter, or prolongs its place. Returns false if there is no room. */
-  boolean keep(String name, String node, long claim, long endNanos) {
+  boolean keep(String name, String node, long claim, @Nullable Token behind, long endNanos) {
     Place place = queues.getOrDefault(name, Map.of()).get(claim);
     if (place == null) {
       if (places >= MAX_PLACES || isCrowded(name)) {
         return false;
       }
       places++;
-      place = new Place(node, claim);
+      place = new Place(name, node, claim);
+      byClaim.put(claim, place);
       queues.computeIfAbsent(name, first -> new LinkedHashMap<>()).put(claim, place);
     }
     place.endNanos = endNanos;
+    place.behind = behind;
     place.called = false;
     return true;
   }
@@ -76,6 +86,7 @@ final class LockQueues {
     Map<Long, Place> queue = queues.get(name);
     if (queue != null && queue.remove(claim) != null) {
       places--;
+      byClaim.remove(claim);
       if (queue.isEmpty()) {
         queues.remove(name);
       }
@@ -90,6 +101,10 @@ final class LockQueues {
         }
       }
     }
+  }
+
+  @Nullable Place ofClaim(long claim) {
+    return byClaim.get(claim);
   }
 
   @Nullable Place first(String name) {

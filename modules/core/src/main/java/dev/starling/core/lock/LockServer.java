@@ -84,7 +84,7 @@ final class LockServer {
     this.releasesEarly = releasesEarly;
     this.send = send;
     this.shards = new ShardServer(table, stamps, replication.term, this::write, send::accept);
-    this.renewals = new RenewalServer(table, stamps);
+    this.renewals = new RenewalServer(table, stamps, queues, shards, replication);
     this.rewrittenNanos = now.nanos();
     expiry.setWithin(now, 0);
   }
@@ -228,8 +228,9 @@ final class LockServer {
       }
       long placeNanos = request.leaseMillis() * NANOS_PER_MILLI / LockClient.LEASES;
       expiry.setWithin(now, placeNanos);
+      Token behind = entry == null ? null : entry.token();
       // Beyond the places of one name, a waiter gets none, and asks again.
-      return queues.keep(request.name(), from, request.claim(), now.nanos() + placeNanos)
+      return queues.keep(request.name(), from, request.claim(), behind, now.nanos() + placeNanos)
               || queues.isCrowded(request.name())
           ? Result.TAKEN
           : Result.FULL;

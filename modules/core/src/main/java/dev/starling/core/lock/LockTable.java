@@ -2,14 +2,17 @@ package dev.starling.core.lock;
 
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
+import dev.starling.core.message.LockMessage.Prolonged;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -159,6 +162,24 @@ final class LockTable {
         .toList();
   }
 
+  /** Returns the entries of a node in all groups of shards. */
+  List<LockEntry> participantsOn(Now now, String node) {
+    return slots.headMap(BEFORE_LOCKS).values().stream()
+        .filter(slot -> slot.entry().token().node().equals(node))
+        .map(slot -> slot.at(clock(now)))
+        .toList();
+  }
+
+  /** Returns the entries that a renewal changes. They are the same in all copies of a version. */
+  List<LockEntry> entriesOf(Now now, Prolonged prolonged) {
+    Set<Long> except = new HashSet<>();
+    prolonged.except().forEach(except::add);
+    return participantsOn(now, prolonged.node()).stream()
+        .filter(entry -> !except.contains(entry.claim()))
+        .map(entry -> entry.withTimes(prolonged.holdMillis(), 0))
+        .toList();
+  }
+
   /** Returns an entry with the times that are left; null if the table has none. */
   @Nullable LockEntry get(Now now, String key) {
     Slot slot = slots.get(key);
@@ -191,6 +212,11 @@ final class LockTable {
 
   static long withoutMargin(long millis) {
     return millis * 10 / 11;
+  }
+
+  /** Returns the shortest lease of which its holder may count on that time. */
+  static long withMargin(long validMillis) {
+    return (validMillis * 11 + 9) / 10;
   }
 
   LockChanges whole(Now now) {

@@ -1,8 +1,10 @@
 package dev.starling.core.lock;
 
 import dev.starling.core.message.LockEntry;
+import dev.starling.core.message.LockMessage.Prolonged;
 import dev.starling.core.message.LockMessage.Renew;
 import dev.starling.core.message.LockMessage.Renewed;
+import dev.starling.core.message.LockMessage.Subject;
 import dev.starling.core.message.LongList;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
@@ -13,41 +15,116 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Answers the {@link Renewals} of all holders in one term. It remembers the last round of each, but
- * checks every lease against the table again.
+ * Answers the {@link Rounds} of all nodes in one term. It remembers the last rounds of each, but
+ * checks every claim against the table or the queues again.
  */
 final class RenewalServer {
+  private record Sender(String node, Subject subject) {}
+
   private record Round(long id, Set<Long> claims) {}
+
+  /** The claims that a round has renewed, and those of them that have news. */
+  private record Verdict(Set<Long> renewed, List<Long> changed) {
+    Verdict() {
+      this(new HashSet<>(), new ArrayList<>());
+    }
+
+    void add(long claim, boolean hasNews) {
+      renewed.add(claim);
+      if (hasNews) {
+        changed.add(claim);
+      }
+    }
+  }
 
   private final LockTable table;
   private final LeaseStamps stamps;
-  private final Map<String, Round> rounds = new HashMap<>();
+  private final LockQueues queues;
+  private final ShardServer shards;
+  private final Replication replication;
+  private final Map<Sender, Round> rounds = new HashMap<>();
 
-  RenewalServer(LockTable table, LeaseStamps stamps) {
+  RenewalServer(
+      LockTable table,
+      LeaseStamps stamps,
+      LockQueues queues,
+      ShardServer shards,
+      Replication replication) {
     this.table = table;
     this.stamps = stamps;
+    this.queues = queues;
+    this.shards = shards;
+    this.replication = replication;
   }
 
   Renewed decide(Now now, String from, Renew request) {
-    Round last = rounds.remove(from);
+    Sender sender = new Sender(from, request.subject());
+    Round last = rounds.remove(sender);
     Set<Long> claims = new HashSet<>();
     if (last != null && last.id() == request.since()) {
       claims = last.claims();
     } else if (request.since() != 0) {
-      return new Renewed(request.round(), null, LongList.EMPTY);
+      return new Renewed(request.round(), null, LongList.EMPTY, LongList.EMPTY);
     }
     request.removed().forEach(claims::remove);
     request.added().forEach(claims::add);
-    List<Long> refused = new ArrayList<>();
-    for (Long claim : claims) {
-      if (renew(now, from, claim) < request.validMillis()) {
-        refused.add(claim);
+    long leaseMillis = LockTable.withMargin(request.validMillis());
+    Verdict verdict =
+        switch (request.subject()) {
+          case LOCKS -> renewLocks(now, from, claims, request.validMillis());
+          case PLACES -> renewPlaces(now, from, claims, leaseMillis);
+          case SHARDS -> renewShards(now, from, claims, leaseMillis);
+        };
+    claims.removeAll(verdict.renewed());
+    rounds.put(sender, new Round(request.round(), verdict.renewed()));
+    return new Renewed(
+        request.round(),
+        stamps.next(now, request.validMillis()),
+        LongList.copyOf(claims),
+        LongList.copyOf(verdict.changed()));
+  }
+
+  private Verdict renewPlaces(Now now, String from, Set<Long> claims, long leaseMillis) {
+    Verdict verdict = new Verdict();
+    for (long claim : claims) {
+      LockQueues.Place place = queues.ofClaim(claim);
+      if (place != null && place.node.equals(from)) {
+        place.endNanos = now.nanos() + leaseMillis * LockTable.NANOS_PER_MILLI / LockClient.LEASES;
+        LockEntry entry = table.get(now, place.name);
+        verdict.add(
+            claim, entry == null || entry.holdMillis() == 0 || !entry.token().equals(place.behind));
       }
     }
-    refused.forEach(claims::remove);
-    rounds.put(from, new Round(request.round(), claims));
-    return new Renewed(
-        request.round(), stamps.next(now, request.validMillis()), LongList.copyOf(refused));
+    return verdict;
+  }
+
+  /** Moves no shard and shortens no lease, so a round that a request has overtaken does no harm. */
+  private Verdict renewShards(Now now, String from, Set<Long> claims, long leaseMillis) {
+    Verdict verdict = new Verdict();
+    List<Long> except = new ArrayList<>();
+    for (LockEntry entry : table.participantsOn(now, from)) {
+      if (claims.contains(entry.claim())
+          && entry.holdMillis() > 0
+          && entry.holdMillis() <= leaseMillis) {
+        verdict.add(entry.claim(), shards.hasNewsFor(now, entry));
+      } else {
+        except.add(entry.claim());
+      }
+    }
+    if (!verdict.renewed().isEmpty()) {
+      replication.prolong(now, new Prolonged(from, leaseMillis, LongList.copyOf(except)));
+    }
+    return verdict;
+  }
+
+  private Verdict renewLocks(Now now, String from, Set<Long> claims, long validMillis) {
+    Verdict verdict = new Verdict();
+    for (long claim : claims) {
+      if (renew(now, from, claim) >= validMillis) {
+        verdict.add(claim, false);
+      }
+    }
+    return verdict;
   }
 
   /** Returns for how many milliseconds the holder may count on the lease. */
@@ -61,6 +138,8 @@ final class RenewalServer {
   }
 
   void handleDisconnected(String node) {
-    rounds.remove(node);
+    for (Subject subject : Subject.values()) {
+      rounds.remove(new Sender(node, subject));
+    }
   }
 }

@@ -1,32 +1,25 @@
 package dev.starling.core.lock;
 
 import dev.starling.core.api.Commander;
-import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Renew;
 import dev.starling.core.message.LockMessage.Renewed;
-import dev.starling.core.message.LockMessage.Result;
-import dev.starling.core.message.LongList;
-import dev.starling.core.message.Stamps;
+import dev.starling.core.message.LockMessage.Subject;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews the locks that this node holds in common rounds. When one is due, all take part, and so
- * they are due together from then on.
+ * Renews the locks that this node holds in common {@link Rounds}, and likewise the places of its
+ * waiters. When one is due, all take part, and so they are due together from then on.
  *
- * <p>A round counts as a request of each of its claims, and its answer as an answer to each. It
- * ends no lease: a claim that the commander refuses asks on its own.
+ * <p>A round begins and ends no lease: a claim that the commander refuses asks on its own.
  */
 final class Renewals {
   /**
@@ -35,89 +28,57 @@ final class Renewals {
    */
   private static final int PARTS_OF_REST = 8;
 
-  /** A claim in a round, with the number of that request in its {@link Exchange}. */
-  private record Part(Claim claim, long number) {}
-
   private final CommanderLink link;
-  private final Collection<Claim> claims;
-  private final LongSupplier ids;
-
-  /** The claims that the last answer has refused. */
-  private final Set<Long> refused = new HashSet<>();
-
-  /** The last round; null if the commander may not know it. */
-  private @Nullable Renew last;
-
-  private Map<Long, Part> parts = new LinkedHashMap<>();
-  private long sentNanos;
-  private boolean answered;
+  private final Map<Long, Claim> claims;
+  private final Rounds locks;
+  private final Rounds places;
 
   /** Follows a live view of all claims of the node. */
-  Renewals(CommanderLink link, Collection<Claim> claims, LongSupplier ids) {
+  Renewals(CommanderLink link, Map<Long, Claim> claims, LongSupplier ids) {
     this.link = link;
     this.claims = claims;
-    this.ids = ids;
+    this.locks = new Rounds(Subject.LOCKS, link, ids);
+    this.places = new Rounds(Subject.PLACES, link, ids);
   }
 
-  /** The commander may lack the last round. */
+  /** The commander may lack the last rounds, and the places. */
   void forget() {
-    last = null;
+    locks.forget();
+    places.forget();
+    claims.values().forEach(claim -> claim.setSettled(false));
   }
 
   /** Renews a claim that is due. Returns false if it must send a request of its own. */
   boolean renew(Now now, Commander commander, Claim due, long leaseMillis) {
-    if (!takesPart(now, due) || !link.renewsTogether(commander)) {
+    Rounds rounds = due.isSettled() ? places : locks;
+    Predicate<Claim> takesPart =
+        due.isSettled() ? Claim::isSettled : claim -> isRenewable(now, claim);
+    long leaseNanos = link.mandate.leaseNanos();
+    if (!takesPart.test(due) || !rounds.mayBegin(now, commander, leaseNanos / 4, leaseNanos)) {
       return false;
     }
-    // A new round makes the answer to the last one worthless, and takes time for each lock.
-    long pauseNanos = link.mandate.leaseNanos() / (answered ? 4 : 1);
-    if (last == null || now.nanos() - sentNanos >= pauseNanos) {
-      begin(now, commander, LockTable.withoutMargin(leaseMillis));
-      return parts.containsKey(due.id);
+    Map<Long, Long> numbers = new LinkedHashMap<>();
+    for (Claim claim : claims.values()) {
+      if (takesPart.test(claim) && numbers.size() < Renew.MAX_CLAIMS) {
+        numbers.put(claim.id, claim.exchange.nextInRound(now, commander.token().term()));
+        claim.exchange.sendAt(now.nanos() + leaseNanos);
+        claim.setSettled(false);
+      }
     }
-    return false;
+    rounds.begin(now, commander, leaseMillis, numbers);
+    return numbers.containsKey(due.id);
   }
 
-  private boolean takesPart(Now now, Claim claim) {
+  private boolean isRenewable(Now now, Claim claim) {
     return claim.is(Claim.Phase.HELD)
         && !claim.hasRunOut(now)
-        && !refused.contains(claim.id)
+        && !locks.hasRefused(claim.id)
         && (claim.terms().maxMillis() == 0 || !needsOwnAnswer(now, claim));
   }
 
   private static boolean needsOwnAnswer(Now now, Claim claim) {
     return claim.exchange.awaitsOwnAnswer()
         || claim.exchange.sinceOwnNanos(now) >= claim.end().leftNanos(now) / PARTS_OF_REST;
-  }
-
-  private void begin(Now now, Commander commander, long validMillis) {
-    long term = commander.token().term();
-    long since = last != null && answered ? last.round() : 0;
-    Map<Long, Part> rest = since == 0 ? new HashMap<>() : parts;
-    List<Long> added = new ArrayList<>();
-    parts = new LinkedHashMap<>();
-    for (Claim claim : claims) {
-      if (takesPart(now, claim) && parts.size() < Renew.MAX_CLAIMS) {
-        parts.put(claim.id, new Part(claim, claim.exchange.nextInRound(now, term)));
-        claim.exchange.sendAt(now.nanos() + link.mandate.leaseNanos());
-        if (rest.remove(claim.id) == null) {
-          added.add(claim.id);
-        }
-      }
-    }
-    // It is random, so that an answer to an earlier process of this node does not fit, and not 0.
-    long round = ids.getAsLong() | 1;
-    last =
-        new Renew(
-            term,
-            round,
-            since,
-            validMillis,
-            LongList.copyOf(added),
-            LongList.copyOf(rest.keySet()));
-    sentNanos = now.nanos();
-    answered = false;
-    link.send(now, commander, last);
   }
 
   /**
@@ -128,35 +89,35 @@ final class Renewals {
    * @return the claims that have waited for this answer
    */
   List<Claim> handleAnswer(Now now, Renewed answer, BiConsumer<Claim, Answer> renewed) {
-    if (last == null || answered || answer.round() != last.round()) {
-      return List.of();
+    List<Claim> waiting = new ArrayList<>();
+    for (Rounds.Outcome outcome : locks.handleAnswer(answer)) {
+      Claim claim = accept(now, outcome, waiting);
+      Answer renewal = outcome.renewal();
+      if (claim != null && renewal != null) {
+        renewed.accept(claim, renewal);
+      }
     }
-    answered = true;
-    long validMillis = last.validMillis();
-    Stamps stamps = answer.stamps();
-    if (stamps == null) {
-      forget();
-    }
-    List<Claim> waiting =
-        parts.values().stream()
-            .filter(part -> part.number() == part.claim().exchange.number())
-            .map(Part::claim)
-            .toList();
-    refused.clear();
-    answer.refused().forEach(refused::add);
-    refused.forEach(parts::remove);
-    for (Claim claim : waiting) {
-      claim.exchange.resetUnanswered();
-      if (stamps == null || refused.contains(claim.id)) {
-        claim.exchange.sendAt(now.nanos());
-      } else {
-        renewed.accept(
-            claim,
-            new Answer(
-                    claim.id, claim.exchange.number(), Result.DONE, validMillis, LockChanges.NONE)
-                .with(stamps, false));
+    for (Rounds.Outcome outcome : places.handleAnswer(answer)) {
+      Claim claim = accept(now, outcome, waiting);
+      if (claim != null && claim.is(Claim.Phase.ASKING) && !outcome.mustAsk()) {
+        claim.setSettled(true);
+        claim.exchange.sendAt(now.nanos() + link.mandate.leaseNanos() / 2);
       }
     }
     return waiting;
+  }
+
+  /** Returns the claim and adds it to the list, unless it has ended or asked again since. */
+  private @Nullable Claim accept(Now now, Rounds.Outcome outcome, List<Claim> waiting) {
+    Claim claim = claims.get(outcome.claim());
+    if (claim == null || claim.exchange.number() != outcome.number()) {
+      return null;
+    }
+    waiting.add(claim);
+    claim.exchange.resetUnanswered();
+    if (outcome.mustAsk()) {
+      claim.exchange.sendAt(now.nanos());
+    }
+    return claim;
   }
 }

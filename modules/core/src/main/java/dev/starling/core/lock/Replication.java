@@ -3,6 +3,8 @@ package dev.starling.core.lock;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.LockMessage;
+import dev.starling.core.message.LockMessage.Prolonged;
+import dev.starling.core.message.LockMessage.Store;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.topology.Mandate;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the table of one term on a majority of the voters, or in the lease store.
@@ -47,7 +50,7 @@ final class Replication {
     boolean spare;
 
     /** The changes that count as sent, and still wait here. */
-    final List<LockChanges> late = new ArrayList<>();
+    final List<Store> late = new ArrayList<>();
   }
 
   final long term;
@@ -231,7 +234,17 @@ final class Replication {
     write(now, List.of());
   }
 
+  /** Writes a version that renews the leases of a node in its groups of shards. */
+  void prolong(Now now, Prolonged prolonged) {
+    writeFreed(now);
+    spread(now, table.next(now, table.entriesOf(now, prolonged)), prolonged);
+  }
+
   private void spread(Now now, LockChanges changes) {
+    spread(now, changes, null);
+  }
+
+  private void spread(Now now, LockChanges changes, @Nullable Prolonged prolonged) {
     table.apply(now, changes);
     if (mandate.hasStore()) {
       mandate.handleLocksChanged(now);
@@ -242,24 +255,23 @@ final class Replication {
           if (changes.whole() || copy.sent == changes.version() - 1) {
             // Earlier releases read no clock, so only the whole table restates their times.
             boolean restates = !changes.whole() && changes.entries().isEmpty() && !changes.large();
-            send(
-                now,
-                node,
-                copy,
-                restates && transfers.isEarlier(node) ? table.whole(now) : changes);
+            LockChanges version =
+                restates && transfers.isEarlier(node) ? table.whole(now) : changes;
+            send(now, node, copy, transfers.shortest(node, version, prolonged));
           }
         });
     own.sent = changes.version();
     journal.store(now, changes, version -> stored(own, version));
   }
 
-  private void send(Now now, String node, Copy copy, LockChanges changes) {
+  private void send(Now now, String node, Copy copy, Store store) {
+    LockChanges changes = store.locks();
     if (changes.large() && transfers.isEarlier(node)) {
       return;
     }
     copy.moved |= copy.stored == copy.sent;
     copy.sent = changes.version();
-    copy.late.add(changes);
+    copy.late.add(store);
     if (copy.spare && !changes.whole() && !changes.isBulky()) {
       lateDue.setWithin(now, SHARE_NANOS);
     } else {
@@ -268,7 +280,7 @@ final class Replication {
   }
 
   private void sendLate(Now now, String node, Copy copy) {
-    copy.late.forEach(changes -> transfers.send(now, node, 0, changes));
+    copy.late.forEach(store -> transfers.send(now, node, store));
     copy.late.clear();
   }
 
@@ -320,7 +332,7 @@ final class Replication {
       if (!recovered && (first || (again && !copy.fetched))) {
         effects.send(node, new LockMessage.Fetch(term, table.term(), table.version()));
       } else if (recovered && (first || (again && needsTable(now, node, copy)))) {
-        send(now, node, copy, table.whole(now));
+        send(now, node, copy, new Store(table.whole(now)));
       }
     }
     if (retry && own.stored < own.sent) {

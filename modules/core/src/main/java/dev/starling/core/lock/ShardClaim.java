@@ -56,6 +56,12 @@ public final class ShardClaim {
   /** The shards that this request has named. */
   ShardSet named;
 
+  /** The state of this node that it has named. */
+  String namedState = "";
+
+  /** Whether its answer has left this node exactly the shards that it has named. */
+  boolean unchanged;
+
   /** When that request was sent; null once it is answered. */
   @Nullable Now sent;
 
@@ -120,9 +126,7 @@ public final class ShardClaim {
    */
   boolean hold(Now now, ShardSet shards, Token token, Deadline until, Allowance allowed) {
     stopAllBut(new HashSet<>(shards.list()));
-    end = until;
-    stamps = allowed;
-    tenures.values().forEach(tenure -> tenure.refresh(now));
+    renew(now, until, allowed);
     for (int shard : shards.list()) {
       if (!stopping.containsKey(shard)
           && !securing.containsKey(shard)
@@ -132,6 +136,32 @@ public final class ShardClaim {
     }
     publish();
     return awaitsData(token);
+  }
+
+  /** Returns whether it has nothing to tell or to ask, apart from the renewal of its lease. */
+  boolean isSettled() {
+    return unchanged
+        && sent == null
+        && !urgent
+        && end != null
+        && leaveEnd == null
+        && !failing
+        && !behind
+        && owned.size() == named.size();
+  }
+
+  /** A round has renewed the lease. One that has run out meanwhile stays over. */
+  void prolong(Now now, Deadline until, Allowance allowed) {
+    if (end != null && leaveEnd == null) {
+      renew(now, until, allowed);
+      publish();
+    }
+  }
+
+  private void renew(Now now, Deadline until, Allowance allowed) {
+    end = until;
+    stamps = allowed;
+    tenures.values().forEach(tenure -> tenure.refresh(now));
   }
 
   boolean isArriving() {

@@ -7,12 +7,15 @@ import dev.starling.core.api.Token;
 import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
+import dev.starling.core.message.LockMessage.Renewed;
 import dev.starling.core.message.LockMessage.Request;
 import dev.starling.core.message.LockMessage.Result;
+import dev.starling.core.message.LockMessage.Subject;
 import dev.starling.core.message.ShardSet;
 import dev.starling.core.overlay.store.Tenure;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Unfinished;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Renews this node's lease in each group of shards. A request names the shards that this node still
- * has, and the answer those that it may own.
+ * has, and the answer those that it may own. The groups in which nothing moves share {@link
+ * Rounds}.
  *
  * <p><b>Invariant: while a task may run, the table has its shard for this node.</b> The commander
  * takes a shard away only if a request lacks it, or the lease has ended. Only the answer to the
@@ -49,6 +53,7 @@ public final class ShardClient {
   private final LongSupplier ids;
   private final Map<Long, ShardClaim> claims = new LinkedHashMap<>();
   private final Alarm alarm = new Alarm();
+  private final Rounds rounds;
   private boolean leaving;
 
   ShardClient(CommanderLink link, GrantData data, LockProblems problems, LongSupplier ids) {
@@ -56,6 +61,7 @@ public final class ShardClient {
     this.problems = problems;
     this.link = link;
     this.ids = ids;
+    this.rounds = new Rounds(Subject.SHARDS, link, ids);
   }
 
   /**
@@ -143,6 +149,27 @@ public final class ShardClient {
     advance(now, claim);
   }
 
+  void handleRenewed(Now now, Renewed answer) {
+    List<ShardClaim> answered = new ArrayList<>();
+    for (Rounds.Outcome outcome : rounds.handleAnswer(answer)) {
+      ShardClaim claim = claims.get(outcome.claim());
+      Now sent = claim == null ? null : claim.sent;
+      if (claim != null && sent != null && claim.number == outcome.number()) {
+        claim.expire(now);
+        claim.sent = null;
+        claim.urgent |= outcome.mustAsk();
+        Answer renewal = outcome.renewal();
+        if (renewal != null) {
+          claim.prolong(
+              now, Deadline.after(sent, renewal.validMillis()), data.stampsOf(now, sent, renewal));
+          report(now, claim, null);
+        }
+        answered.add(claim);
+      }
+    }
+    answered.forEach(claim -> advance(now, claim));
+  }
+
   /** Returns the cause of the end of a lease that has just run out. */
   public String whyLost(Now now) {
     String pause = link.ownPause(now, link.mandate.leaseNanos());
@@ -175,6 +202,7 @@ public final class ShardClient {
               .formatted(claim.count, entry.token().node(), shards.count()));
     } else {
       Deadline end = Deadline.after(sent, answer.validMillis());
+      claim.unchanged = shards.equals(claim.named);
       // What this node has let go since the request must not return with its answer.
       shards = shards.minus(claim.named.minus(claim.held()));
       Token token = entry.token();
@@ -216,6 +244,9 @@ public final class ShardClient {
    * @param changed whether the commander may lack the last requests
    */
   void update(Now now, boolean changed) {
+    if (changed) {
+      rounds.forget();
+    }
     if (alarm.take(now) || (changed && !claims.isEmpty())) {
       for (ShardClaim claim : List.copyOf(claims.values())) {
         if (changed) {
@@ -262,17 +293,45 @@ public final class ShardClient {
         report(now, claim, link.whyUnanswered(now));
       }
       ask(now, commander, claim, claim.number + 1, Action.PING, null);
-    } else if (commander != null) {
+    } else if (commander != null && !renewTogether(now, commander, claim)) {
       noteIfBehind(now, claim);
       ShardSet held = claim.held();
       boolean leaves = claim.leaveEnd != null;
       claim.number += 2;
       claim.named = held;
+      claim.namedState = state(claim);
+      claim.unchanged = false;
       claim.sent = now;
       claim.urgent = false;
       claim.finished = leaves && held.size() == 0;
       ask(now, commander, claim, claim.number, leaves ? Action.LEAVE : Action.SHARE, held);
     }
+  }
+
+  /** Returns false if the claim that is due must send a request of its own. */
+  private boolean renewTogether(Now now, Commander commander, ShardClaim due) {
+    long leaseMillis = leaseMillis();
+    if (!takesPart(now, due)
+        || !rounds.mayBegin(now, commander, 0, leaseMillis * NANOS_PER_MILLI)) {
+      return false;
+    }
+    Map<Long, Long> numbers = new LinkedHashMap<>();
+    for (ShardClaim claim : claims.values()) {
+      if (takesPart(now, claim)) {
+        claim.number += 2;
+        claim.sent = now;
+        claim.sendNanos = due.sendNanos;
+        numbers.put(claim.id, claim.number);
+      }
+    }
+    rounds.begin(now, commander, leaseMillis, numbers);
+    return true;
+  }
+
+  private boolean takesPart(Now now, ShardClaim claim) {
+    return claim.isSettled()
+        && claim.namedState.equals(state(claim))
+        && leaseMillis(now, claim) == leaseMillis();
   }
 
   /**
@@ -305,17 +364,32 @@ public final class ShardClient {
       Action action,
       @Nullable ShardSet held) {
     long term = commander.token().term();
-    String state =
-        claim.failing || claim.behind
-            ? LockEntry.FAILING
-            : link.mandate.isSlow() ? LockEntry.SLOW : "";
-    // The request replaces the lease in the table even if its answer is lost, so it must cover it.
-    long reliedMillis = (claim.reliedNanos(now) + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI;
-    long leaseMillis = Math.max(leaseMillis(), (reliedMillis * 11 + 9) / 10);
     link.send(
         now,
         commander,
-        new Request(term, claim.id, number, action, claim.name, state, leaseMillis, 0, 0, held));
+        new Request(
+            term,
+            claim.id,
+            number,
+            action,
+            claim.name,
+            state(claim),
+            leaseMillis(now, claim),
+            0,
+            0,
+            held));
+  }
+
+  private String state(ShardClaim claim) {
+    return claim.failing || claim.behind
+        ? LockEntry.FAILING
+        : link.mandate.isSlow() ? LockEntry.SLOW : "";
+  }
+
+  /** A request replaces the lease in the table even if its answer is lost, so it must cover it. */
+  private long leaseMillis(Now now, ShardClaim claim) {
+    long reliedMillis = (claim.reliedNanos(now) + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI;
+    return Math.max(leaseMillis(), LockTable.withMargin(reliedMillis));
   }
 
   private long leaseMillis() {

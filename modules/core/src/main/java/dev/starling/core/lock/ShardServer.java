@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -174,18 +175,32 @@ final class ShardServer {
     return free;
   }
 
-  /** Tells participants that can get shards, or have too many, to ask before their renewal. */
-  private void call(Now now, String name, Predicate<LockEntry> whom) {
+  /** Returns whether a request of this participant would do more than renew its lease. */
+  boolean hasNewsFor(Now now, LockEntry participant) {
+    return !isPresent(participant)
+        || unbalanced(now, participant.name())
+            .anyMatch(entry -> entry.claim() == participant.claim());
+  }
+
+  /** Returns the participants that can get shards, or have too many. */
+  private Stream<LockEntry> unbalanced(Now now, String name) {
     List<LockEntry> group = table.participants(now, name);
     Map<Long, Integer> quotas = quotas(group);
     boolean anyFree = !group.isEmpty() && free(group).size() > 0;
-    for (LockEntry entry : group) {
-      int size = shards(entry).size();
-      int quota = quotas.getOrDefault(entry.claim(), size);
-      if ((size > quota || (size < quota && anyFree)) && whom.test(entry)) {
-        send.accept(
-            entry.token().node(), new Answer(entry.claim(), 0, Result.TURN, 0, LockChanges.NONE));
-      }
+    return group.stream()
+        .filter(
+            entry -> {
+              int size = shards(entry).size();
+              int quota = quotas.getOrDefault(entry.claim(), size);
+              return size > quota || (size < quota && anyFree);
+            });
+  }
+
+  /** Tells such participants to ask before their renewal. */
+  private void call(Now now, String name, Predicate<LockEntry> whom) {
+    for (LockEntry entry : unbalanced(now, name).filter(whom).toList()) {
+      send.accept(
+          entry.token().node(), new Answer(entry.claim(), 0, Result.TURN, 0, LockChanges.NONE));
     }
   }
 

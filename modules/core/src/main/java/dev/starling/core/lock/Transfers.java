@@ -4,6 +4,7 @@ import dev.starling.core.message.Feature;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.LockMessage;
+import dev.starling.core.message.LockMessage.Prolonged;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.ProtocolEffects;
@@ -32,9 +33,13 @@ final class Transfers {
   private static final int CHANGE_BYTES = 100;
 
   /** A change that has overtaken its table. */
-  record Early(String from, LockChanges changes) {
+  record Early(String from, LockMessage.Store store) {
     private long bytes() {
-      return CHANGE_BYTES + changes.bytes();
+      Prolonged prolonged = store.prolonged();
+      return CHANGE_BYTES
+          + (prolonged == null
+              ? store.locks().bytes()
+              : prolonged.node().length() + (long) Long.BYTES * prolonged.except().size());
     }
   }
 
@@ -88,6 +93,21 @@ final class Transfers {
   /** Returns whether a connected member lacks {@link Feature#LARGE_TABLES}. */
   boolean isEarlier(String node) {
     return !peers.supports(node, Feature.LARGE_TABLES);
+  }
+
+  /** Leaves out the entries of a version if the node can derive them. */
+  LockMessage.Store shortest(String node, LockChanges locks, @Nullable Prolonged prolonged) {
+    return prolonged != null && peers.supports(node, Feature.RENEWALS)
+        ? new LockMessage.Store(locks.with(List.of()), prolonged)
+        : new LockMessage.Store(locks);
+  }
+
+  void send(Now now, String node, LockMessage.Store store) {
+    if (store.prolonged() == null) {
+      send(now, node, 0, store.locks());
+    } else {
+      effects.send(node, store);
+    }
   }
 
   /**
@@ -152,8 +172,8 @@ final class Transfers {
   }
 
   /** Keeps a change until the next whole table has arrived. The oldest ones make room. */
-  void keep(String from, LockChanges changes) {
-    Early change = new Early(from, changes);
+  void keep(String from, LockMessage.Store store) {
+    Early change = new Early(from, store);
     early.add(change);
     earlyBytes += change.bytes();
     while (earlyBytes > MAX_EARLY_BYTES) {

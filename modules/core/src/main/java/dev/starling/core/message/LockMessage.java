@@ -277,15 +277,31 @@ public sealed interface LockMessage extends Message {
     }
   }
 
+  /** What a {@link Renew} prolongs. Each subject has its own sequence of rounds. */
+  enum Subject {
+    /** The leases of locks. */
+    LOCKS,
+    /** The places of waiters in the queues of locks. */
+    PLACES,
+    /** The leases in groups of shards. */
+    SHARDS
+  }
+
   /**
-   * A member renews a set of its locks, which it describes by the difference to its last round.
+   * A member renews a set of its claims, which it describes by the difference to its last round.
    *
    * @param round names this request; not 0
    * @param since the round whose renewed claims are meant again; 0 for none
    * @param validMillis how long the sender will count on each lease
    */
   record Renew(
-      long term, long round, long since, long validMillis, LongList added, LongList removed)
+      long term,
+      Subject subject,
+      long round,
+      long since,
+      long validMillis,
+      LongList added,
+      LongList removed)
       implements LockMessage {
     public static final int MAX_CLAIMS = 4_096;
 
@@ -318,8 +334,10 @@ public sealed interface LockMessage extends Message {
    *
    * @param stamps null if it has renewed nothing, because it does not know the earlier round
    * @param refused the claims that have ended, or do not last as long as was asked
+   * @param changed the claims that are renewed, but for which a request of their own has news
    */
-  record Renewed(long round, @Nullable Stamps stamps, LongList refused) implements LockMessage {
+  record Renewed(long round, @Nullable Stamps stamps, LongList refused, LongList changed)
+      implements LockMessage {
     @Override
     public Feature feature() {
       return Feature.RENEWALS;
@@ -328,6 +346,7 @@ public sealed interface LockMessage extends Message {
     @Override
     public void check(MessageCheck check) {
       check.range("the number of refused claims", refused.size(), 0, Renew.MAX_CLAIMS);
+      check.range("the number of changed claims", changed.size(), 0, Renew.MAX_CLAIMS);
       if (stamps != null) {
         check.stamp("ceiling", stamps.ceiling());
         check.range("floor", stamps.floor(), 0, stamps.ceiling());
@@ -374,10 +393,43 @@ public sealed interface LockMessage extends Message {
     }
   }
 
-  /** The commander has changed the table. */
-  record Store(LockChanges locks) implements LockMessage {
+  /**
+   * The entries of a node in all groups of shards last for this time from now on.
+   *
+   * @param except the claims whose entries stay as they are
+   */
+  record Prolonged(String node, long holdMillis, LongList except) {}
+
+  /**
+   * The commander has changed the table.
+   *
+   * @param prolonged stands for the entries of the change, which the receiver finds in the version
+   *     before it; null if the change lists them
+   */
+  record Store(LockChanges locks, @Nullable Prolonged prolonged) implements LockMessage {
+    public Store {
+      if (prolonged != null && (locks.whole() || !locks.entries().isEmpty())) {
+        throw new IllegalArgumentException("only a change without entries can prolong shards");
+      }
+    }
+
+    /** Creates a message that lists its entries. */
+    public Store(LockChanges locks) {
+      this(locks, null);
+    }
+
+    @Override
+    public Feature feature() {
+      return prolonged == null ? Feature.LOCKS : Feature.RENEWALS;
+    }
+
     @Override
     public void check(MessageCheck check) {
+      if (prolonged != null) {
+        check.range("hold", prolonged.holdMillis(), 1, LockEntry.MAX_MILLIS);
+        check.range(
+            "the number of excepted claims", prolonged.except().size(), 0, Renew.MAX_CLAIMS);
+      }
       locks.check(check);
     }
 

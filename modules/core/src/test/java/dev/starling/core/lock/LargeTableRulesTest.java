@@ -168,7 +168,7 @@ class LargeTableRulesTest {
     int parts = (int) (part.maxBytes() / part.bytes()) + 1;
     for (long i = 0; i < parts; i++) {
       assertNull(transfers.handlePart("a", new Part(0, i * LARGE, (long) parts * LARGE, part)));
-      transfers.keep("a", part);
+      transfers.keep("a", new Store(part));
     }
     assertTrue(transfers.takeEarly().size() < parts);
   }

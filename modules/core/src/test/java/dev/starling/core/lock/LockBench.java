@@ -167,7 +167,7 @@ final class LockBench implements ProtocolEffects {
     public boolean supports(String node, Feature feature) {
       return switch (feature) {
         case EARLY_RELEASE -> early.contains(node);
-        case LARGE_TABLES -> !earlier.contains(node);
+        case LARGE_TABLES, RENEWALS -> !earlier.contains(node);
         default -> true;
       };
     }

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.wire;
 
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockMessage;
+import dev.starling.core.message.LongList;
 import dev.starling.core.message.NamedWrites;
 import dev.starling.core.message.ShardSet;
 import dev.starling.core.message.Stamps;
@@ -34,12 +35,18 @@ final class LockCodec {
                 out.put("round", renewed.round());
                 putStamps(out, renewed.stamps());
                 out.put("refused", ViewCodec.pack(renewed.refused()));
+                if (renewed.changed().size() > 0) {
+                  out.put("changed", ViewCodec.pack(renewed.changed()));
+                }
               },
               in ->
                   new LockMessage.Renewed(
                       in.integer("round"),
                       stamps(in),
-                      ViewCodec.unpack("refused", in.get("refused")))),
+                      ViewCodec.unpack("refused", in.get("refused")),
+                      in.get("changed") == null
+                          ? LongList.EMPTY
+                          : ViewCodec.unpack("changed", in.get("changed")))),
           MessageType.of(
               LockMessage.Fetch.class,
               "lock_fetch",
@@ -60,10 +67,7 @@ final class LockCodec {
               },
               in -> new LockMessage.Copy(in.integer(TERM), locks(in))),
           MessageType.of(
-              LockMessage.Store.class,
-              "lock_store",
-              (store, out) -> put(out, store.locks()),
-              in -> new LockMessage.Store(locks(in))),
+              LockMessage.Store.class, "lock_store", LockCodec::encodeStore, LockCodec::store),
           MessageType.of(
               LockMessage.Stored.class,
               "lock_stored",
@@ -157,6 +161,7 @@ final class LockCodec {
 
   private static void encodeRenew(LockMessage.Renew renew, FieldWriter out) {
     out.put(TERM, renew.term());
+    out.put("subject", renew.subject());
     out.put("round", renew.round());
     out.put("since", renew.since());
     out.put("valid", renew.validMillis());
@@ -167,11 +172,31 @@ final class LockCodec {
   private static LockMessage.Renew renew(FieldReader in) throws FieldException {
     return new LockMessage.Renew(
         in.integer(TERM),
+        TopologyCodec.constant(LockMessage.Subject.class, "subject", in.get("subject")),
         in.integer("round"),
         in.integer("since"),
         in.integer("valid"),
         ViewCodec.unpack("added", in.get("added")),
         ViewCodec.unpack("removed", in.get("removed")));
+  }
+
+  private static void encodeStore(LockMessage.Store store, FieldWriter out) {
+    put(out, store.locks());
+    LockMessage.Prolonged prolonged = store.prolonged();
+    if (prolonged != null) {
+      out.put("node", prolonged.node());
+      out.put("hold", prolonged.holdMillis());
+      out.put("except", ViewCodec.pack(prolonged.except()));
+    }
+  }
+
+  private static LockMessage.Store store(FieldReader in) throws FieldException {
+    return new LockMessage.Store(
+        locks(in),
+        in.get("node") == null
+            ? null
+            : new LockMessage.Prolonged(
+                in.text("node"), in.integer("hold"), ViewCodec.unpack("except", in.get("except"))));
   }
 
   private static void putStamps(FieldWriter out, @Nullable Stamps stamps) {

@@ -34,9 +34,10 @@ class LockCodecTest {
             "lock_answer",
             new LockMessage.Answer(5, 1, LockMessage.Result.DONE, 13_636, CHANGE),
             "lock_renew",
-            new LockMessage.Renew(7, 9, 3, 13_636, LongList.wrap(5), LongList.EMPTY),
+            new LockMessage.Renew(
+                7, LockMessage.Subject.LOCKS, 9, 3, 13_636, LongList.wrap(5), LongList.EMPTY),
             "lock_renewed",
-            new LockMessage.Renewed(9, new Stamps(10, 20), LongList.wrap(5)),
+            new LockMessage.Renewed(9, new Stamps(10, 20), LongList.wrap(5), LongList.EMPTY),
             "lock_fetch",
             new LockMessage.Fetch(7),
             "lock_copy",
@@ -53,7 +54,12 @@ class LockCodecTest {
   @Test
   void numbersOfLargeTablesTravelAndAreChecked() {
     for (LockMessage message :
-        List.of(new LockMessage.Fetch(7, 6, 5), new LockMessage.Store(CHANGE.at(1L << 60)))) {
+        List.of(
+            new LockMessage.Fetch(7, 6, 5),
+            new LockMessage.Renewed(9, null, LongList.EMPTY, LongList.wrap(5)),
+            new LockMessage.Store(
+                CHANGE.with(List.of()), new LockMessage.Prolonged("a@h", 8_500, LongList.wrap(5))),
+            new LockMessage.Store(CHANGE.at(1L << 60)))) {
       assertEquals(
           new MessageCodec.Known(message), MessageCodec.decode(MessageCodec.encode(message)));
     }

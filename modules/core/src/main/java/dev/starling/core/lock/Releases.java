@@ -1,0 +1,124 @@
+package dev.starling.core.lock;
+
+import dev.starling.core.lock.Claim.Phase;
+import dev.starling.core.message.LockMessage.Action;
+import dev.starling.core.message.LockMessage.Answer;
+import dev.starling.core.message.LockMessage.Result;
+import dev.starling.core.port.Now;
+import dev.starling.core.topology.Mandate;
+import dev.starling.crdt.VersionVector;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Passes on the shared data of the locks that this node gives back, and tells their holders whether
+ * that has succeeded.
+ */
+final class Releases {
+  private final Mandate mandate;
+  private final GrantData data;
+  private final LockProblems problems;
+  private final Predicate<Claim> followed;
+  private final BiConsumer<Now, Claim> send;
+
+  /** What the releases of this node have passed on, for each slot of {@link ReleasedWrites}. */
+  private final Map<Integer, VersionVector> passed = new HashMap<>();
+
+  /**
+   * Creates the releases of a node.
+   *
+   * @param followed whether the node still has a claim
+   * @param send sends a release that had to wait
+   */
+  Releases(
+      Mandate mandate,
+      GrantData data,
+      LockProblems problems,
+      Predicate<Claim> followed,
+      BiConsumer<Now, Claim> send) {
+    this.mandate = mandate;
+    this.data = data;
+    this.problems = problems;
+    this.followed = followed;
+    this.send = send;
+  }
+
+  /** Delays a release until what its holder may have seen is safe. */
+  void begin(Now now, Claim claim, Action how, long leaseMillis) {
+    boolean wrote = claim.hasNodeWritten(data.ownChanges());
+    boolean used = how == Action.RELEASE && claim.hasUsedData();
+    Deadline leaseEnd = claim.isCurrent(now) ? claim.end() : null;
+    claim.becomeReturning(now, how, leaseMillis);
+    if (leaseEnd == null && claim.hasGuardedWrites()) {
+      problems.reportUnsafe(now, claim.what());
+    }
+    if (claim.tenure() == null || !(wrote || (used && leaseEnd != null))) {
+      // Writes that are not named make the next holder ask a majority.
+      claim.returnWith(wrote ? null : VersionVector.EMPTY);
+      claim.tellOutcome(!wrote && !used);
+    } else {
+      // Unless its release is stored, a crash would leave the lock taken until its maximum.
+      boolean detains = wrote || claim.terms().maxMillis() > 0;
+      VersionVector seen = used ? data.seen() : data.ownChanges();
+      claim.becomeSecuring(
+          now, leaseEnd, used ? data.vector() : VersionVector.EMPTY, mandate.leaseNanos(), detains);
+      VersionVector before = passed.getOrDefault(slotOf(claim), VersionVector.EMPTY);
+      secure(now, claim, new Bequest(seen, before.join(claim.inherited())));
+    }
+  }
+
+  private void secure(Now now, Claim claim, Bequest bequest) {
+    Handovers.Secured goOn =
+        (then, secured) -> {
+          if (secured == null || claim.untilUnsafeNanos(then) == 0) {
+            tellOutcome(then, claim, false);
+          }
+          claim.returnWith(bequest.toName(secured));
+          send.accept(then, claim);
+        };
+    VersionVector news = bequest.news();
+    BooleanSupplier waits = () -> claim.is(Phase.SECURING) && followed.test(claim);
+    if (!data.secure(now, news, claim.tenure(), waits, goOn)) {
+      claim.returnWith(bequest.toName(news));
+    }
+  }
+
+  private static int slotOf(Claim claim) {
+    return ReleasedWrites.slot(claim.terms().name());
+  }
+
+  /** The commander has the release. */
+  void notePassed(Claim claim) {
+    if (!claim.passed().isEmpty()) {
+      passed.put(slotOf(claim), claim.passed());
+    }
+  }
+
+  void tellOutcome(Now now, Claim claim, boolean safe) {
+    if (claim.owesOutcome()) {
+      claim.tellOutcome(safe);
+      if (claim.isSpoiled() || (!safe && claim.hasHolderWritten())) {
+        problems.reportUnsafe(now, claim.what());
+      }
+    }
+  }
+
+  /**
+   * Only the first request of a release finds the lease, so its answer counts also if it is late.
+   */
+  static boolean isReleased(Claim claim, Answer answer) {
+    return answer.result() == Result.FREED && claim.isReturning() && claim.owesOutcome();
+  }
+
+  void handleFreed(Now now, Claim claim, Answer answer) {
+    if (claim.isReturning() || claim.is(Phase.FREED)) {
+      tellOutcome(now, claim, true);
+      notePassed(claim);
+      claim.becomeFreed();
+      claim.exchange.answerEarly(answer);
+    }
+  }
+}
