@@ -2,6 +2,7 @@ package dev.starling.app;
 
 import dev.starling.app.cli.Cli;
 import dev.starling.app.cli.log.LastingLogManager;
+import dev.starling.app.demo.NodeWithParent;
 import dev.starling.erldist.connection.NettyDefaults;
 import java.io.PrintWriter;
 import java.util.Locale;
@@ -18,6 +19,9 @@ public final class Main {
     System.getProperties()
         .putIfAbsent("java.util.logging.manager", LastingLogManager.class.getName());
     NettyDefaults.apply();
+    if (Boolean.getBoolean(NodeWithParent.PROPERTY)) {
+      NodeWithParent.watch();
+    }
     PrintWriter out = StandardOutput.open();
     int exitCode = Cli.commandLine(System.getenv(), arguments).setOut(out).execute(arguments);
     System.exit(StandardOutput.exitCode(out, exitCode));

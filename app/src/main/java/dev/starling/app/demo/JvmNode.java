@@ -9,8 +9,6 @@ import dev.starling.server.json.PathId;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,11 +61,9 @@ final class JvmNode implements DemoNode {
 
   static JvmNode start(String name, int httpPort, DemoNetwork network, Consumer<String> output)
       throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    System.getProperty(FLAGS_PROPERTY, "").lines().forEach(command::add);
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of(NodeWithParent.class.getName(), "node", "--name", name));
+    List<String> command =
+        NodeWithParent.command(System.getProperty(FLAGS_PROPERTY, "").lines().toList());
+    command.addAll(List.of("node", "--name", name));
     command.addAll(List.of("--strategy", "gossip"));
     command.addAll(List.of("--gossip-port", Integer.toString(network.gossipPort())));
     command.addAll(List.of("--multicast-addr", DemoNetwork.GOSSIP_GROUP));

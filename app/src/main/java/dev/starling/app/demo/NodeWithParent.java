@@ -1,21 +1,46 @@
 package dev.starling.app.demo;
 
 import dev.starling.app.Main;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.jline.utils.Signals;
 
-/** Runs a command like {@link Main}, and exits cleanly when standard input is closed. */
+/** A command in a child process, which exits cleanly when its standard input is closed. */
 public final class NodeWithParent {
+  /** The system property that is true in such a process. */
+  public static final String PROPERTY = "starling.child";
+
   private NodeWithParent() {}
 
-  public static void main(String[] arguments) {
+  /**
+   * Returns how to start one with these JVM options. The caller appends the command's arguments.
+   */
+  public static List<String> command(List<String> options) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(options);
+    command.add("-D" + PROPERTY + "=true");
+    String classPath = System.getProperty("java.class.path");
+    // The manifest allows Netty's native code, but only with -jar. The option for that would not
+    // match the class archive.
+    boolean isJar =
+        classPath.endsWith("starling-app.jar") && !classPath.contains(File.pathSeparator);
+    command.addAll(
+        isJar ? List.of("-jar", classPath) : List.of("-cp", classPath, Main.class.getName()));
+    return command;
+  }
+
+  /** Ties this process to its parent. */
+  public static void watch() {
     // Ctrl-C reaches this process, too, but the demo queries it once more before it stops it.
     Signals.register("INT", () -> {});
     Thread watch = new Thread(NodeWithParent::exitWithParent, "parent");
     watch.setDaemon(true);
     watch.start();
-    Main.main(arguments);
   }
 
   private static void exitWithParent() {

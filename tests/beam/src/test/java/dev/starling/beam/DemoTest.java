@@ -1,12 +1,14 @@
 package dev.starling.beam;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +32,15 @@ class DemoTest {
       Set.of("jvm1@127.0.0.1", "jvm2@127.0.0.1", "jvm3@127.0.0.1");
 
   @TempDir private Path noTools;
+  @TempDir private Path logs;
+
+  /** JDK 24 and later warn of native code that was not allowed. */
+  @AfterEach
+  void noJvmHasWarned() throws IOException {
+    String errors = Files.readString(logs.resolve("err"));
+    System.err.print(errors);
+    assertFalse(errors.contains("WARNING: "), errors);
+  }
 
   @Test
   void threeProcessesFindEachOther() throws Exception {
@@ -117,8 +129,7 @@ class DemoTest {
 
   private Process start(String... options) throws IOException {
     ProcessBuilder builder =
-        new ProcessBuilder(JavaCommand.demo(options))
-            .redirectError(ProcessBuilder.Redirect.INHERIT);
+        new ProcessBuilder(JavaCommand.demo(options)).redirectError(logs.resolve("err").toFile());
     builder.environment().putAll(Map.of("PATH", noTools.toString(), "STARLING_STRATEGY", "none"));
     return builder.start();
   }

@@ -57,9 +57,12 @@ public final class JavaCommand {
 
   /** Returns the command of the demo, whose nodes use the same archive. */
   static List<String> demo(String... options) {
-    List<String> command =
-        with("-Dstarling.jvm.flags=" + String.join("\n", OPTIONS.subList(1, OPTIONS.size())));
-    command.addAll(List.of("dev.starling.app.Main", "demo"));
+    List<String> command = new ArrayList<>(OPTIONS);
+    command.add("-Dstarling.jvm.flags=" + String.join("\n", OPTIONS.subList(1, OPTIONS.size())));
+    command.addAll(
+        JAR.map(jar -> List.of("-jar", jar.toString()))
+            .orElse(List.of("-cp", CLASS_PATH, "dev.starling.app.Main")));
+    command.add("demo");
     command.addAll(List.of(options));
     return command;
   }
