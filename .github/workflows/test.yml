@@ -13,7 +13,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        java: ["17", "25"]
+        java: ["17", "21", "25"]
     runs-on: ubuntu-latest
     timeout-minutes: 45
     container:
@@ -32,6 +32,42 @@ jobs:
       - run: ./test
         env:
           LANG: C.UTF-8
+
+  # The releases of OTP and Elixir that are newer than Debian's.
+  beam:
+    strategy:
+      fail-fast: false
+      matrix:
+        otp: ["28", "29"]
+        elixir: ["1.19"]
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    container:
+      image: debian:12
+      options: --privileged --init
+    env:
+      LANG: C.UTF-8
+    steps:
+      - name: Install what a bare Debian lacks
+        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git iproute2 procps
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: "21"
+          cache: maven
+      - id: beam
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          environment-name: beam
+          create-args: -c conda-forge erlang=${{ matrix.otp }} elixir=${{ matrix.elixir }}
+          init-shell: none
+      - run: echo "${{ steps.beam.outputs.environment-path }}/bin" >>"$GITHUB_PATH"
+      - name: Check the releases, because ./test would install Debian's in place of missing ones
+        run: |
+          elixir --version | grep '^Erlang/OTP ${{ matrix.otp }} '
+          elixir --version | grep '^Elixir ${{ matrix.elixir }}'
+      - run: ./test beam
 
   # What a visitor tries first. The other tests need Linux.
   first-contact:
