@@ -6,6 +6,9 @@ import { age, alias, areReplicas, bytes, plural } from "./format.js";
 import { store } from "./store.js";
 import { nodeName, roleIcon } from "./symbols.js";
 
+/** Further problems are counted, and shown on request. */
+const SHOWN_PROBLEMS = 2;
+
 export function start() {
   store.on(["self", "nodes", "topology"], draw);
   store.on(["connection"], drawConnection);
@@ -64,13 +67,15 @@ function drawSince() {
 }
 
 function drawProblems(problems) {
-  const list = byId("problems");
-  list.hidden = problems.length === 0;
-  list.replaceChildren(
-    ...problems.map(({ since, subject, text }) =>
-      h("li", {}, h("b", {}, subject), ` ${text} (for ${age(store.now() - since)})`),
-    ),
+  const items = problems.map(({ since, subject, text }) =>
+    h("li", {}, h("b", {}, subject), ` ${text} (for ${age(store.now() - since)})`),
   );
+  const others = items.splice(SHOWN_PROBLEMS);
+  byId("problem-box").hidden = items.length === 0;
+  byId("problems").replaceChildren(...items);
+  byId("more-problems").hidden = others.length === 0;
+  setText(byId("more-problems-count"), plural(others.length, "more problem"));
+  byId("other-problems").replaceChildren(...others);
 }
 
 function drawQuorum(quorum) {
