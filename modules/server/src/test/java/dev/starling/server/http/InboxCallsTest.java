@@ -132,9 +132,6 @@ class InboxCallsTest {
     node.assertRefused(422, "waitMs", "POST messages?wait=8d", timed);
     node.assertRefused(422, "twice", "POST messages?lifetimeMs=6", timed);
     node.assertRefused(422, "from 1 to", "POST messages", timed.replace("5}", "0}"));
-    node.assertRefused(422, "no lifetime", "POST messages", timed.replace("high", "critical"));
-    node.assertRefused(422, "no lifetime", "POST messages?lifetime=1s", message("critical", 1));
-    node.assertRefused(422, "no lifetime", "POST topics/t?priority=critical&lifetime=1s", "1");
     node.assertRefused(422, "limit", "GET inbox?limit=1001", "");
     assertEquals("[]", node.get("inbox").toString());
   }

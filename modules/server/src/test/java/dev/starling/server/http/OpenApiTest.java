@@ -81,6 +81,16 @@ class OpenApiTest {
   }
 
   @Test
+  void namesTheDefaultAddressFirstAndThenItsOwn() throws Exception {
+    try (Api server = Api.started()) {
+      JsonNode servers =
+          Api.MAPPER.readTree(server.get("/api/v1/openapi.json").body()).path("servers");
+
+      assertEquals(List.of("http://127.0.0.1:4040", "/"), servers.findValuesAsString("url"));
+    }
+  }
+
+  @Test
   void describesAllEventsAndConstants() {
     HttpPageTest.EVENTS.forEach(
         event -> api.assertValid(schema("Event"), Json.text(EventJson.of(event))));

@@ -1,12 +1,12 @@
 package dev.starling.server.http.endpoint;
 
+import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.http.transport.Query;
 import dev.starling.swarm.Outbox;
-import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -28,29 +28,36 @@ final class MessageFields {
     return content;
   }
 
-  /** Returns the lifetime in the query; null if there is none. */
-  static @Nullable Duration lifetime(Exchange exchange) {
-    Long millis = new Query(exchange).whole(LIFETIME, 1, MAX_MILLIS);
-    return millis == null ? null : Duration.ofMillis(millis);
+  /** Same as {@link #lifetime(Exchange, Map)}, but a critical message gets a warning instead. */
+  static @Nullable Duration lifetime(
+      Exchange exchange, Map<Value, Value> fields, Priority priority) {
+    if (priority != Priority.CRITICAL) {
+      return lifetime(exchange, fields);
+    }
+    if (exchange.queryParam(LIFETIME) != null
+        || !fields.getOrDefault(Value.of(LIFETIME), Value.NULL).equals(Value.NULL)) {
+      exchange.warn(
+          "lifetimeMs is ignored, because a critical message is retried until --critical-deadline;"
+              + " for one that must expire, use the outbox or the priority high.");
+    }
+    return null;
   }
 
   /** Returns the lifetime in the fields or in the query; null if there is none. */
   static @Nullable Duration lifetime(Exchange exchange, Map<Value, Value> fields) {
-    Duration ofQuery = lifetime(exchange);
+    Long ofQuery = new Query(exchange).whole(LIFETIME, 1, MAX_MILLIS);
     Value given = fields.getOrDefault(Value.of(LIFETIME), Value.NULL);
     if (given.equals(Value.NULL)) {
-      return ofQuery;
+      return ofQuery == null ? null : Duration.ofMillis(ofQuery);
     }
-    if (!(given instanceof Value.Int millis)
-        || millis.value().signum() < 1
-        || millis.value().compareTo(BigInteger.valueOf(MAX_MILLIS)) > 0) {
+    Long millis = WriteRequests.whole(given, 1, MAX_MILLIS);
+    if (millis == null) {
       throw unusableLifetime();
     }
-    Duration lifetime = Duration.ofMillis(millis.value().longValue());
-    if (ofQuery != null && !ofQuery.equals(lifetime)) {
+    if (ofQuery != null && !ofQuery.equals(millis)) {
       throw Query.unusable(LIFETIME, "given twice, with different values");
     }
-    return lifetime;
+    return Duration.ofMillis(millis);
   }
 
   static ApiError unusableLifetime() {

@@ -66,7 +66,7 @@ record PublishEndpoint(NodeHandle node) implements Endpoint {
     Priority priority = query.choice("priority", Priority.HIGH);
     Duration wait = Duration.ofMillis(query.number("waitMs", MAX_WAIT_MILLIS, DEFAULT_WAIT_MILLIS));
     Value value = WriteRequests.value(exchange, READER);
-    Duration lifetime = MessageFields.lifetime(exchange);
+    Duration lifetime = MessageFields.lifetime(exchange, Map.of(), priority);
     Topic<Value> named = topic(node, exchange);
     Topic<Value> topic = lifetime == null ? named : named.withLifetime(lifetime);
     List<Outcome> outcomes = new ArrayList<>();

@@ -49,7 +49,7 @@ record SendEndpoint(NodeHandle node) implements Endpoint {
     String to = text(body, "to");
     Priority priority = priority(text(body, "priority"));
     Value content = MessageFields.body(body);
-    Duration lifetime = MessageFields.lifetime(exchange, body);
+    Duration lifetime = MessageFields.lifetime(exchange, body, priority);
     LongWait wait = LongWait.of(exchange);
     Comms comms = node.swarm().comms();
     Dispatch dispatch =

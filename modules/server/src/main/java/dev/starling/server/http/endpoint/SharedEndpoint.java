@@ -180,14 +180,15 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
 
   private static void count(Exchange exchange, Swarm swarm) {
     SharedCounter counter = counter(exchange, swarm);
-    if (!(WriteRequests.fields(exchange, "add").entries().get(ADD) instanceof Value.Int amount)
-        || amount.value().bitLength() >= Long.SIZE) {
+    Value given = WriteRequests.fields(exchange, "add").entries().get(ADD);
+    Long amount = WriteRequests.whole(given, Long.MIN_VALUE, Long.MAX_VALUE);
+    if (amount == null) {
       throw new ApiError(
           HttpStatus.UNPROCESSABLE_CONTENT,
-          "The body needs a 64-bit integer \"add\"; a negative one is subtracted.");
+          "The body needs a 64-bit integer \"add\"; a negative one is subtracted."
+              + " Write one of more than 15 digits without a point or an exponent.");
     }
-    WriteAck.of(exchange)
-        .write(counter, counter::withAck, it -> it.add(amount.value().longValue()));
+    WriteAck.of(exchange).write(counter, counter::withAck, it -> it.add(amount));
     exchange.json(counter.value());
   }
 

@@ -12,7 +12,6 @@ import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.VotersAdvice;
 import dev.starling.swarm.Topology;
-import java.math.BigInteger;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -69,13 +68,12 @@ record VotersEndpoint(
 
   private static void resize(Exchange exchange, Topology topology) {
     Value given = WriteRequests.fields(exchange, "voters").entries().get(Value.of("voters"));
-    if (!(given instanceof Value.Int number)
-        || number.value().signum() < 1
-        || number.value().compareTo(BigInteger.valueOf(Quorum.MAX_SEATS)) > 0) {
+    Long number = WriteRequests.whole(given, 1, Quorum.MAX_SEATS);
+    if (number == null) {
       throw new ApiError(
           HttpStatus.UNPROCESSABLE_CONTENT,
           "The body needs an integer \"voters\" from 1 to " + Quorum.MAX_SEATS + ".");
     }
-    TopologyChange.await(topology.setVoters(number.value().intValue()), HttpStatus.FORBIDDEN);
+    TopologyChange.await(topology.setVoters(number.intValue()), HttpStatus.FORBIDDEN);
   }
 }

@@ -41,6 +41,9 @@ final class WriteRequests {
 
   private static final int PIECE = 1 << 16;
 
+  /** From here on, parsing a floating-point number may have rounded it to another integer. */
+  private static final double FIRST_INEXACT = 0x1p53;
+
   private WriteRequests() {}
 
   /**
@@ -120,6 +123,24 @@ final class WriteRequests {
     }
     throw new ApiError(
         HttpStatus.UNPROCESSABLE_CONTENT, "The body needs a string \"%s\".".formatted(key));
+  }
+
+  /**
+   * Returns an integer from {@code min} to {@code max}; null for any other value. As in JSON
+   * Schema, {@code 3.0} and {@code 3e6} are integers, too.
+   */
+  static @Nullable Long whole(@Nullable Value given, long min, long max) {
+    long number;
+    if (given instanceof Value.Int integer && integer.value().bitLength() < Long.SIZE) {
+      number = integer.value().longValue();
+    } else if (given instanceof Value.Real real
+        && real.value() % 1 == 0
+        && Math.abs(real.value()) < FIRST_INEXACT) {
+      number = (long) real.value();
+    } else {
+      return null;
+    }
+    return number >= min && number <= max ? number : null;
   }
 
   private static byte[] bytes(Exchange exchange, int maxBytes) {
