@@ -1,6 +1,7 @@
 package dev.starling.app.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,8 +17,10 @@ import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.testkit.support.Await;
 import dev.starling.testkit.support.HttpProgram;
+import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +34,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -254,19 +261,18 @@ class BalancedBasesTest {
   void theDoctorNamesTheAddressThatFails() {
     open(node(BASES.get(0)).distPort(basePort).start());
 
-    String out =
-        Run.of(
-                "doctor",
-                "--name=" + TRUCK,
-                "--cookie=x",
-                "--leaf",
-                "--epmd=none",
-                "--strategy=none",
-                "--bases=127.0.0.2:" + basePort + ", 127.0.0.3:" + basePort)
-            .out();
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    StreamHandler console = new StreamHandler(log, new SimpleFormatter());
+    Logger.getLogger("").addHandler(console);
+
+    Run doctor = doctor("--bases=127.0.0.2:" + basePort + ", 127.0.0.3:" + basePort);
+    console.flush();
+    String out = doctor.out();
+    String rest = doctor.err() + log.toString(StandardCharsets.UTF_8);
 
     assertTrue(out.contains("WRONG  bases       127.0.0.3:" + basePort), out);
     assertTrue(out.contains("ok     found       " + BASES.get(0)), out);
+    assertFalse(rest.contains("127.0.0.3:"), rest);
   }
 
   @Test
@@ -274,13 +280,7 @@ class BalancedBasesTest {
     assertEquals(0, Run.of("certs", TRUCK, "--dir=" + folder).exitCode());
 
     String out =
-        Run.of(
-                "doctor",
-                "--name=" + TRUCK,
-                "--cookie=x",
-                "--leaf",
-                "--epmd=none",
-                "--strategy=none",
+        doctor(
                 "--bases=127.0.0.2:" + basePort,
                 "--tls-cert=" + folder.resolve(TRUCK + ".pem"),
                 "--tls-key=" + folder.resolve(TRUCK + "-key.pem"),
@@ -333,5 +333,12 @@ class BalancedBasesTest {
     String[] many =
         IntStream.rangeClosed(1, 33).mapToObj(port -> "a:" + port).toArray(String[]::new);
     assertThrows(IllegalArgumentException.class, () -> node(TRUCK).bases(many));
+  }
+
+  private static Run doctor(String... options) {
+    Stream<String> common =
+        Stream.of(
+            "doctor", "--name=" + TRUCK, "--cookie=x", "--leaf", "--epmd=none", "--strategy=none");
+    return Run.of(Stream.concat(common, Stream.of(options)).toArray(String[]::new));
   }
 }

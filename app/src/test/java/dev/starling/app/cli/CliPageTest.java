@@ -29,6 +29,9 @@ class CliPageTest {
 
       Every command takes `-h` or `--help`, and `-V` or `--version`. `[+NAME]` stands for a group of
       [shared options](#shared-options). For completion in bash and zsh, run `source <(./starling generate-completion)`.
+
+      In scripts, use `--json`, whose fields keep their names. Tables are for people: `nodes`, for example, has the columns
+      `COMMIT` and `TAGS` only if it knows any. The version is the second word that `--version` prints.
       """;
 
   /** The names of the mixins that the page prints under "Shared options". */

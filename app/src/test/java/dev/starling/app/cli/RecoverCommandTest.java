@@ -114,7 +114,7 @@ class RecoverCommandTest {
     }
 
     String shown = recover().out();
-    assertTrue(shown.contains("of bench") && shown.contains(": 1 messages, complete"), shown);
+    assertTrue(shown.contains("of bench") && shown.contains(": 1 message, complete"), shown);
     assertTrue(recover("--json").out().contains("\"hq@127.0.0.1\",\"value\":\"" + body + "\""));
     Run restored = recover("--restore", "--url", api.url().toString());
     assertEquals("restored 1 values; 0 were there already\n", restored.out());

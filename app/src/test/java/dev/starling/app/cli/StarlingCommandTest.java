@@ -3,6 +3,8 @@ package dev.starling.app.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.app.Version;
+import dev.starling.swarm.internal.host.Build;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,6 +29,17 @@ class StarlingCommandTest {
     assertTrue(lines.stream().allMatch(line -> line.length() < 80), help);
     assertTrue(help.contains("\nMessages:\n  send "), help);
     assertTrue(Run.of("map", "--help").out().contains("\nCommands:\n"));
+  }
+
+  /** Scripts cut this line. */
+  @Test
+  void theVersionLineIsFrozen() {
+    String commit = Build.OWN.commit() == null ? "" : " (commit " + Build.OWN.commit() + ")";
+    Run expected = new Run(0, "starling " + Version.current() + commit + "\n", "");
+
+    assertEquals(expected, Run.of("--version"));
+    assertEquals(expected, Run.of("nodes", "-V"));
+    assertEquals("1.2.3 (commit 0123abcd)", new Build("1.2.3", "0123abcd").describe());
   }
 
   @Test

@@ -92,7 +92,7 @@ class TopicCommandTest {
       assertEquals(
           new Run(
               0,
-              "no node subscribes\n",
+              "no subscriber is in reach\n",
               "starling topic pub: truck@h is absent; it gets the value if it returns before the deadline\n"),
           Run.of("topic", "pub", "t", "1", "--priority=critical", "--url=" + node.url()));
     }

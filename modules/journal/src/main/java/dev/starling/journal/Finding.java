@@ -40,8 +40,8 @@ public record Finding(
       case NOT_CLOSED ->
           file
               + " was not closed after its "
-              + records
-              + " records, at offset "
+              + counted(records)
+              + ", at offset "
               + offset
               + ": the process was killed, or the end of the file was lost";
       case TORN ->
@@ -51,8 +51,8 @@ public record Finding(
               + ": expected "
               + detail
               + "; read "
-              + records
-              + " records, cut off "
+              + counted(records)
+              + ", cut off "
               + bytes
               + " bytes"
               + aside;
@@ -63,13 +63,17 @@ public record Finding(
               + ": expected "
               + detail
               + "; used "
-              + records
-              + " records, not used "
+              + counted(records)
+              + ", not used "
               + bytes
               + " bytes"
               + aside;
       case REPAIRED ->
           file + ": one byte was wrong at offset " + offset + " and was corrected: " + detail;
     };
+  }
+
+  static String counted(long records) {
+    return records == 1 ? "1 record" : records + " records";
   }
 }

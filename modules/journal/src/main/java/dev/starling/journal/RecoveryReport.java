@@ -29,7 +29,7 @@ public record RecoveryReport(
 
   @Override
   public String toString() {
-    StringBuilder text = new StringBuilder(isNew ? "new" : records + " records");
+    StringBuilder text = new StringBuilder(isNew ? "new" : Finding.counted(records));
     if (!isNew && findings.isEmpty()) {
       text.append(", closed cleanly");
     }

@@ -278,7 +278,7 @@ class DirectoryStorageTest {
             directory);
     assertTrue(result.output().startsWith("READ_ONLY " + directory), result.output());
     OpenedJournal again = open(directory);
-    assertEquals("1 records, closed cleanly", again.report().toString());
+    assertEquals("1 record, closed cleanly", again.report().toString());
     again.journal().close();
     assertFalse(again.journal().isUsable());
   }

@@ -15,7 +15,11 @@ import dev.starling.swarm.Mesh;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.swarm.SwarmException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -37,6 +41,7 @@ import picocli.CommandLine.TypeConversionException;
       "Exits with 1 if something is wrong."
     })
 public final class DoctorCommand extends AppCommand {
+  private static final int MAX_WARNINGS = 100;
   private static final String OWN_CERTIFICATE =
       "; the doctor takes a name of its own, so as not to displace your node, and needs a"
           + " certificate for the whole host in --name: make one with \"starling certs HOST\", and"
@@ -58,7 +63,8 @@ public final class DoctorCommand extends AppCommand {
   @Mixin(name = "Discovery")
   private final DiscoveryOptions discovery = new DiscoveryOptions();
 
-  private boolean good = true;
+  private final Queue<String> warnings = new ArrayBlockingQueue<>(MAX_WARNINGS);
+  private final List<String> faults = new ArrayList<>();
 
   static final class FullName implements ITypeConverter<NodeName> {
     @Override
@@ -73,6 +79,7 @@ public final class DoctorCommand extends AppCommand {
 
   @Override
   public Integer call() throws InterruptedException {
+    Logging.divert(warnings::offer);
     try (Swarm swarm = builder().start()) {
       Doctor doctor = new Doctor(swarm, this::print);
       if (node == null) {
@@ -87,11 +94,23 @@ public final class DoctorCommand extends AppCommand {
     } catch (IllegalArgumentException e) {
       throw usageError(e);
     }
-    return good ? ExitCode.DONE : ExitCode.FAILED;
+    printOtherWarnings();
+    return faults.isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+  }
+
+  /** Prints what the doctor's node has warned of, unless a finding says the same. */
+  private void printOtherWarnings() {
+    warnings.stream()
+        .map(warning -> warning.replaceFirst("^doctor-\\S+: ", ""))
+        // The doctor checks voters and bases itself, and its own node needs no majority.
+        .filter(warning -> !warning.startsWith("majority: "))
+        .filter(warning -> faults.stream().noneMatch(warning::contains))
+        .distinct()
+        .forEach(warning -> err().println("note   " + Printable.of(warning)));
+    err().flush();
   }
 
   private SwarmBuilder builder() {
-    Logging.omitChanges();
     SwarmBuilder builder = Swarm.builder();
     identity.applyTo(builder);
     tls.applyTo(builder);
@@ -122,7 +141,9 @@ public final class DoctorCommand extends AppCommand {
   }
 
   private void print(CheckResult finding) {
-    good &= finding.good();
+    if (!finding.good()) {
+      faults.add(finding.text());
+    }
     String mark = finding.good() ? "@|green ok    |@" : "@|red WRONG |@";
     out()
         .println(

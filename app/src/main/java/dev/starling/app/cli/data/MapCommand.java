@@ -79,9 +79,7 @@ public final class MapCommand extends CommandGroup {
     @Parameters(paramLabel = "KEY", description = "Key, up to 188 bytes in UTF-8.")
     private String key = "";
 
-    @Parameters(
-        paramLabel = "JSON",
-        description = "Any JSON value, such as {\"cents\":5}; - reads it from standard input.")
+    @Parameters(paramLabel = "JSON", description = JsonArgument.ANY_VALUE)
     private String value = "";
 
     @Mixin private final TtlOption ttl = new TtlOption();

@@ -132,9 +132,7 @@ public final class OutboxCommand extends CommandGroup {
         description = "Full name of the receiver, which need not be running.")
     private String to = "";
 
-    @Parameters(
-        paramLabel = "JSON",
-        description = "Any JSON value; - reads it from standard input.")
+    @Parameters(paramLabel = "JSON", description = JsonArgument.ANY_VALUE)
     private String body = "";
 
     @Option(

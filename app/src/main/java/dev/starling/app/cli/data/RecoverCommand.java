@@ -10,6 +10,7 @@ import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.problem.Plural;
 import dev.starling.server.json.JsonValueWriter;
 import dev.starling.swarm.SetAside;
 import dev.starling.swarm.SwarmException;
@@ -169,7 +170,8 @@ public final class RecoverCommand extends AppCommand {
     }
     for (SetAside each : found) {
       long unsent = messages.stream().filter(it -> each.files().contains(it.file())).count();
-      String content = unsent > 0 ? unsent + " messages" : each.values().size() + " values";
+      String content =
+          unsent > 0 ? Plural.of(unsent, "message") : Plural.of(each.values().size(), "value");
       String state =
           each.isComplete()
               ? "complete"

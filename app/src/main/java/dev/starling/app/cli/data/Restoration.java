@@ -9,6 +9,7 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.problem.Plural;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -69,7 +70,7 @@ final class Restoration {
             "restored %d values; %d were there already"
                 .formatted(values.size() - refused, saved.size() - values.size()));
     if (refused > 0) {
-      complain("the node refused " + refused + " values");
+      complain("the node refused " + Plural.of(refused, "value"));
     }
     return refused == 0;
   }

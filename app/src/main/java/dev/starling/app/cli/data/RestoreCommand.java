@@ -10,6 +10,7 @@ import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.problem.Plural;
 import dev.starling.erldist.input.TextFile;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.server.backup.BackupException;
@@ -152,7 +153,7 @@ public final class RestoreCommand extends AppCommand {
     summary.path("reasons").forEach(reason -> complain("cannot restore " + reason.asString("")));
     long refused = values.path("refused").asLong(0) + counters.path("refused").asLong(0);
     if (refused > 0) {
-      complain("the node refused " + refused + " values");
+      complain("the node refused " + Plural.of(refused, "value"));
     }
     return summary.path("reasons").isEmpty();
   }

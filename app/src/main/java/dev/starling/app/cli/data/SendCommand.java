@@ -39,9 +39,7 @@ public final class SendCommand extends AppCommand {
   @Parameters(paramLabel = "NODE", description = "Full name of the receiver, such as app@host.")
   private String node = "";
 
-  @Parameters(
-      paramLabel = "JSON",
-      description = "Any JSON value, such as {\"text\":\"hello\"}; - reads it from standard input.")
+  @Parameters(paramLabel = "JSON", description = JsonArgument.ANY_VALUE)
   private String body = "";
 
   @Option(

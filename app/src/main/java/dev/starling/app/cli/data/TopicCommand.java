@@ -96,9 +96,7 @@ public final class TopicCommand extends CommandGroup {
     @Parameters(paramLabel = "NAME", converter = Name.class, description = NAME)
     private String name = "";
 
-    @Parameters(
-        paramLabel = "JSON",
-        description = "Any JSON value, such as '\"ACME\"'; - reads it from standard input.")
+    @Parameters(paramLabel = "JSON", description = JsonArgument.ANY_VALUE)
     private String value = "";
 
     @Option(
@@ -115,7 +113,11 @@ public final class TopicCommand extends CommandGroup {
       if (json.isSet()) {
         out().println(answer);
       } else if (outcomes.isEmpty()) {
-        out().println("no node subscribes");
+        out()
+            .println(
+                answer.path("absent").isEmpty()
+                    ? "no node subscribes"
+                    : "no subscriber is in reach");
       } else {
         outcomes.forEach(each -> out().println(Printable.of(line(each))));
       }

@@ -6,6 +6,8 @@ import java.io.StringWriter;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.logging.Formatter;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -37,9 +39,31 @@ public final class Logging {
 
   private Logging() {}
 
-  /** For a command whose node only looks at the swarm. */
-  public static void omitChanges() {
+  /**
+   * Replaces the log, for a command whose node only looks at the swarm.
+   *
+   * @param warnings receives the text of each warning, on any thread
+   */
+  public static void divert(Consumer<String> warnings) {
     CHANGES.setLevel(Level.OFF);
+    Logger root = Logger.getLogger("");
+    Arrays.stream(root.getHandlers()).forEach(root::removeHandler);
+    root.addHandler(
+        new Handler() {
+          @Override
+          public void publish(LogRecord entry) {
+            if (entry.getLevel().intValue() >= Level.WARNING.intValue()) {
+              String cause = entry.getThrown() == null ? "" : ": " + entry.getThrown();
+              warnings.accept(new OneLine().formatMessage(entry) + cause);
+            }
+          }
+
+          @Override
+          public void flush() {}
+
+          @Override
+          public void close() {}
+        });
   }
 
   static void configure(Level level, Formatter formatter) {

@@ -4,22 +4,31 @@ import dev.starling.core.api.OverlayLimits;
 import dev.starling.erldist.input.Encodings;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.server.json.JsonValueReader;
+import dev.starling.server.json.ValueJsonException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
+import tools.jackson.databind.node.StringNode;
 
 /** A value given as JSON. It is validated before the request is sent. */
 public final class JsonArgument {
+  /** The help for an argument that {@link #readAny} reads. */
+  public static final String ANY_VALUE =
+      "Any JSON value, such as '\"hello\"' for text, 5 or '{\"cents\":5}'; - reads it from standard input.";
+
+  private static final String AN_OBJECT = "'{\"label\":\"Alpha\"}'";
+  private static final int MAX_QUOTED_CHARACTERS = 200;
   private static final String STANDARD_INPUT = "-";
   private static final JsonValueReader READER = new JsonValueReader(OverlayLimits.DEFAULT);
   private static final JsonValueReader MESSAGES = JsonValueReader.ofMessages();
 
   @Parameters(
       paramLabel = "JSON",
-      description = "An object, such as {\"label\":\"Alpha\"}; - reads it from standard input.")
+      description = "An object, such as " + AN_OBJECT + "; - reads it from standard input.")
   private String text = "";
 
   /**
@@ -28,7 +37,7 @@ public final class JsonArgument {
    * @throws IllegalArgumentException if a node would not accept it as an object
    */
   public byte[] read() {
-    return read(text, READER, READER::readMap);
+    return read(text, READER, READER::readMap, string -> "{\"label\":" + string + "}");
   }
 
   /**
@@ -38,10 +47,14 @@ public final class JsonArgument {
    * @throws IllegalArgumentException if a node would not accept it
    */
   public static byte[] readAny(String text) {
-    return read(text, MESSAGES, MESSAGES::read);
+    return read(text, MESSAGES, MESSAGES::read, string -> string);
   }
 
-  private static byte[] read(String text, JsonValueReader reader, Consumer<byte[]> check) {
+  private static byte[] read(
+      String text,
+      JsonValueReader reader,
+      Consumer<byte[]> check,
+      UnaryOperator<String> holdingString) {
     byte[] json;
     if (text.equals(STANDARD_INPUT)) {
       try {
@@ -56,8 +69,27 @@ public final class JsonArgument {
       check.accept(json);
       return json;
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("JSON: " + e.getMessage(), e);
+      String why = String.valueOf(e.getMessage());
+      boolean isMalformed =
+          e instanceof ValueJsonException bad && bad.kind() == ValueJsonException.Kind.MALFORMED;
+      throw new IllegalArgumentException(
+          "JSON: " + (isMalformed ? advice(text, why, holdingString) : why), e);
     }
+  }
+
+  /** Says how to write what was probably meant. The parser's reason helps only with broken JSON. */
+  private static String advice(String text, String why, UnaryOperator<String> holdingString) {
+    if (text.equals(STANDARD_INPUT)) {
+      return why + "; text needs double quotes, as in " + holdingString.apply("\"hello\"");
+    }
+    if (text.matches("(?s)\\s*[{\\[\"].*")) {
+      return why
+          + "; keys and text need double quotes, and a shell needs single ones around it all: "
+          + AN_OBJECT;
+    }
+    String shown = text.length() > MAX_QUOTED_CHARACTERS ? "your text" : text;
+    String json = holdingString.apply(StringNode.valueOf(shown).toString());
+    return "this is not JSON; to pass it as text, write '" + json.replace("'", "'\\''") + "'";
   }
 
   /** Validates the id of an entity, waypoint or annotation. */

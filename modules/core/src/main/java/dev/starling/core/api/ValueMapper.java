@@ -332,7 +332,7 @@ final class ValueMapper {
       String struct = ElixirForms.structName(map);
       return struct != null
           ? "the struct " + struct
-          : "a map with " + map.entries().size() + " keys";
+          : "a map with " + map.entries().size() + (map.entries().size() == 1 ? " key" : " keys");
     } else if (BeamPid.in(value) != null) {
       return "a pid";
     }

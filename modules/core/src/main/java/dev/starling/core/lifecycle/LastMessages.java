@@ -3,6 +3,7 @@ package dev.starling.core.lifecycle;
 import dev.starling.core.api.Problem;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.Plural;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.topic.TopicManager;
 import dev.starling.core.topology.Unfinished;
@@ -89,11 +90,15 @@ public final class LastMessages {
   void finish(Now now, Problems problems) {
     if (unfinished() == null) {
       String text =
-          "this node stops, and %s critical messages for that one may be lost, because it is down or does not take them";
+          "this node stops, and %s for that one may be lost, because it is down or takes no messages";
       unconfirmed()
           .forEach(
               (node, count) ->
-                  problems.report(now.epochMillis(), ABANDONED, node, text.formatted(count)));
+                  problems.report(
+                      now.epochMillis(),
+                      ABANDONED,
+                      node,
+                      text.formatted(Plural.of(count, "critical message"))));
     }
   }
 

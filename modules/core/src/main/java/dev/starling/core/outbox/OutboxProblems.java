@@ -4,6 +4,7 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
+import dev.starling.core.problem.Plural;
 import dev.starling.core.problem.Problems;
 import java.util.HashMap;
 import java.util.Map;
@@ -86,7 +87,7 @@ final class OutboxProblems {
     String subject = named ? sender.to : OTHERS;
     long total = expired.merge(subject, count, Long::sum);
     String text =
-        (total == 1 ? "1 stored message has" : total + " stored messages have")
+        Plural.of(total, "stored message has", "stored messages have")
             + " expired without a confirmation from "
             + (named ? sender.to : "further nodes, such as " + sender.to)
             + "; list the outbox by the outcome \"expired\", and send again what is still needed";

@@ -8,6 +8,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Timed;
 import dev.starling.core.port.UnsentMessage;
+import dev.starling.core.problem.Plural;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -116,7 +117,7 @@ final class SettingAside implements Timed {
   }
 
   String summary() {
-    return savedValues + " values and " + savedMessages + " pending messages";
+    return Plural.of(savedValues, "value") + " and " + Plural.of(savedMessages, "pending message");
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.StateJournal.Image;
 import dev.starling.core.port.StateJournal.IncarnationChanged;
+import dev.starling.core.problem.Plural;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Write;
 import dev.starling.erldist.callback.BackgroundLogger;
@@ -179,7 +180,7 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
         report.isComplete() ? Level.INFO : Level.WARNING,
         "{0}: {1}",
         directory,
-        stopped ? report.records() + " records, stopped cleanly" : report);
+        stopped ? Plural.of(report.records(), "record") + ", stopped cleanly" : report);
   }
 
   private static DiskJournal recover(

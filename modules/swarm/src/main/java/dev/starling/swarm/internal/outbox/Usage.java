@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.outbox;
 
 import dev.starling.core.api.OutboxException;
 import dev.starling.core.outbox.Letter;
+import dev.starling.core.problem.Plural;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -100,17 +101,26 @@ final class Usage {
     }
     return new OutboxException(
         OutboxException.Reason.FULL,
-        ("the outbox is full for " + letter.to() + ", for which " + own.messages() + " wait: ")
-            + ("it holds " + total.messages() + " of " + limits.maxMessages() + " messages and ")
-            + (total.bytes() + " of " + limits.maxBytes() + " bytes; wait, or cancel some"));
+        fullFor(letter.to())
+            + ("it holds " + Plural.of(total.messages(), "message") + " with " + total.bytes())
+            + (" bytes, and has room for " + limits.maxMessages() + " with " + limits.maxBytes())
+            + " bytes in all; wait, or cancel some");
   }
 
   private OutboxException lackOfSpace(String to) {
+    // The limit falls below what is stored when other files fill the disk.
+    String taken =
+        total.diskBytes() > maxDiskBytes()
+            ? total.diskBytes() + " bytes, and its disk can now spare only " + maxDiskBytes()
+            : total.diskBytes() + " of the " + maxDiskBytes() + " bytes that its disk can spare";
     return new OutboxException(
         OutboxException.Reason.DISK,
-        ("the outbox is full for " + to + ", for which " + of(to).messages() + " wait: it takes ")
-            + (total.diskBytes() + " of the " + maxDiskBytes() + " bytes that its disk can spare;")
-            + " wait, cancel some, free space, or set outbox-limit");
+        fullFor(to) + "it takes " + taken + "; wait, cancel some, free space, or set outbox-limit");
+  }
+
+  private String fullFor(String to) {
+    String waiting = Plural.of(of(to).messages(), "message waits", "messages wait");
+    return "the outbox is full for " + to + ", for which " + waiting + ": ";
   }
 
   long bytes() {
