@@ -53,8 +53,8 @@ public final class TopologyOptions {
       paramLabel = "DURATION",
       converter = DurationText.class,
       description =
-          "How long a commander counts on a vote or lease, 100ms to 1h. After a crash, nobody"
-              + " commands for a little longer than this (default: --suspect-after).")
+          "The lease time: how long a commander may lead without a renewal, 100ms to 1h. After a"
+              + " crash, nobody commands for a little longer than this (default: --suspect-after).")
   private @Nullable Duration lease;
 
   @Option(
