@@ -93,6 +93,9 @@ class RefusedDialsTest {
     startIncompleteMesh();
     swarm.world().reject(ONE, TWO);
     swarm.world().reset(ONE, TWO);
+    swarm.advance(ofSeconds(2));
+    swarm.world().reset(ONE, "base");
+    swarm.world().reset(ONE, "far");
     swarm.advance(ofSeconds(60));
     assertEquals(List.of(), downs);
   }

@@ -35,7 +35,9 @@ public interface Monitoring {
 
       @Override
       public void routeEnded(Now now, Route last) {
-        monitor.indirect().handleRouteEnded(now, last.node(), last.via(), last.sinceNanos());
+        monitor
+            .indirect()
+            .handleRouteEnded(now, last.node(), last.creation(), last.via(), last.sinceNanos());
       }
 
       @Override

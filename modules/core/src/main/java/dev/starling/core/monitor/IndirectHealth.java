@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class IndirectHealth {
   private static final Deadlines OF_A_BASE = new Deadlines(HealthConfig.DEFAULT);
 
+  /** A route that lasts longer than this may have led to a living node. */
+  private static final long OUTDATED_ROUTE_NANOS = 1_000_000_000;
+
   private final NodeMonitor monitor;
   private final MemberList members;
   private final WatchSchedule schedule;
@@ -100,12 +103,14 @@ public final class IndirectHealth {
    *
    * @param sinceNanos since when there had been a route
    */
-  public void handleRouteEnded(Now now, String node, String lastRelay, long sinceNanos) {
+  public void handleRouteEnded(
+      Now now, String node, long creation, String lastRelay, long sinceNanos) {
     MonitoredNode member = members.get(node);
     if (member == null
         || member.isConnected()
+        || member.creation != creation
         || member.hasPath()
-        || now.nanos() - sinceNanos >= deadlines.suspectAfterNanos
+        || now.nanos() - sinceNanos >= OUTDATED_ROUTE_NANOS
         || !monitor.members().hasAnsweredRecently(now, lastRelay)) {
       return;
     }
