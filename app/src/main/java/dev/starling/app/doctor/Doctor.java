@@ -103,7 +103,10 @@ public final class Doctor {
    * that its traffic does not disturb the last check.
    */
   public void examine(NodeName node) throws InterruptedException {
-    checkName(node);
+    boolean namesDiffer = NodeName.parse(swarm.self().name()).isLong() != node.isLong();
+    if (!namesDiffer) {
+      report(true, "name", "both hosts have " + (node.isLong() ? "long" : "short") + " names");
+    }
     boolean found = search(() -> isConnected(node) || isFailing(node));
     checkAddress(node);
     reportStrategies();
@@ -121,10 +124,15 @@ public final class Doctor {
       Supplier<ErlNode> bareNodes = swarm instanceof SwarmNode real ? real.bareNodes() : null;
       checkClock(node);
       checkVoters(node.toString());
+      if (namesDiffer) {
+        reportMixedNames(node, isStarling(node.toString()));
+      }
       if (bareNodes != null) {
         swarm.close();
         findings.accept(new PacketCheck(bareNodes, node.toString()).run());
       }
+    } else if (namesDiffer) {
+      reportMixedNames(node, false);
     }
   }
 
@@ -163,18 +171,17 @@ public final class Doctor {
     return swarm.problems().stream().anyMatch(it -> it.subject().equals(node.toString()));
   }
 
-  private void checkName(NodeName node) {
-    NodeName own = NodeName.parse(swarm.self().name());
-    boolean same = own.isLong() == node.isLong();
-    report(
-        same,
-        "name",
-        same
-            ? "both hosts have " + (own.isLong() ? "long" : "short") + " names"
-            : ("one host has a dot in its name and the other has none, %s and %s; call the doctor"
-                    + " with the --name of your node, and give all nodes long names or all short"
-                    + " ones")
-                .formatted(own.host(), node.host()));
+  private boolean isStarling(String node) {
+    return swarm.monitor().health(node).filter(it -> it.kind() == PeerKind.STARLING).isPresent();
+  }
+
+  private void reportMixedNames(NodeName node, boolean isStarling) {
+    String text =
+        "one name is long (its host has a dot) and one is short, which only BEAM nodes mind";
+    String advice =
+        ("; if " + node + " is one, call the doctor with the --name of your node, and give all")
+            + " nodes long names or all short ones";
+    report(isStarling, "name", isStarling ? text : text + advice);
   }
 
   private void checkAddress(NodeName node) {
@@ -269,7 +276,7 @@ public final class Doctor {
    * @return false if the node cannot tell
    */
   private boolean checkVoters(String node) throws InterruptedException {
-    if (swarm.monitor().health(node).filter(it -> it.kind() == PeerKind.STARLING).isEmpty()) {
+    if (!isStarling(node)) {
       return false;
     }
     Voters voters;

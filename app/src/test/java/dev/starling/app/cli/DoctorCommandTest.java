@@ -100,6 +100,16 @@ class DoctorCommandTest {
   }
 
   @Test
+  void starlingNodesMayMixLongAndShortNames() {
+    String ownGossipPort = Integer.toString(Ports.free());
+    try (Swarm ignored = start("e@localhost", ownGossipPort)) {
+      Run run = doctor(ownGossipPort, "e@localhost", "--cookie", "right");
+      assertTrue(run.out().contains("ok     name        one name is long"), run.out());
+      assertEquals(0, run.exitCode(), run.out());
+    }
+  }
+
+  @Test
   void aConnectedNodeNeedsNoDns() throws IOException {
     String ownGossipPort = Integer.toString(Ports.free());
     try (Swarm ignored = start("d@nowhere.invalid", ownGossipPort)) {
