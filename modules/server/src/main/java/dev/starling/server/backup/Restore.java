@@ -8,6 +8,7 @@ import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Dot;
+import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.server.internal.JsonNames;
@@ -152,13 +153,14 @@ public final class Restore {
     if (noHistory != null && mode == Mode.MERGE) {
       throw new BackupException("does not tell what was removed since, because " + noHistory);
     }
-    long removed = noHistory == null ? removed(before) : 0;
+    CausalStore<OverlayKey, Value.Dictionary> merged = current();
     for (SavedData.Entry entry : saved.values) {
       restoreValue(entry, noHistory == null ? entry.dot() : null, mode, before);
       report();
     }
     restoreCounters(mode, counted);
     settle(0);
+    long removed = noHistory == null ? removed(before, merged) : 0;
     return new Summary(
         values.counts(), counters.counts(), removed, noHistory, List.copyOf(reasons));
   }
@@ -183,12 +185,16 @@ public final class Restore {
     return saved.counters.isEmpty() ? Map.of() : store.counters(swarm.overlay().snapshot());
   }
 
-  private long removed(CausalStore<OverlayKey, Value.Dictionary> before) {
+  private long removed(
+      CausalStore<OverlayKey, Value.Dictionary> before,
+      CausalStore<OverlayKey, Value.Dictionary> merged) {
     CausalStore<OverlayKey, Value.Dictionary> after = current();
     long[] removed = {0};
     before.forEach(
         write -> {
-          if (saved.hasSeen(write.dot()) && after.get(write.key()) == null) {
+          if (saved.hasSeen(write.dot())
+              && merged.get(write.key()) == null
+              && after.get(write.key()) == null) {
             removed[0] += BackupWriter.isInternal(write.key()) ? 0 : 1;
           }
         });
@@ -206,7 +212,14 @@ public final class Restore {
     Write<OverlayKey, Value.Dictionary> has = current().write(key);
     boolean isNew = dot == null || !before.vector().contains(dot);
     boolean isMerged = isNew && has != null && has.dot().equals(dot);
-    if (has == null && !isNew && mode == Mode.MERGE) {
+    // A retirement covers also writes that this swarm has lost. It still has what they replaced.
+    boolean wasLost =
+        dot != null
+            && had != null
+            && saved.hasSeen(had.dot())
+            && !had.dot().equals(dot)
+            && before.vector().get(dot.replica()) == VersionVector.ALL;
+    if (has == null && !isNew && !wasLost && mode == Mode.MERGE) {
       values.leftOut++;
     } else if (has == null || (mode == Mode.OVERWRITE && !has.value().equals(entry.value()))) {
       put(key, entry.value(), values);

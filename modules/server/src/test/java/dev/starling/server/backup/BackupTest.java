@@ -51,6 +51,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Saves and restores the data of real nodes. */
@@ -295,6 +296,62 @@ class BackupTest {
     assertThrows(BackupException.class, () -> restore(b, backup, Mode.MERGE));
     assertNotNull(restore(b, backup, Mode.FILL).noHistory());
     assertEquals(Map.of("mine", EXACT, "saved", Value.of(1)), map(b).entries());
+  }
+
+  /** A backup with one value of its first writer. */
+  private static String oneValue(String key, String value, String... vector) {
+    List<String> lines = new ArrayList<>(List.of("{\"backup\":2,\"node\":\"w@h\"}"));
+    lines.addAll(List.of(vector));
+    lines.add(
+        "{\"kind\":\"map\",\"name\":\"m\",\"key\":\"%s\",\"value\":\"%s\",\"by\":[0,1,1]}"
+            .formatted(key, value));
+    return whole(1, lines.toArray(String[]::new));
+  }
+
+  private static String retired(String node, long through) {
+    return "{\"retired\":\"%s\",\"incarnation\":%d}".formatted(node, through);
+  }
+
+  private static String writer(String node, long incarnation, long changes) {
+    return "{\"writer\":\"%s\",\"incarnation\":%d,\"changes\":%d}"
+        .formatted(node, incarnation, changes);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FILL", "OVERWRITE", "MERGE"})
+  void aReplacementThatTheSwarmLostBeforeItRetiredTheWriterIsRestored(Mode mode) throws Exception {
+    Swarm b = node("b");
+    restore(b, oneValue("k", "old", retired("w@h", 5), writer("x@h", 1, 1)), Mode.MERGE);
+
+    Restore.Summary summary =
+        restore(b, oneValue("k", "new", writer("w@h", 5, 1), writer("x@h", 1, 1)), mode);
+
+    assertEquals(Map.of("k", Value.of("new")), map(b).entries());
+    assertEquals(new Counts(1, 0, 0, 0), summary.values());
+    assertEquals(0, summary.removed());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4, 9})
+  void anOldSwarmKeepsItsDataBesideThoseOfAnotherWithTheSameNames(int through) throws Exception {
+    Swarm b = node("b");
+    restore(b, oneValue("mine", "1", retired("w@h", 5), writer("w@h", 2, 0)), Mode.MERGE);
+    String other = oneValue("saved", "2", retired("w@h", through), writer("w@h", 3, 0));
+
+    Restore.Summary summary = restore(b, other, Mode.FILL);
+
+    assertEquals(Map.of("mine", Value.of("1"), "saved", Value.of("2")), map(b).entries());
+    assertNotNull(summary.noHistory());
+  }
+
+  @Test
+  void aBackupOfTheSameSwarmRemovesAWriteOfARetiredProcess() throws Exception {
+    Swarm b = node("b");
+    restore(b, oneValue("removed", "1", retired("w@h", 5), writer("w@h", 2, 0)), Mode.MERGE);
+
+    restore(b, oneValue("saved", "2", retired("w@h", 5), writer("w@h", 6, 2)), Mode.MERGE);
+
+    assertEquals(Map.of("saved", Value.of("2")), map(b).entries());
   }
 
   private static String whole(int entries, String... lines) {

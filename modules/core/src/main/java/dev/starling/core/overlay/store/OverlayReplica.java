@@ -20,6 +20,7 @@ import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -504,14 +505,16 @@ public final class OverlayReplica {
       throw endsTooEarly(self);
     }
     // Behind a retirement, a write that the backup never saw looks like one that it has removed.
-    if (!store.vector().coversRetired(theirs)) {
+    // If both have retired its writer, it was removed, unless the backup is of another swarm.
+    boolean foreign = !theirs.retired().isEmpty() && !haveCommonProcess(store.vector(), theirs);
+    if (foreign || !store.vector().coversRetired(theirs)) {
       store.forEachDifference(
           saved,
           key -> {
             for (Write<OverlayKey, Value.Dictionary> write : store.writes(key)) {
               Replica writer = write.dot().replica();
               if (theirs.get(writer) == VersionVector.ALL
-                  && store.vector().get(writer) != VersionVector.ALL
+                  && (foreign || store.vector().get(writer) != VersionVector.ALL)
                   && saved.writes(key).stream()
                       .noneMatch(other -> other.dot().equals(write.dot()))) {
                 throw endsTooEarly(writer);
@@ -529,6 +532,16 @@ public final class OverlayReplica {
               + saved.heapBytes()
               + " bytes; start the nodes with more store-memory");
     }
+  }
+
+  private static boolean haveCommonProcess(VersionVector one, VersionVector other) {
+    return !Collections.disjoint(namedProcesses(one), namedProcesses(other));
+  }
+
+  private static Set<Replica> namedProcesses(VersionVector vector) {
+    Set<Replica> named = new HashSet<>(vector.toMap().keySet());
+    vector.retired().forEach((node, through) -> named.add(Replica.of(node, through)));
+    return named;
   }
 
   private static OverlayException endsTooEarly(Replica writer) {
