@@ -19,7 +19,7 @@ class PlantedLockBugsTest {
   @SuppressWarnings("ImmutableEnumChecker") // Patch is a record of strings.
   enum Bug implements LongFunction<@Nullable String> {
     /** The commander answers before a majority has the grant. */
-    NO_MAJORITY(122, "lock/Replication", "&& isStored(confirmed + 1)", ""),
+    NO_MAJORITY(123, "lock/Replication", "&& isStored(confirmed + 1)", ""),
 
     /** A release ends the minimum holding time. */
     NO_MINIMUM(0, "lock/LockServer", "Action.RELEASE ? entry.minMillis() : 0", "null ? 1 : 0"),

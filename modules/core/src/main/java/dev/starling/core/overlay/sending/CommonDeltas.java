@@ -23,6 +23,12 @@ final class CommonDeltas {
   private static final int MAX_KEPT = 32;
 
   /**
+   * Enough for the positions of some hundred leaves. The links of a turn have room for a second
+   * delta at different times, and each change in between makes them need different ones.
+   */
+  private static final int MAX_BYTES = 4 * DeltaLog.MAX_BATCH_BYTES;
+
+  /**
    * The next changes after a vector.
    *
    * @param after that vector with these changes
@@ -64,7 +70,7 @@ final class CommonDeltas {
 
   private Step stepAfter(VersionVector from) {
     DeltaLog.Batch batch =
-        replica.records().lacking(replica.store(), from, writer -> true, DeltaLog.MAX_BATCH_BYTES);
+        replica.records().lacking(replica.store(), from, writer -> true, MAX_BYTES);
     Delta<OverlayKey, Value.Dictionary> delta = batch.delta();
     if (delta == null) {
       return new Step(batch, from, Map.of(), 0);

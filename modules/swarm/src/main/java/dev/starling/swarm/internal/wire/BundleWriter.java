@@ -55,6 +55,9 @@ public final class BundleWriter {
   private long writtenBytes;
   private Compressors.@Nullable Compressor compressor;
 
+  /** Whether the last large piece has kept more than half of its size, as measured numbers do. */
+  private boolean dense;
+
   /** Creates a writer that shares its memory with no other. */
   public BundleWriter(Consumer<byte[]> out, boolean encrypted) {
     this(out, encrypted, new Compressors(0));
@@ -151,7 +154,12 @@ public final class BundleWriter {
     Deflater stream = Objects.requireNonNull(compressor).prepare(piece);
     ZlibBuffers buffers = ZlibBuffers.get();
     stream.setInput(buffers.input().put(piece).flip());
-    int size = stream.deflate(buffers.output(), Deflater.SYNC_FLUSH) - FLUSH_END.length;
+    boolean large = bytes >= MIN_PIECE_BYTES;
+    stream.setLevel(compressors.levelFor(large && dense));
+    // The first call after a change of the level does not flush.
+    int size = stream.deflate(buffers.output(), Deflater.NO_FLUSH);
+    size += stream.deflate(buffers.output(), Deflater.SYNC_FLUSH) - FLUSH_END.length;
+    dense = large ? 2 * size > bytes : dense;
     buffers.output().get(0, bundle, start, size);
     return size;
   }

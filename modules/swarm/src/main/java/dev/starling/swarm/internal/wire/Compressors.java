@@ -19,6 +19,13 @@ public final class Compressors {
 
   private static final int HISTORY_BYTES = 8 << 10;
 
+  /** A node with more compressed links spends less time on dense data. */
+  private static final int FEW_LINKS = 32;
+
+  /** Lower levels save little more time, and cost more bytes. */
+  private static final int QUICK_LEVEL = 4;
+
+  private int links;
   private long freeDeflaters;
   private int sharing;
   private @Nullable Deflater shared;
@@ -38,7 +45,18 @@ public final class Compressors {
     void close();
   }
 
+  /**
+   * Returns the level of compression for a piece.
+   *
+   * @param dense whether it is likely to shrink little, so that a thorough search is hardly worth
+   *     it
+   */
+  int levelFor(boolean dense) {
+    return dense && links > FEW_LINKS ? QUICK_LEVEL : Deflater.DEFAULT_COMPRESSION;
+  }
+
   Compressor open() {
+    links++;
     if (freeDeflaters > 0) {
       freeDeflaters--;
       return new Own();
@@ -63,6 +81,7 @@ public final class Compressors {
 
     @Override
     public void close() {
+      links--;
       deflater.end();
       freeDeflaters++;
     }
@@ -90,6 +109,7 @@ public final class Compressors {
 
     @Override
     public void close() {
+      links--;
       if (--sharing == 0) {
         deflater.end();
       }

@@ -97,4 +97,34 @@ class CompressorsTest {
       all.forEach(Compressors.Compressor::close);
     }
   }
+
+  /** Sends large and small messages in turn. Each record has that many random bytes. */
+  private long bytesOfRecords(int noiseBytes) throws DataFormatException {
+    SlowLink link = new SlowLink();
+    random.setSeed(1);
+    byte[] noise = new byte[noiseBytes];
+    for (int round = 0; round < 20; round++) {
+      StringBuilder records = new StringBuilder();
+      for (int i = 0; i < 100; i++) {
+        random.nextBytes(noise);
+        records.append(positions(1)).append(new String(noise, ISO_8859_1));
+      }
+      link.carry(records.toString());
+      link.carry(positions(1));
+    }
+    link.writer.close();
+    return link.writer.writtenBytes();
+  }
+
+  @Test
+  void amongManyLinksDenseDataCostLittleMoreAndTextTheSame() throws DataFormatException {
+    long text = bytesOfRecords(0);
+    long alone = bytesOfRecords(32);
+    List<SlowLink> others = open(40);
+    long among = bytesOfRecords(32);
+    assertTrue(among != alone && among <= 1.03 * alone, among + " bytes instead of " + alone);
+    assertEquals(text, bytesOfRecords(0));
+    others.forEach(link -> link.writer.close());
+    assertEquals(alone, bytesOfRecords(32));
+  }
 }
