@@ -81,13 +81,16 @@ class OpenApiTest {
   }
 
   @Test
-  void namesTheDefaultAddressFirstAndThenItsOwn() throws Exception {
+  void namesTheNodeThatServesIt() throws Exception {
     try (Api server = Api.started()) {
-      JsonNode servers =
-          Api.MAPPER.readTree(server.get("/api/v1/openapi.json").body()).path("servers");
-
-      assertEquals(List.of("http://127.0.0.1:4040", "/"), servers.findValuesAsString("url"));
+      assertEquals(List.of("http://" + server.url().getAuthority()), serversOf(server));
+      assertEquals(List.of("/"), serversOf(server, "X-Forwarded-For", "10.0.0.7"));
     }
+  }
+
+  private static List<String> serversOf(Api server, String... headers) throws Exception {
+    String document = server.get("/api/v1/openapi.json", headers).body();
+    return Api.MAPPER.readTree(document).path("servers").findValuesAsString("url");
   }
 
   @Test
