@@ -28,6 +28,9 @@ final class CommonDeltas {
    */
   private static final int MAX_BYTES = 4 * DeltaLog.MAX_BATCH_BYTES;
 
+  /** On a link that takes less at once, news would wait too long behind so large a delta. */
+  private static final int FAST_ROOM_BYTES = 4_000;
+
   /**
    * The next changes after a vector.
    *
@@ -39,6 +42,7 @@ final class CommonDeltas {
 
   private final OverlayReplica replica;
   private final IdentityHashMap<VersionVector, Step> steps = new IdentityHashMap<>();
+  private final IdentityHashMap<VersionVector, Step> largeSteps = new IdentityHashMap<>();
   private VersionVector builtAt = VersionVector.EMPTY;
 
   CommonDeltas(OverlayReplica replica) {
@@ -46,17 +50,21 @@ final class CommonDeltas {
   }
 
   /** Returns the next changes for a leaf, which the caller must send; null if it needs its own. */
-  DeltaLog.@Nullable Batch take(Recipient to) {
+  DeltaLog.@Nullable Batch take(Recipient to, int roomBytes) {
     VersionVector from = to.commonVector;
     VersionVector expected = to.peer.expectedVector();
     if (from == null || !expected.covers(from)) {
       return null;
     }
-    if (!builtAt.equals(replica.vector()) || steps.size() > MAX_KEPT) {
+    if (!builtAt.equals(replica.vector()) || steps.size() + largeSteps.size() > MAX_KEPT) {
       steps.clear();
+      largeSteps.clear();
       builtAt = replica.vector();
     }
-    Step step = steps.computeIfAbsent(from, this::stepAfter);
+    Step step =
+        roomBytes >= FAST_ROOM_BYTES
+            ? largeSteps.computeIfAbsent(from, start -> stepAfter(start, MAX_BYTES))
+            : steps.computeIfAbsent(from, start -> stepAfter(start, DeltaLog.MAX_BATCH_BYTES));
     long[] repeatedBytes = {0};
     expected.forEachNewerThan(
         from, (writer, after, upTo) -> repeatedBytes[0] += step.bytes().getOrDefault(writer, 0L));
@@ -68,9 +76,9 @@ final class CommonDeltas {
     return step.batch();
   }
 
-  private Step stepAfter(VersionVector from) {
+  private Step stepAfter(VersionVector from, int maxBytes) {
     DeltaLog.Batch batch =
-        replica.records().lacking(replica.store(), from, writer -> true, MAX_BYTES);
+        replica.records().lacking(replica.store(), from, writer -> true, maxBytes);
     Delta<OverlayKey, Value.Dictionary> delta = batch.delta();
     if (delta == null) {
       return new Step(batch, from, Map.of(), 0);

@@ -456,7 +456,7 @@ public final class DeltaSender {
 
   private DeltaLog.Batch nextBatch(Recipient to, int maxBytes) {
     boolean hasTurn = to.keepsToTurns() && supplied.contains(to);
-    DeltaLog.Batch batch = hasTurn ? common.take(to) : null;
+    DeltaLog.Batch batch = hasTurn ? common.take(to, maxBytes) : null;
     if (batch != null) {
       return batch;
     }
