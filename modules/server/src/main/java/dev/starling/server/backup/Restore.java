@@ -19,9 +19,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -114,6 +117,10 @@ public final class Restore {
   private final Tally counters = new Tally();
   private final List<String> reasons = new ArrayList<>();
   private final Queue<Pending> pending = new ArrayDeque<>();
+
+  /** The keys whose saved value the swarm has lost, while it still has what that has replaced. */
+  private final Set<OverlayKey> lost = new HashSet<>();
+
   private Progress progress = (done, total) -> {};
   private long reportedNanos = System.nanoTime();
 
@@ -149,7 +156,7 @@ public final class Restore {
     progress = listener;
     Map<String, Long> counted = counterValues();
     CausalStore<OverlayKey, Value.Dictionary> before = current();
-    String noHistory = mode == Mode.VALUES ? "that was requested" : mergeHistory();
+    String noHistory = mode == Mode.VALUES ? "that was requested" : mergeHistory(before);
     if (noHistory != null && mode == Mode.MERGE) {
       throw new BackupException("does not tell what was removed since, because " + noHistory);
     }
@@ -166,15 +173,48 @@ public final class Restore {
   }
 
   /** Returns why the history is not merged; null if it is. */
-  private @Nullable String mergeHistory() throws IOException, InterruptedException {
+  private @Nullable String mergeHistory(CausalStore<OverlayKey, Value.Dictionary> before)
+      throws IOException, InterruptedException {
     if (saved.format == 1) {
       return "the file has format 1";
     }
-    OverlayException refusal = await(store.merge(new OverlaySnapshot(saved.history())));
+    OverlayException refusal = await(store.merge(new OverlaySnapshot(historyFor(before))));
     if (refusal != null && refusal.reason() != OverlayException.Reason.BAD_VALUE) {
       throw refusal;
     }
     return refusal == null ? null : "it comes from another swarm with the same node names";
+  }
+
+  /**
+   * A retirement covers also writes that the swarm has lost, so a merge would drop both such a
+   * write and what it has replaced. The latter stays until the saved value is written again.
+   */
+  private CausalStore<OverlayKey, Value.Dictionary> historyFor(
+      CausalStore<OverlayKey, Value.Dictionary> before) {
+    CausalStore<OverlayKey, Value.Dictionary> history = saved.history();
+    for (SavedData.Entry entry : saved.values) {
+      Dot dot = entry.dot();
+      if (dot != null
+          && before.vector().get(dot.replica()) == VersionVector.ALL
+          && before.get(entry.key()) != null
+          && before.writes(entry.key()).stream().allMatch(write -> hasReplaced(history, write))) {
+        lost.add(entry.key());
+      }
+    }
+    if (lost.isEmpty()) {
+      return history;
+    }
+    var both = new CausalStore.SnapshotBuilder<OverlayKey, Value.Dictionary>(history.vector());
+    history.forEachKey(key -> history.writes(key).forEach(both::add));
+    lost.forEach(key -> before.writes(key).forEach(both::add));
+    return both.toStore();
+  }
+
+  private static boolean hasReplaced(
+      CausalStore<OverlayKey, Value.Dictionary> history,
+      Write<OverlayKey, Value.Dictionary> write) {
+    return history.vector().contains(write.dot())
+        && history.writes(write.key()).stream().noneMatch(other -> other.dot().equals(write.dot()));
   }
 
   private CausalStore<OverlayKey, Value.Dictionary> current() {
@@ -212,14 +252,9 @@ public final class Restore {
     Write<OverlayKey, Value.Dictionary> has = current().write(key);
     boolean isNew = dot == null || !before.vector().contains(dot);
     boolean isMerged = isNew && has != null && has.dot().equals(dot);
-    // A retirement covers also writes that this swarm has lost. It still has what they replaced.
-    boolean wasLost =
-        dot != null
-            && had != null
-            && saved.hasSeen(had.dot())
-            && !had.dot().equals(dot)
-            && before.vector().get(dot.replica()) == VersionVector.ALL;
-    if (has == null && !isNew && !wasLost && mode == Mode.MERGE) {
+    if (dot != null && lost.contains(key) && Objects.equals(has, had)) {
+      put(key, entry.value(), values);
+    } else if (has == null && !isNew && mode == Mode.MERGE) {
       values.leftOut++;
     } else if (has == null || (mode == Mode.OVERWRITE && !has.value().equals(entry.value()))) {
       put(key, entry.value(), values);

@@ -354,6 +354,61 @@ class BackupTest {
     assertEquals(Map.of("saved", Value.of("2")), map(b).entries());
   }
 
+  @Test
+  void aCommonWriteShowsThatAMuchLaterBackupIsOfTheSameSwarm() throws Exception {
+    Swarm b = node("b");
+    String entry =
+        "{\"kind\":\"map\",\"name\":\"m\",\"key\":\"%s\",\"value\":\"1\",\"by\":[0,%d,1]}";
+    restore(
+        b,
+        whole(
+            2,
+            "{\"backup\":2,\"node\":\"w@h\"}",
+            retired("w@h", 5),
+            writer("w@h", 3, 0),
+            entry.formatted("kept", 1),
+            entry.formatted("removed", 2)),
+        Mode.MERGE);
+
+    restore(
+        b,
+        oneValue("kept", "1", retired("w@h", 7), writer("w@h", 3, 0), writer("w@h", 8, 1)),
+        Mode.MERGE);
+
+    assertEquals(Map.of("kept", Value.of("1")), map(b).entries());
+  }
+
+  @Test
+  void aRestoreThatStopsAfterItsMergeLosesNoKey() throws Exception {
+    Swarm b = node("b");
+    restore(b, oneValue("k", "old", retired("w@h", 5), writer("x@h", 1, 1)), Mode.MERGE);
+    String entry =
+        "{\"kind\":\"map\",\"name\":\"m\",\"key\":\"%s\",\"value\":\"new\",\"by\":[%d,%d,1]}";
+    String backup =
+        whole(
+            2,
+            "{\"backup\":2,\"node\":\"w@h\"}",
+            writer("w@h", 5, 1),
+            writer("x@h", 1, 2),
+            entry.formatted("first", 1, 2),
+            entry.formatted("k", 0, 1));
+    Restore stopped = Restore.read(b, new ByteArrayInputStream(backup.getBytes(UTF_8)));
+    Thread.sleep(1_050); // The first report of progress is then due after one value.
+
+    assertThrows(
+        IOException.class,
+        () ->
+            stopped.apply(
+                Mode.MERGE,
+                (done, total) -> {
+                  throw new IOException("the client has left");
+                }));
+
+    assertEquals(Value.of("old"), map(b).entries().get("k"));
+    restore(b, backup, Mode.MERGE);
+    assertEquals(Value.of("new"), map(b).entries().get("k"));
+  }
+
   private static String whole(int entries, String... lines) {
     CRC32C checksum = new CRC32C();
     checksum.update(String.join("", lines).getBytes(UTF_8));

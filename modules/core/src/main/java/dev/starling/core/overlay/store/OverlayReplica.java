@@ -506,7 +506,7 @@ public final class OverlayReplica {
     }
     // Behind a retirement, a write that the backup never saw looks like one that it has removed.
     // If both have retired its writer, it was removed, unless the backup is of another swarm.
-    boolean foreign = !theirs.retired().isEmpty() && !haveCommonProcess(store.vector(), theirs);
+    boolean foreign = !theirs.retired().isEmpty() && !sharesOriginWith(saved);
     if (foreign || !store.vector().coversRetired(theirs)) {
       store.forEachDifference(
           saved,
@@ -534,8 +534,16 @@ public final class OverlayReplica {
     }
   }
 
-  private static boolean haveCommonProcess(VersionVector one, VersionVector other) {
-    return !Collections.disjoint(namedProcesses(one), namedProcesses(other));
+  /** Returns whether both stores name the same process, in their vectors or as a writer. */
+  private boolean sharesOriginWith(CausalStore<OverlayKey, Value.Dictionary> saved) {
+    return !Collections.disjoint(namedProcesses(store.vector()), namedProcesses(saved.vector()))
+        || !Collections.disjoint(allProcesses(store), allProcesses(saved));
+  }
+
+  private static Set<Replica> allProcesses(CausalStore<OverlayKey, Value.Dictionary> of) {
+    Set<Replica> all = namedProcesses(of.vector());
+    of.forEach(write -> all.add(write.dot().replica()));
+    return all;
   }
 
   private static Set<Replica> namedProcesses(VersionVector vector) {
