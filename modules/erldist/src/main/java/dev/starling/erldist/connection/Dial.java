@@ -12,6 +12,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -399,7 +400,10 @@ final class Dial implements HandshakeHandler.Listener {
     }
   }
 
-  private void connectFailed(InetSocketAddress address, Throwable cause) {
+  private void connectFailed(InetSocketAddress target, Throwable cause) {
+    String address =
+        NetUtil.toSocketAddressString(
+            NetUtil.toAddressString(target.getAddress()), target.getPort());
     if (cause instanceof ConnectTimeoutException) {
       end(
           ConnectFailure.TIMEOUT,
@@ -407,7 +411,9 @@ final class Dial implements HandshakeHandler.Listener {
     } else if (SystemErrors.isRefused(cause)) {
       end(ConnectFailure.REFUSED, address + " refused the connection");
     } else {
-      end(ConnectFailure.UNREACHABLE, address + " cannot be reached: " + Causes.describe(cause));
+      // Netty appends the address.
+      String why = Causes.describe(cause).replace(": " + target, "");
+      end(ConnectFailure.UNREACHABLE, address + " cannot be reached: " + why);
     }
   }
 

@@ -146,6 +146,8 @@ class ConnectTest {
       a.ports.put("y@127.0.0.1", free);
       assertEquals(
           ConnectFailure.REFUSED, Await.failure(a.endpoint.connect("y@127.0.0.1")).failure());
+      String refusal = Await.failure(a.endpoint.connectAt("127.0.0.1:" + free)).toString();
+      assertTrue(refusal.endsWith(" 127.0.0.1:" + free + " refused the connection"), refusal);
       assertEquals(ConnectFailure.LOCAL, Await.failure(a.endpoint.connect(a.name)).failure());
       assertEquals(
           ConnectFailure.UNREACHABLE, Await.failure(a.endpoint.connect("no name")).failure());
