@@ -24,7 +24,7 @@ final class ServedNode implements AutoCloseable {
 
   final Swarm swarm;
   private final int port = Ports.free();
-  private final SwarmServer server;
+  final SwarmServer server;
   private final HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 

@@ -2,7 +2,6 @@ package dev.starling.server.http.transport;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -68,12 +67,12 @@ final class RequestBody extends InputStream {
     return count;
   }
 
-  private Part take() throws IOException {
+  private Part take() {
     try {
       return received.take();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException();
+      throw new ApiError(HttpStatus.SERVICE_UNAVAILABLE, "This node is ending.");
     }
   }
 }
