@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -124,6 +125,20 @@ class InboxCallsTest {
       assertEquals(i < 64 ? 200 : 503, stream.statusCode());
     }
     assertEquals(200, node.start(ServedNode.TOKEN, "GET events", "", lines).join().statusCode());
+  }
+
+  @Test
+  @Tag("slow")
+  void theProblemOfABacklogAllowsForAClientThatIsTooSlow() throws Exception {
+    node.call(200, "POST messages", message("critical", 1));
+    node.call(200, "POST messages", message("critical", 2));
+    Thread.sleep(25_000); // Most of the 30 s after which a waiting message is a problem.
+    node.delete(node.next());
+
+    Await.until("it is listed", () -> node.swarm.problems().toString().contains("in the inbox"));
+
+    String problems = node.swarm.problems().toString();
+    assertTrue(problems.contains("backlog"), problems);
   }
 
   @Test

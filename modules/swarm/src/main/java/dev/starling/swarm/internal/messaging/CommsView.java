@@ -190,7 +190,8 @@ public final class CommsView implements Comms, ClientInbox.Source {
       String text =
           "a critical message has waited in the inbox for "
               + HeldMessages.STALL.toSeconds()
-              + " s; check that a client reads GET /api/v1/inbox, and deletes what it has handled";
+              + " s; either the client is still working off a backlog, or no client reads"
+              + " GET /api/v1/inbox and deletes what it has handled";
       core.problems().report(now.epochMillis(), INBOX_STALLED, "inbox", text);
     } else {
       core.problems().solved(INBOX_STALLED, "inbox");
