@@ -21,7 +21,10 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -70,7 +73,7 @@ public final class Doctor {
     reportStrategies();
     List<String> bases = swarm instanceof SwarmNode real ? real.bases() : List.of();
     if (!bases.isEmpty()) {
-      reportBases(bases);
+      checkBases((SwarmNode) swarm);
     }
     List<NodeHealth> found = swarm.monitor().all();
     for (NodeHealth node : found) {
@@ -100,10 +103,39 @@ public final class Doctor {
 
   /**
    * Finds out why {@code node} and this host do not meet. Closes the doctor's node if they do, so
-   * that its traffic does not disturb the last check.
+   * that its traffic does not disturb the last check. A leaf with addresses of bases examines a
+   * base that answers there, preferably {@code node}.
    */
   public void examine(NodeName node) throws InterruptedException {
-    boolean namesDiffer = NodeName.parse(swarm.self().name()).isLong() != node.isLong();
+    if (swarm instanceof SwarmNode leaf && !leaf.bases().isEmpty()) {
+      examineBase(leaf, node);
+    } else {
+      examineByName(node);
+    }
+  }
+
+  private void examineBase(SwarmNode leaf, NodeName wanted) throws InterruptedException {
+    Map<String, String> addresses = checkBases(leaf);
+    reportStrategies();
+    if (addresses.isEmpty()) {
+      return;
+    }
+    boolean answers = addresses.containsKey(wanted.toString());
+    String base = answers ? wanted.toString() : addresses.keySet().iterator().next();
+    String address = Objects.requireNonNull(addresses.get(base));
+    String other = answers ? "" : ", and is examined in place of " + wanted;
+    report(true, "bases", base + " answers at " + address + other);
+    // A node counts as a BEAM node until its greeting has arrived.
+    await(() -> isStarling(base));
+    examineConnected(NodeName.parse(base), address);
+  }
+
+  private boolean namesDiffer(NodeName node) {
+    return NodeName.parse(swarm.self().name()).isLong() != node.isLong();
+  }
+
+  private void examineByName(NodeName node) throws InterruptedException {
+    boolean namesDiffer = namesDiffer(node);
     if (!namesDiffer) {
       report(true, "name", "both hosts have " + (node.isLong() ? "long" : "short") + " names");
     }
@@ -121,31 +153,51 @@ public final class Doctor {
             "does not find %s within %d s; %s"
                 .formatted(node, SEARCH.toSeconds(), whyNotFound(node)));
       }
-      Supplier<ErlNode> bareNodes = swarm instanceof SwarmNode real ? real.bareNodes() : null;
-      checkClock(node);
-      checkVoters(node.toString());
-      if (namesDiffer) {
-        reportMixedNames(node, isStarling(node.toString()));
-      }
-      if (bareNodes != null) {
-        swarm.close();
-        findings.accept(new PacketCheck(bareNodes, node.toString()).run());
-      }
+      examineConnected(node, node.toString());
     } else if (namesDiffer) {
       reportMixedNames(node, false);
     }
   }
 
-  private void reportBases(List<String> bases) throws InterruptedException {
-    Supplier<List<Problem>> failures =
-        () -> swarm.problems().stream().filter(it -> bases.contains(it.subject())).toList();
-    // A silent address fails only after the search has ended.
+  /** Runs the checks that need a connection. {@code target} is the name or address to dial. */
+  private void examineConnected(NodeName node, String target) throws InterruptedException {
+    Supplier<ErlNode> bareNodes = swarm instanceof SwarmNode real ? real.bareNodes() : null;
+    checkClock(node);
+    checkVoters(node.toString());
+    if (namesDiffer(node)) {
+      reportMixedNames(node, isStarling(node.toString()));
+    }
+    if (bareNodes != null) {
+      swarm.close();
+      findings.accept(new PacketCheck(bareNodes, target).run());
+    }
+  }
+
+  /** Reports the addresses that fail. Returns each base that answers, with its address. */
+  private Map<String, String> checkBases(SwarmNode leaf) throws InterruptedException {
     await(
+        CONNECT,
         () ->
-            failures.get().size()
-                    + swarm.monitor().all().stream().filter(NodeHealth::connected).count()
-                >= bases.size());
-    failures.get().forEach(it -> report(false, "bases", it.subject() + ": " + it.text()));
+            leaf.bases().stream()
+                .allMatch(it -> leaf.baseAt(it) != null || problemOf(it).isPresent()));
+    Map<String, String> addresses = new LinkedHashMap<>();
+    for (String address : leaf.bases()) {
+      String base = leaf.baseAt(address);
+      Optional<String> problem = problemOf(address);
+      if (base == null || problem.isPresent()) {
+        report(false, "bases", address + ": " + problem.orElse("no base answers"));
+      } else {
+        addresses.putIfAbsent(base, address);
+      }
+    }
+    return addresses;
+  }
+
+  private Optional<String> problemOf(String subject) {
+    return swarm.problems().stream()
+        .filter(it -> it.subject().equals(subject))
+        .map(Problem::text)
+        .findFirst();
   }
 
   private String whyNotFound(NodeName node) {
@@ -168,7 +220,7 @@ public final class Doctor {
 
   /** Returns whether discovery has found a node that cannot be connected. */
   private boolean isFailing(NodeName node) {
-    return swarm.problems().stream().anyMatch(it -> it.subject().equals(node.toString()));
+    return problemOf(node.toString()).isPresent();
   }
 
   private boolean isStarling(String node) {
@@ -354,7 +406,12 @@ public final class Doctor {
 
   /** Waits for a condition for as long as discovery needs. Returns whether it holds. */
   private static boolean await(BooleanSupplier condition) throws InterruptedException {
-    long endNanos = System.nanoTime() + SEARCH.toNanos();
+    return await(SEARCH, condition);
+  }
+
+  private static boolean await(Duration limit, BooleanSupplier condition)
+      throws InterruptedException {
+    long endNanos = System.nanoTime() + limit.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - endNanos >= 0) {
         return false;

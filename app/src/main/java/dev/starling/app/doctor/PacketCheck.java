@@ -3,6 +3,7 @@ package dev.starling.app.doctor;
 import dev.starling.erldist.connection.ConnectException;
 import dev.starling.erldist.connection.ConnectFailure;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.HostPort;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.Mailbox;
 import dev.starling.erldist.term.Atom;
@@ -57,22 +58,23 @@ final class PacketCheck {
   record Trial(End end, int bytes, String detail) {}
 
   private final Supplier<ErlNode> nodes;
-  private final String peer;
+  private final String target;
 
   /**
    * Prepares the check.
    *
-   * @param nodes starts a node that {@code peer} accepts
+   * @param nodes starts a node that the peer accepts
+   * @param target the name of the peer, or an address at which any node may answer
    */
-  PacketCheck(Supplier<ErlNode> nodes, String peer) {
+  PacketCheck(Supplier<ErlNode> nodes, String target) {
     this.nodes = nodes;
-    this.peer = peer;
+    this.target = target;
   }
 
   /** Takes a few round trips, or about half a minute if packets are dropped. */
   CheckResult run() throws InterruptedException {
     Trial first = trial();
-    return judge(peer, first, first.end() == End.PASSED ? first : trial());
+    return judge(target, first, first.end() == End.PASSED ? first : trial());
   }
 
   static CheckResult judge(String peer, Trial first, Trial last) {
@@ -109,8 +111,8 @@ final class PacketCheck {
 
   private Trial trial() throws InterruptedException {
     try (ErlNode node = nodes.get()) {
-      node.connect(peer).toCompletableFuture().get();
-      return sendGrowingMessages(node);
+      var connected = HostPort.isAddress(target) ? node.connectAt(target) : node.connect(target);
+      return sendGrowingMessages(node, connected.toCompletableFuture().get().node());
     } catch (ExecutionException e) {
       boolean timedOut =
           e.getCause() instanceof ConnectException dial && dial.failure() == ConnectFailure.TIMEOUT;
@@ -118,7 +120,7 @@ final class PacketCheck {
     }
   }
 
-  private Trial sendGrowingMessages(ErlNode node) throws InterruptedException {
+  private Trial sendGrowingMessages(ErlNode node, String peer) throws InterruptedException {
     Mailbox answers = node.mailbox(1);
     int passed = 0;
     long slowestMillis = 0;

@@ -287,7 +287,58 @@ class BalancedBasesTest {
                 "--tls-ca=" + folder.resolve("ca.pem"))
             .out();
 
-    assertTrue(out.contains("starling certs HOST"), out);
+    assertTrue(out.contains("starling certs workshop"), out);
+    assertTrue(out.contains("--name doctor@workshop"), out);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"base@127.0.0.2", "base@127.0.0.3"})
+  void theDoctorExaminesTheBaseThatAnswersAtTheAddress(String asked) throws Exception {
+    String base = BASES.get(0);
+    assertEquals(0, Run.of("certs", base, "--also-host=127.0.0.5", "--dir=" + folder).exitCode());
+    assertEquals(0, Run.of("certs", "workshop", "--dir=" + folder).exitCode());
+    Path rights =
+        Files.writeString(folder.resolve("rights"), "base@127.0.0.* all\ntruck*@fleet send-own\n");
+    open(
+        node(base)
+            .listen("127.0.0.5")
+            .distPort(basePort)
+            .rightsFile(rights)
+            .tls(
+                folder.resolve(base + ".pem"),
+                folder.resolve(base + "-key.pem"),
+                folder.resolve("ca.pem"))
+            .start());
+
+    Run run =
+        Run.of(
+            "doctor",
+            asked,
+            "--name=doctor@workshop",
+            "--cookie=x",
+            "--leaf",
+            "--epmd=none",
+            "--strategy=none",
+            "--bases=127.0.0.5:" + basePort,
+            "--tls-cert=" + folder.resolve("workshop.pem"),
+            "--tls-key=" + folder.resolve("workshop-key.pem"),
+            "--tls-ca=" + folder.resolve("ca.pem"));
+
+    String out = run.out() + run.err();
+    assertEquals(0, run.exitCode(), out);
+    assertTrue(out.contains(base + " answers at 127.0.0.5:" + basePort), out);
+    assertEquals(!asked.equals(base), out.contains("in place of " + asked), out);
+    assertTrue(out.contains("differs by less than a minute"), out);
+    assertTrue(out.contains("passes in both directions"), out);
+  }
+
+  @Test
+  void theDoctorBlamesTheAddressAndNotTheNameIfNoBaseAnswers() {
+    Run run = doctor(BASES.get(0), "--bases=127.0.0.5:" + basePort);
+
+    assertEquals(1, run.exitCode());
+    assertTrue(run.out().startsWith("WRONG  bases       127.0.0.5:" + basePort), run.out());
+    assertEquals(1, run.out().lines().count(), run.out());
   }
 
   @Test

@@ -38,14 +38,15 @@ import picocli.CommandLine.TypeConversionException;
           + " running, except with --epmd none. For up to 30 s, it joins the swarm as a hidden"
           + " observer named doctor-….",
       "Then it sends NODE large messages, to find a path that drops large packets.",
+      "With --bases, it examines the base that answers there, and says so if that is not NODE.",
       "Exits with 1 if something is wrong."
     })
 public final class DoctorCommand extends AppCommand {
   private static final int MAX_WARNINGS = 100;
   private static final String OWN_CERTIFICATE =
       "; the doctor takes a name of its own, so as not to displace your node, and needs a"
-          + " certificate for the whole host in --name: make one with \"starling certs HOST\", and"
-          + " pass it with --tls-cert and --tls-key";
+          + " certificate for a host that no node uses: make one with \"starling certs workshop\" where"
+          + " you made the others, and pass it with --tls-cert, --tls-key and --name doctor@workshop";
 
   @Parameters(
       paramLabel = "NODE",
@@ -120,10 +121,6 @@ public final class DoctorCommand extends AppCommand {
             ? node.toString().split("@", 2)[0]
             : identity.basename();
     discovery.applyTo(builder, basename.isEmpty() ? Map.of() : Map.of("node-basename", basename));
-    if (node != null) {
-      // The question is whether its name leads to it.
-      builder.bases();
-    }
     if (!identity.hasCommonPort()) {
       // The port in the settings belongs to the node on this machine.
       builder.distPort(0);

@@ -56,8 +56,10 @@ import dev.starling.swarm.internal.wire.Compressors;
 import dev.starling.swarm.internal.wire.MessageCodec;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +67,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the parts of a node, and passes messages and events from one to another. */
 final class NodeParts {
+  final Map<String, String> basesByAddress = new ConcurrentHashMap<>();
   final @Nullable DiskJournal disk;
   final @Nullable OutboxThread outboxThread;
   final OutboxView outbox;
@@ -380,6 +383,7 @@ final class NodeParts {
 
     @Override
     public void foundAt(String address, String base) {
+      basesByAddress.put(address, base);
       loop.input((core, now) -> core.connector().handleFoundAt(now, address, base));
     }
 

@@ -208,6 +208,11 @@ public final class SwarmNode implements Swarm, HostedNode {
     return settings.bases();
   }
 
+  /** Returns the node that has last answered at one of the {@link #bases}, or null. */
+  public @Nullable String baseAt(String address) {
+    return parts.basesByAddress.get(address);
+  }
+
   /** Returns what the running strategies know of the network. */
   public List<NetworkDiagnosis> diagnoses() {
     return discovery.diagnoses();
