@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -41,15 +40,17 @@ final class EpmdResolver implements NodeResolver {
   /** How long a list of nodes is used to guess their ports. */
   private static final long LISTING_NANOS = 30_000_000_000L;
 
+  /** One tries to resume the connection, and the next one to make a new one. */
+  private static final int LOOKUPS_OF_A_DEATH = 2;
+
   private final EpmdClient client;
   private final PortLookups lookups;
   private final HostResolver hosts;
   private final int epmdPort;
   private final Map<String, InetSocketAddress> lastKnown = new BoundedMap<>(MAX_REMEMBERED, true);
 
-  /** Nodes that were connected, and that EPMD has not reported as missing since. */
-  private final Set<String> connected =
-      Collections.newSetFromMap(new BoundedMap<>(MAX_REMEMBERED, true));
+  /** Nodes that were connected, with the number of times that EPMD has lacked them since. */
+  private final Map<String, Integer> connected = new BoundedMap<>(MAX_REMEMBERED, true);
 
   /** The latest list of all nodes of a host. */
   private @Nullable Listing listing;
@@ -117,7 +118,7 @@ final class EpmdResolver implements NodeResolver {
 
   @Override
   public void handleConnected(String node) {
-    connected.add(node);
+    connected.put(node, 0);
   }
 
   private void ask(
@@ -188,7 +189,9 @@ final class EpmdResolver implements NodeResolver {
       return;
     }
     lastKnown.remove(node);
-    if (connected.remove(node)) {
+    int misses = connected.getOrDefault(node, LOOKUPS_OF_A_DEATH);
+    if (misses < LOOKUPS_OF_A_DEATH) {
+      connected.put(node, misses + 1);
       // The name was correct. A request for all names would only delay the news of the death.
       String text = "EPMD at " + Addresses.text(epmd) + " does not know " + node + " any more";
       result.completeExceptionally(new ConnectException(node, ConnectFailure.NOT_IN_EPMD, text));

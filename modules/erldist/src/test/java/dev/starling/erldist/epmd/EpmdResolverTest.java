@@ -80,13 +80,15 @@ class EpmdResolverTest {
   }
 
   @Test
-  void firstReportOfANodeThatWasConnectedNeedsNoListOfNames() {
+  void bothDialsAfterADeathNeedNoListOfNames() {
     EpmdService service = host.member(EpmdPolicy.AUTO).register("b-1", 5001).service();
     service.handleConnected("b@127.0.0.1");
 
     ConnectException first = failure(ConnectFailure.NOT_IN_EPMD, service.resolve("b@127.0.0.1"));
+    ConnectException second = failure(ConnectFailure.NOT_IN_EPMD, service.resolve("b@127.0.0.1"));
     ConnectException next = failure(ConnectFailure.NOT_IN_EPMD, service.resolve("b@127.0.0.1"));
     assertEquals(List.of(), first.nodesFound());
+    assertEquals(List.of(), second.nodesFound());
     assertEquals(List.of("b-1@127.0.0.1"), next.nodesFound());
   }
 
