@@ -27,6 +27,8 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 
 /**
  * Prints what the earlier starts of 100 vehicles cost, if each starts four times a day and none is
@@ -43,6 +45,7 @@ final class AgedFleet {
 
   /** With the port of an EPMD as its argument, this is the process of the leaves. */
   public static void main(String[] arguments) throws Exception {
+    Logger.getLogger("").setLevel(Level.SEVERE);
     if (arguments.length == 1) {
       runLeaves(Integer.parseInt(arguments[0]));
       return;

@@ -53,7 +53,6 @@ public final class LockClient {
   private final CommanderLink link;
   private final Mandate mandate;
   private final GrantData data;
-  private final LockProblems problems;
   private final LongSupplier ids;
   private final Map<Long, Claim> claims = new LinkedHashMap<>();
   private final Agenda agenda = new Agenda();
@@ -72,7 +71,6 @@ public final class LockClient {
 
   LockClient(CommanderLink link, GrantData data, LockProblems problems, LongSupplier ids) {
     this.data = data;
-    this.problems = problems;
     this.link = link;
     this.mandate = link.mandate;
     this.ids = ids;
