@@ -24,6 +24,10 @@ class RefusedDialsTest {
   private final List<SwarmEvent> downs = new ArrayList<>();
 
   private void start(Consumer<String> router) {
+    start(router, ofSeconds(90));
+  }
+
+  private void start(Consumer<String> router, Duration time) {
     swarm.add("base", ONE, TWO);
     List.of(ONE, TWO).forEach(router);
     for (String node : List.of("base", ONE, TWO)) {
@@ -38,7 +42,7 @@ class RefusedDialsTest {
                 }
               });
     }
-    swarm.advance(ofSeconds(90));
+    swarm.advance(time);
   }
 
   @ParameterizedTest
@@ -70,19 +74,29 @@ class RefusedDialsTest {
     assertEquals(List.of(), downs);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {200, 600, 1_200, 1_800, 2_400, 3_000})
+  void aKilledNeighborIsSoonDownWhileNewLinksAreNotAnnounced(int millis) {
+    start(node -> {}, ofMillis(millis));
+    swarm.kill("base");
+    swarm.advance(ofMillis(500));
+    assertEquals(2, downs.size());
+  }
+
   /** Here the nodes keep each other's lists of links, so a lost node at once has a route. */
-  private void startIncompleteMesh() {
+  private void startIncompleteMesh(String withoutLink) {
     start(node -> {});
     swarm.add("far");
-    swarm.cut("far", TWO);
+    swarm.cut("far", withoutLink);
     swarm.configure("far", builder -> builder.discovery("epmd", Map.of("hosts", "base")));
     swarm.start("far");
     swarm.advance(ofSeconds(60));
   }
 
-  @Test
-  void aKilledNeighborIsDownAsSoonAsTheRelaysHaveLostItToo() {
-    startIncompleteMesh();
+  @ParameterizedTest
+  @ValueSource(strings = {ONE, TWO})
+  void aKilledNeighborIsDownAsSoonAsTheRelaysHaveLostItToo(String withoutLink) {
+    startIncompleteMesh(withoutLink);
     swarm.kill(ONE);
     swarm.advance(ofMillis(500));
     assertEquals(2, downs.size());
@@ -90,7 +104,7 @@ class RefusedDialsTest {
 
   @Test
   void aNeighborThatBeginsToRejectStaysUpWhileARelayHasIt() {
-    startIncompleteMesh();
+    startIncompleteMesh(TWO);
     swarm.world().reject(ONE, TWO);
     swarm.world().reset(ONE, TWO);
     swarm.advance(ofSeconds(2));

@@ -17,8 +17,8 @@ public interface Monitoring {
   /** A relay has a link to a node that is not connected to this one. */
   default void reachableVia(Now now, Route route) {}
 
-  /** The last route to a node has ended. */
-  default void routeEnded(Now now, Route last) {}
+  /** A route has turned out to rest on outdated lists of links, see {@link LostNeighbors}. */
+  default void routeWithdrawn(Now now, Route last) {}
 
   /** Returns the monitoring of a whole node. */
   static Monitoring of(NodeMonitor monitor, Connector connector) {
@@ -34,10 +34,8 @@ public interface Monitoring {
       }
 
       @Override
-      public void routeEnded(Now now, Route last) {
-        monitor
-            .indirect()
-            .handleRouteEnded(now, last.node(), last.creation(), last.via(), last.sinceNanos());
+      public void routeWithdrawn(Now now, Route last) {
+        monitor.indirect().handleWithdrawn(now, last.node(), last.creation(), last.via());
       }
 
       @Override

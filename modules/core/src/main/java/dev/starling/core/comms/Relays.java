@@ -89,6 +89,7 @@ final class Relays {
   private final Monitoring monitoring;
   private final ProtocolEffects effects;
   private final Routes routes;
+  private final LostNeighbors lostNeighbors = new LostNeighbors();
   private final RecentRelays carried = new RecentRelays();
 
   /** For each node whose last message was relayed, the neighbor that delivered it. */
@@ -228,6 +229,7 @@ final class Relays {
       lossNanos = now.nanos();
     }
     routes.handleDisconnected(node);
+    lostNeighbors.add(now, node);
     forwarding.handleDisconnected(node);
     uninformed.remove(node);
     toldNews.remove(node);
@@ -312,6 +314,10 @@ final class Relays {
     if (asking && untilAskNanos > 0) {
       due(now, untilAskNanos);
     }
+    if (lostNeighbors.awaitsVerdict() && !isCrowd()) {
+      // A list is dropped without notice once its node has the same links as this one.
+      changed(now);
+    }
     return refreshed;
   }
 
@@ -356,13 +362,8 @@ final class Relays {
     }
     grownNeighbors = Math.min(grownNeighbors, neighbors);
     long digest = routes.digest().digest();
-    List<Route> before = List.copyOf(routes.all().values());
     boolean changed = routes.refresh(now.nanos(), links);
-    for (Route route : before) {
-      if (routes.to(route.node()) == null) {
-        monitoring.routeEnded(now, route);
-      }
-    }
+    lostNeighbors.update(now, routes, monitoring);
     outdated = routes.hasUnannouncedLinks();
     if (changed) {
       // Round-trip times and routes only matter to neighbors that have other links. A member

@@ -279,6 +279,17 @@ final class Routes {
     return renewList(nowNanos, direct);
   }
 
+  /** Returns whether the announced links of all neighbors that answer are known. */
+  boolean knowsAllLinks() {
+    for (String neighbor : heard) {
+      NeighborLinks known = reports.get(neighbor);
+      if (known == null || !(hasSameLinks(known) || known.freshness == Freshness.CURRENT)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** Returns whether the reported list lacks new links, which are added a moment later. */
   boolean hasUnannouncedLinks() {
     return hasUnannouncedLinks;

@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 public final class IndirectHealth {
   private static final Deadlines OF_A_BASE = new Deadlines(HealthConfig.DEFAULT);
 
-  /** A route that lasts longer than this may have led to a living node. */
-  private static final long OUTDATED_ROUTE_NANOS = 1_000_000_000;
-
   private final NodeMonitor monitor;
   private final MemberList members;
   private final WatchSchedule schedule;
@@ -98,19 +95,15 @@ public final class IndirectHealth {
   }
 
   /**
-   * No relay reports a node any more. When a process dies, the others' lists of links give a route
-   * to it for a moment. That is no reason to doubt a refusal, whether it came before or follows.
-   *
-   * @param sinceNanos since when there had been a route
+   * The relays have taken back an outdated report. It is then no reason to doubt a refusal, whether
+   * that came before or follows.
    */
-  public void handleRouteEnded(
-      Now now, String node, long creation, String lastRelay, long sinceNanos) {
+  public void handleWithdrawn(Now now, String node, long creation, String lastRelay) {
     MonitoredNode member = members.get(node);
     if (member == null
         || member.isConnected()
         || member.creation != creation
         || member.hasPath()
-        || now.nanos() - sinceNanos >= OUTDATED_ROUTE_NANOS
         || !monitor.members().hasAnsweredRecently(now, lastRelay)) {
       return;
     }
