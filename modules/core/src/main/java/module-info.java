@@ -53,6 +53,7 @@ module dev.starling.core {
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.overlay.store to
+      dev.starling.server,
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.port to

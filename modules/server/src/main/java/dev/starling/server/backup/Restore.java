@@ -6,6 +6,7 @@ import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.overlay.store.Origins;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.VersionVector;
@@ -192,6 +193,9 @@ public final class Restore {
   private CausalStore<OverlayKey, Value.Dictionary> historyFor(
       CausalStore<OverlayKey, Value.Dictionary> before) {
     CausalStore<OverlayKey, Value.Dictionary> history = saved.history();
+    if (Origins.isForeign(history, before)) {
+      return history; // With writes of this swarm in it, it would pass for the swarm's own.
+    }
     for (SavedData.Entry entry : saved.values) {
       Dot dot = entry.dot();
       if (dot != null

@@ -344,6 +344,27 @@ class BackupTest {
     assertNotNull(summary.noHistory());
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {4, 9})
+  void aCommonKeyDoesNotMakeTwoOldSwarmsOne(int through) throws Exception {
+    Swarm b = node("b");
+    String entry =
+        "{\"kind\":\"map\",\"name\":\"m\",\"key\":\"%s\",\"value\":\"1\",\"by\":[0,%d,2]}";
+    String own =
+        whole(
+            2,
+            "{\"backup\":2,\"node\":\"w@h\"}",
+            retired("w@h", 5),
+            writer("w@h", 2, 0),
+            entry.formatted("mine", 1),
+            entry.formatted("k", 2));
+    restore(b, own, Mode.MERGE);
+
+    restore(b, oneValue("k", "2", retired("w@h", through), writer("w@h", 3, 0)), Mode.FILL);
+
+    assertEquals(Map.of("mine", Value.of("1"), "k", Value.of("1")), map(b).entries());
+  }
+
   @Test
   void aBackupOfTheSameSwarmRemovesAWriteOfARetiredProcess() throws Exception {
     Swarm b = node("b");

@@ -20,7 +20,6 @@ import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -506,7 +505,7 @@ public final class OverlayReplica {
     }
     // Behind a retirement, a write that the backup never saw looks like one that it has removed.
     // If both have retired its writer, it was removed, unless the backup is of another swarm.
-    boolean foreign = !theirs.retired().isEmpty() && !sharesOriginWith(saved);
+    boolean foreign = Origins.isForeign(saved, store);
     if (foreign || !store.vector().coversRetired(theirs)) {
       store.forEachDifference(
           saved,
@@ -532,24 +531,6 @@ public final class OverlayReplica {
               + saved.heapBytes()
               + " bytes; start the nodes with more store-memory");
     }
-  }
-
-  /** Returns whether both stores name the same process, in their vectors or as a writer. */
-  private boolean sharesOriginWith(CausalStore<OverlayKey, Value.Dictionary> saved) {
-    return !Collections.disjoint(namedProcesses(store.vector()), namedProcesses(saved.vector()))
-        || !Collections.disjoint(allProcesses(store), allProcesses(saved));
-  }
-
-  private static Set<Replica> allProcesses(CausalStore<OverlayKey, Value.Dictionary> of) {
-    Set<Replica> all = namedProcesses(of.vector());
-    of.forEach(write -> all.add(write.dot().replica()));
-    return all;
-  }
-
-  private static Set<Replica> namedProcesses(VersionVector vector) {
-    Set<Replica> named = new HashSet<>(vector.toMap().keySet());
-    vector.retired().forEach((node, through) -> named.add(Replica.of(node, through)));
-    return named;
   }
 
   private static OverlayException endsTooEarly(Replica writer) {
