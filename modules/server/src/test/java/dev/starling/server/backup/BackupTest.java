@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayLimits;
+import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.crdt.CausalStore;
@@ -580,5 +581,36 @@ class BackupTest {
             .POST(HttpRequest.BodyPublishers.ofString(body))
             .build();
     return HttpClient.newHttpClient().send(request, HttpResponse.BodyHandlers.ofString());
+  }
+
+  @Test
+  void whatASecondForeignBackupErasesIsSetAside() throws Exception {
+    Swarm b = node("b", builder -> builder.dataDirectory(folder));
+    restore(b, oneValue("mine", "1", retired("w@h", 5), writer("w@h", 2, 0)), Mode.MERGE);
+    restore(b, oneValue("saved", "2", writer("w@h", 6, 1)), Mode.FILL);
+    assertEquals(0, filesSetAside());
+
+    restore(b, oneValue("saved", "2", retired("w@h", 6), writer("w@h", 6, 0)), Mode.FILL);
+
+    assertEquals(1, filesSetAside());
+  }
+
+  @Test
+  void aRawMergeSetsAsideAValueWhoseReplacementIsLost() throws Exception {
+    Swarm a = node("a");
+    restore(a, oneValue("k", "new", writer("w@h", 5, 1), writer("x@h", 1, 1)), Mode.MERGE);
+    Swarm b = node("b", builder -> builder.dataDirectory(folder));
+    restore(b, oneValue("k", "old", retired("w@h", 5), writer("x@h", 1, 1)), Mode.MERGE);
+    OverlaySnapshot saved = a.overlay().snapshot();
+
+    done(b.overlay().raw().merge(saved));
+
+    assertEquals(1, filesSetAside());
+  }
+
+  private long filesSetAside() throws IOException {
+    try (var files = Files.walk(folder)) {
+      return files.filter(file -> file.toString().contains(".superseded-")).count();
+    }
   }
 }

@@ -29,6 +29,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.LongUnaryOperator;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -469,11 +470,19 @@ public final class OverlayReplica {
    * @throws StoreLimits.NoMemoryException if there is no memory for it
    */
   public void merge(Now now, CausalStore<OverlayKey, Value.Dictionary> that) {
+    merge(now, that, false);
+  }
+
+  private void merge(Now now, CausalStore<OverlayKey, Value.Dictionary> that, boolean isBackup) {
     clock.read(now, store);
     CausalStore<OverlayKey, Value.Dictionary> before = store;
     CausalStore<OverlayKey, Value.Dictionary> after = before.merge(that);
     limits.checkReceived(before, after);
-    journalSuperseded(before, after);
+    if (isBackup) {
+      journalErasedByBackup(that, after);
+    } else {
+      journalSuperseded(after);
+    }
     Set<Replica> jumped = new HashSet<>();
     after.vector().forEachNewerThan(before.vector(), (replica, known, upTo) -> jumped.add(replica));
     if (!jumped.isEmpty()) {
@@ -522,7 +531,7 @@ public final class OverlayReplica {
           });
     }
     try {
-      merge(now, saved);
+      merge(now, saved, true);
     } catch (StoreLimits.NoMemoryException e) {
       throw new OverlayException(
           OverlayException.Reason.FULL,
@@ -548,22 +557,38 @@ public final class OverlayReplica {
    * incarnation that it lacks was usually removed there. But if the last member that knew the write
    * has lost its data, it was never seen.
    */
-  private void journalSuperseded(
-      CausalStore<OverlayKey, Value.Dictionary> before,
-      CausalStore<OverlayKey, Value.Dictionary> after) {
-    if (before.vector().coversRetired(after.vector())) {
-      return;
+  private void journalSuperseded(CausalStore<OverlayKey, Value.Dictionary> after) {
+    if (!store.vector().coversRetired(after.vector())) {
+      journalRemoved(after, write -> hasRetired(after, write) && !hasRetired(store, write));
     }
+  }
+
+  /** Journals removed writes that a backup may never have seen, or whose replacement is lost. */
+  private void journalErasedByBackup(
+      CausalStore<OverlayKey, Value.Dictionary> saved,
+      CausalStore<OverlayKey, Value.Dictionary> after) {
+    journalRemoved(
+        after,
+        write ->
+            hasRetired(saved, write)
+                || (after.get(write.key()) == null && saved.get(write.key()) != null));
+  }
+
+  private static boolean hasRetired(CausalStore<?, ?> of, Write<?, ?> write) {
+    return of.vector().get(write.dot().replica()) == VersionVector.ALL;
+  }
+
+  private void journalRemoved(
+      CausalStore<OverlayKey, Value.Dictionary> after,
+      Predicate<Write<OverlayKey, Value.Dictionary>> isInDoubt) {
     CausalStore.SnapshotBuilder<OverlayKey, Value.Dictionary> superseded =
-        new CausalStore.SnapshotBuilder<>(before.vector());
-    before.forEachDifference(
+        new CausalStore.SnapshotBuilder<>(store.vector());
+    store.forEachDifference(
         after,
         key -> {
           List<Write<OverlayKey, Value.Dictionary>> left = after.writes(key);
-          for (Write<OverlayKey, Value.Dictionary> write : before.writes(key)) {
-            Replica writer = write.dot().replica();
-            if (after.vector().get(writer) == VersionVector.ALL
-                && before.vector().get(writer) != VersionVector.ALL
+          for (Write<OverlayKey, Value.Dictionary> write : store.writes(key)) {
+            if (isInDoubt.test(write)
                 && left.stream().noneMatch(other -> other.dot().equals(write.dot()))) {
               superseded.add(write);
             }
