@@ -144,8 +144,15 @@ final class DoctorScenario {
     String line = "node --name " + node + " --strategy none --http 127.0.0.1:4040 " + options;
     on(far, program, line).inheritIO().start();
     // The HTTP port is bound first, long before the node on a busy machine.
-    String port = options.contains("--epmd none") ? ":9100 " : ":4369 ";
-    Await.until("the node runs", BOUND, () -> run(far, "ss -ltn").contains(port));
+    boolean hasEpmd = !options.contains("--epmd none");
+    Await.until(
+        "the node runs",
+        BOUND,
+        () -> hasEpmd ? isRegistered() : run(far, "ss -ltn").contains(":9100 "));
+  }
+
+  private boolean isRegistered() {
+    return Command.result(on(far, List.of(), "epmd -names"), BOUND).output().contains("name far ");
   }
 
   private static List<String> starling() {
