@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Problem;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.lock.Claim;
 import dev.starling.core.message.LockMessage;
@@ -262,5 +263,35 @@ class LockRenewalsTest {
     loseTurns();
     join(0, 1, "c");
     assertEquals(1, swarm.node("c").shards("group-0", 3).owned().size());
+  }
+
+  private List<String> lossesOfB() {
+    return swarm.node("b").problems().stream()
+        .filter(problem -> problem.code().equals("lease-lost"))
+        .map(Problem::about)
+        .toList();
+  }
+
+  @Test
+  void lostLocksAndShardsAreOneProblemEach() {
+    hold(150);
+    join(0, 5, "a", "b", "c");
+    swarm.world().requireProcess("b").lose((to, message) -> message instanceof LockMessage);
+    swarm.advance(ofSeconds(20));
+    assertEquals(List.of("locks", "shards"), lossesOfB());
+    assertTrue(leases.stream().noneMatch(Lease::isCurrent));
+    swarm.advance(ofSeconds(125));
+    assertEquals(List.of(), lossesOfB());
+  }
+
+  @Test
+  void leasesThatEndAsPlannedAreNoProblem() {
+    Lease lease =
+        await(swarm.node("b").lock("job").atMost(ofSeconds(2)).acquireAsync(ofSeconds(5)));
+    join(0, 5, "b");
+    join(0, 5, "a", "c");
+    swarm.advance(ofSeconds(30));
+    assertFalse(lease.isCurrent());
+    assertEquals(List.of(), lossesOfB());
   }
 }

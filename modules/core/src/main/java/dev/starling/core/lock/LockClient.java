@@ -42,6 +42,8 @@ public final class LockClient {
           + " the swarm last";
 
   static final int MAX_CLAIMS = 4_096;
+
+  private static final String AT_MAXIMUM = "it has reached its maximum holding time";
   private static final long MIN_PATIENCE_NANOS = 1_000_000_000;
 
   /** A queued waiter may learn that its time is over so much later, for each one that is queued. */
@@ -53,6 +55,7 @@ public final class LockClient {
   private final CommanderLink link;
   private final Mandate mandate;
   private final GrantData data;
+  private final LockProblems problems;
   private final LongSupplier ids;
   private final Map<Long, Claim> claims = new LinkedHashMap<>();
   private final Agenda agenda = new Agenda();
@@ -71,6 +74,7 @@ public final class LockClient {
 
   LockClient(CommanderLink link, GrantData data, LockProblems problems, LongSupplier ids) {
     this.data = data;
+    this.problems = problems;
     this.link = link;
     this.mandate = link.mandate;
     this.ids = ids;
@@ -560,7 +564,7 @@ public final class LockClient {
           + " set forward";
     }
     return claim.terms().maxMillis() > 0
-        ? "it has reached its maximum holding time"
+        ? AT_MAXIMUM
         : "it could not be renewed: " + link.whyUnanswered(now);
   }
 
@@ -568,7 +572,16 @@ public final class LockClient {
   public String lapse(Now now, Claim claim) {
     forget(now, claim);
     freeIfUnconfirmed(now, claim);
-    return whyOver(now, claim);
+    String why = whyOver(now, claim);
+    reportLost(now, claim, why);
+    return why;
+  }
+
+  /** A program may let a lease run to its maximum on purpose. */
+  private void reportLost(Now now, Claim claim, String why) {
+    if (!why.equals(AT_MAXIMUM)) {
+      problems.reportLostLock(now, claim.what(), why);
+    }
   }
 
   private void forget(Now now, Claim claim) {
@@ -593,6 +606,7 @@ public final class LockClient {
       claim.exchange.fail(withoutData(claim, why));
       noteLagging(now, claim);
     } else if (claim.isGranted()) {
+      reportLost(now, claim, why);
       claim.lose(why);
     }
     claim.exchange.answer(null);

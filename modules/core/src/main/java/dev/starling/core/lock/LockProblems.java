@@ -13,6 +13,7 @@ final class LockProblems {
       new Problems.Cause(Problem.Kind.STATE, "lock-table-nearly-full");
   private static final Problems.Cause UNSAFE =
       new Problems.Cause(Problem.Kind.STATE, "writes-not-handed-over");
+  private static final Problems.Cause LOST = new Problems.Cause(Problem.Kind.STATE, "lease-lost");
 
   private final Problems problems;
 
@@ -47,6 +48,24 @@ final class LockProblems {
             + " may not count: its lease, or an outer one, ended before they were safe. Check"
             + " whether this node was paused, its disk, and its links to the voters";
     problems.occurred(now, UNSAFE, what, 1, text);
+  }
+
+  /** Warns of a lost lock. All share one subject, since a node can lose thousands at once. */
+  void reportLostLock(Now now, String what, String why) {
+    reportLost(now, "locks", what, why);
+  }
+
+  void reportLostShards(Now now, String group) {
+    reportLost(
+        now,
+        "shards",
+        "its shards of \"" + group + "\"",
+        "they were not renewed in time. Check whether this node was paused, and its link to the commander");
+  }
+
+  private void reportLost(Now now, String subject, String what, String why) {
+    problems.occurred(
+        now, LOST, subject, 1, "this node has lost " + what + ", and perhaps others: " + why);
   }
 
   private void report(Now now, Problems.Cause cause, String subject, @Nullable String text) {

@@ -267,9 +267,10 @@ public final class ShardClaim {
     return inTime;
   }
 
-  /** Forgets the shards whose lease has ended. */
-  void expire(Now now) {
+  /** Forgets the shards whose lease has ended. Returns whether it still owned one of them. */
+  boolean expire(Now now) {
     boolean lapsed = end != null && end.leftNanos(now) == 0;
+    boolean lost = lapsed && !owned.isEmpty();
     if (lapsed) {
       end = null;
       owned.clear();
@@ -280,6 +281,7 @@ public final class ShardClaim {
       urgent = true;
       publish();
     }
+    return lost;
   }
 
   private void publish() {

@@ -88,7 +88,7 @@ public final class ShardClient {
     Map<Integer, Token> stopped = claim.stopped(now, shards);
     Handovers.Secured giveBack =
         (then, writes) -> {
-          claim.expire(then);
+          expire(then, claim);
           if ((!claim.giveBack(stopped) || writes == null) && wrote) {
             problems.reportUnsafe(then, what);
           }
@@ -134,7 +134,7 @@ public final class ShardClient {
     if (claim == null) {
       return;
     }
-    claim.expire(now);
+    expire(now, claim);
     Now sent = claim.sent;
     if (answer.result() == Result.TURN) {
       claim.urgent = true;
@@ -155,7 +155,7 @@ public final class ShardClient {
       ShardClaim claim = claims.get(outcome.claim());
       Now sent = claim == null ? null : claim.sent;
       if (claim != null && sent != null && claim.number == outcome.number()) {
-        claim.expire(now);
+        expire(now, claim);
         claim.sent = null;
         claim.urgent |= outcome.mustAsk();
         Answer renewal = outcome.renewal();
@@ -226,6 +226,12 @@ public final class ShardClient {
     }
   }
 
+  private void expire(Now now, ShardClaim claim) {
+    if (claim.expire(now)) {
+      problems.reportLostShards(now, claim.name);
+    }
+  }
+
   private void report(Now now, ShardClaim claim, @Nullable String why) {
     problems.reportShards(
         now,
@@ -262,7 +268,7 @@ public final class ShardClient {
     if (!claims.containsKey(claim.id)) {
       return;
     }
-    claim.expire(now);
+    expire(now, claim);
     if (claim.leaveEnd != null && (claim.number == 0 || claim.leaveEnd.leftNanos(now) == 0)) {
       remove(now, claim);
       return;
