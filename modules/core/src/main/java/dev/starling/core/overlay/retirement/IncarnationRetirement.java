@@ -10,9 +10,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -46,10 +48,10 @@ final class IncarnationRetirement {
 
   /** The progress of an incarnation, and of all earlier ones of its node, toward retirement. */
   private static final class Hold {
-    final Replica last;
+    Replica last;
 
     /** The entries of these incarnations. */
-    final VersionVector counters;
+    VersionVector counters;
 
     /** Only states that members sent after this time count as the next confirmation. */
     long askedNanos;
@@ -58,8 +60,36 @@ final class IncarnationRetirement {
     boolean ripe;
     long heldNanos;
 
-    boolean isShownBy(VersionVector vector) {
-      return vector.isSameUpTo(counters, last.node(), last.incarnation());
+    /**
+     * Keeps the progress of the incarnations below the first one that has changed. A node whose
+     * clock goes back at each start keeps adding entries among its earlier ones.
+     *
+     * @return false if none is left
+     */
+    boolean shrinkTo(VersionVector vector) {
+      if (!isShownBy(vector, last)) {
+        counters = counters.oldest(countUnchanged(vector));
+        last = latest(last.node(), counters);
+      }
+      return !counters.isEmpty() && vector.get(last) != VersionVector.ALL;
+    }
+
+    private int countUnchanged(VersionVector vector) {
+      int same = 0;
+      int changed = counters.size();
+      while (changed - same > 1) {
+        int middle = (same + changed) / 2;
+        if (isShownBy(vector, latest(last.node(), counters.oldest(middle)))) {
+          same = middle;
+        } else {
+          changed = middle;
+        }
+      }
+      return same;
+    }
+
+    private boolean isShownBy(VersionVector vector, Replica through) {
+      return vector.isSameUpTo(counters, through.node(), through.incarnation());
     }
 
     Hold(Replica last, VersionVector counters, long askedNanos) {
@@ -126,11 +156,10 @@ final class IncarnationRetirement {
     for (int checked = 0; checked < most && !round.isEmpty(); checked++) {
       Map.Entry<String, VersionVector> node = round.remove();
       List<Hold> open = holds.computeIfAbsent(node.getKey(), none -> new ArrayList<>());
+      Set<Replica> held = new HashSet<>();
       open.removeIf(
           hold ->
-              vector.get(hold.last) == VersionVector.ALL
-                  || !hold.isShownBy(vector)
-                  || !hasEnded(hold.last, vector, self));
+              !hold.shrinkTo(vector) || !hasEnded(hold.last, vector, self) || !held.add(hold.last));
       checked += open.size();
       int retired = 0;
       for (int i = 0; i < open.size(); i++) {
