@@ -345,6 +345,7 @@ final class Relays {
     return outdated
         || neighbors + routes.all().size() <= CROWD
         || routes.all().keySet().stream().anyMatch(distant::contains)
+        || routes.hasUnreportedRoute()
         || !unanswered.isEmpty()
         || now.nanos() - refreshedNanos >= RTT_INTERVAL_NANOS
         || (!routes.all().isEmpty() && links(now).size() != neighbors);

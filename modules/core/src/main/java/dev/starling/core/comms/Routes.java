@@ -279,6 +279,12 @@ final class Routes {
     return renewList(nowNanos, direct);
   }
 
+  /** Returns whether a route rests on a list that was dropped since the last refresh. */
+  boolean hasUnreportedRoute() {
+    return routes.values().stream()
+        .anyMatch(route -> !linksOf(route.via()).containsKey(route.node()));
+  }
+
   /** Returns whether the announced links of all neighbors that answer are known. */
   boolean knowsAllLinks() {
     for (String neighbor : heard) {
