@@ -139,7 +139,7 @@ public final class Doctor {
     if (!namesDiffer) {
       report(true, "name", "both hosts have " + (node.isLong() ? "long" : "short") + " names");
     }
-    boolean found = search(() -> isConnected(node) || isFailing(node));
+    boolean found = isDiscovered(node);
     checkAddress(node);
     reportStrategies();
     if (found) {
@@ -157,6 +157,12 @@ public final class Doctor {
     } else if (namesDiffer) {
       reportMixedNames(node, false);
     }
+  }
+
+  /** On a slow link or a busy host, the handshake can last longer than the search. */
+  private boolean isDiscovered(NodeName node) throws InterruptedException {
+    Future<Void> found = swarm instanceof SwarmNode real ? real.whenFound(node.toString()) : null;
+    return search(() -> isConnected(node) || isFailing(node)) || (found != null && found.isDone());
   }
 
   /** Runs the checks that need a connection. {@code target} is the name or address to dial. */
@@ -301,11 +307,9 @@ public final class Doctor {
 
   private void checkClock(NodeName node) throws InterruptedException {
     await(() -> isConnected(node));
-    PeerKind kind =
-        swarm.monitor().health(node.toString()).map(NodeHealth::kind).orElse(PeerKind.BEAM);
     long theirs;
     try {
-      theirs = kind == PeerKind.STARLING ? starlingClock(node) : beamClock(node);
+      theirs = clockOf(node);
     } catch (ExecutionException | TimeoutException e) {
       report(false, "clock", "cannot be read: " + Causes.describe(e));
       return;
@@ -365,6 +369,21 @@ public final class Doctor {
         seats,
         answer.integer("version"),
         answer.text("why_no_commander"));
+  }
+
+  private long clockOf(NodeName node)
+      throws ExecutionException, InterruptedException, TimeoutException {
+    if (!isStarling(node.toString())) {
+      try {
+        return beamClock(node);
+      } catch (ExecutionException | TimeoutException e) {
+        // Its greeting may still have been on its way.
+        if (!await(() -> isStarling(node.toString()))) {
+          throw e;
+        }
+      }
+    }
+    return starlingClock(node);
   }
 
   private long beamClock(NodeName node)

@@ -210,4 +210,16 @@ class DoctorCommandTest {
 
     assertTrue(out.contains("userspace networking"), out);
   }
+
+  @Test
+  void aSlowHandshakeIsNoFaultOfDiscovery() throws IOException {
+    try (ServerSocket silent =
+        new ServerSocket(0, 5, InetAddress.getByAddress(new byte[] {127, 0, 0, 2}))) {
+      String line =
+          "doctor s@127.0.0.2 --name a@127.0.0.1 --cookie right --strategy epmd --hosts s@127.0.0.2 --epmd none --dist-port ";
+      Run run = Run.of((line + silent.getLocalPort()).split(" "));
+      assertTrue(run.out().contains("ok     discovery   finds s@127.0.0.2"), run.out());
+      assertEquals(1, run.exitCode(), run.out());
+    }
+  }
 }

@@ -203,6 +203,11 @@ public final class SwarmNode implements Swarm, HostedNode {
     return parts.loop.when(core -> !core.discovery().isSearching());
   }
 
+  /** Returns a future that completes when a node is to be dialed, whether or not it answers. */
+  public Future<Void> whenFound(String node) {
+    return parts.loop.when(core -> core.connector().isCandidate(node));
+  }
+
   /** Returns the addresses at which this leaf looks for bases. */
   public List<String> bases() {
     return settings.bases();
