@@ -15,8 +15,12 @@ class LeafDataFaultsTest {
   private static final int SEEDS =
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 9);
 
+  /** A base revives an ended process of a leaf, while its successor has no path. */
+  private static final long REVIVED_PROCESS = 356;
+
   static LongStream seeds() {
-    return LongStream.range(Seeds.FIRST, Seeds.FIRST + SEEDS);
+    LongStream seeds = LongStream.range(Seeds.FIRST, Seeds.FIRST + SEEDS);
+    return SEEDS == 1 ? seeds : LongStream.concat(seeds, LongStream.of(REVIVED_PROCESS));
   }
 
   @ParameterizedTest

@@ -17,7 +17,13 @@ final class ReceivedRosters {
   /** Further entries of one neighbor are ignored. */
   static final int MAX_ENTRIES = 16_384;
 
-  private record Received(RosterEntry entry, long nanos) {}
+  private record Received(RosterEntry entry, long nanos, long listedNanos) {
+    Received followedBy(Received next) {
+      return next.entry.creation() == entry.creation()
+          ? new Received(next.entry, next.nanos, listedNanos)
+          : next;
+    }
+  }
 
   private final String self;
   private final Predicate<String> answers;
@@ -44,7 +50,8 @@ final class ReceivedRosters {
       if (!entry.node().equals(self)
           && !entry.node().equals(from)
           && (roster.size() < MAX_ENTRIES || roster.containsKey(entry.key()))) {
-        roster.put(entry.key(), new Received(entry, now.nanos()));
+        roster.merge(
+            entry.key(), new Received(entry, now.nanos(), now.nanos()), Received::followedBy);
       }
     }
   }
@@ -68,7 +75,8 @@ final class ReceivedRosters {
             String base = each.entry().base().isEmpty() ? neighbor : each.entry().base();
             int links = distances.computeIfAbsent(base, first -> linksTo(base, neighbor));
             if (links > 0) {
-              reports.add(new Report(each.entry(), neighbor, links + 1, each.nanos()));
+              reports.add(
+                  new Report(each.entry(), neighbor, links + 1, each.nanos(), each.listedNanos()));
             }
           }
           roster.values().removeIf(each -> each.entry().state() == RosterEntry.State.GONE);

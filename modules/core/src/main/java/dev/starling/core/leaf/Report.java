@@ -9,8 +9,9 @@ import java.util.Comparator;
  *
  * @param via the neighbor that has sent it
  * @param links the length of the path through that neighbor
+ * @param listedNanos since when that neighbor has listed this process, in any state
  */
-record Report(RosterEntry entry, String via, int links, long receivedNanos) {
+record Report(RosterEntry entry, String via, int links, long receivedNanos, long listedNanos) {
   /** Each relay chooses the nearest base, so a message comes closer with each link. */
   static final Comparator<Report> BEST_FIRST =
       Comparator.<Report, RosterEntry.State>comparing(report -> report.entry.state())

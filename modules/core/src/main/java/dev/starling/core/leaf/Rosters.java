@@ -266,7 +266,7 @@ public final class Rosters implements Protocol {
         || !monitor
             .indirect()
             .listed()
-            .handleEntry(now, entry, report.via(), report.receivedNanos())) {
+            .handleEntry(now, entry, report.via(), report.receivedNanos(), report.listedNanos())) {
       return false;
     }
     if (!peers.isConnected(entry.node())) {

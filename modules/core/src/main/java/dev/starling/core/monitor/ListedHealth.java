@@ -29,9 +29,14 @@ public final class ListedHealth {
   /**
    * A neighbor lists a process. That holds until {@link IndirectHealth#handlePathLost}.
    *
+   * @param listedNanos since when the neighbor has listed that process, in any state
    * @return false if the entry was ignored, because this node has later news
    */
-  public boolean handleEntry(Now now, RosterEntry entry, String via, long receivedNanos) {
+  public boolean handleEntry(
+      Now now, RosterEntry entry, String via, long receivedNanos, long listedNanos) {
+    if (now.nanos() - receivedNanos < OUTDATED_NANOS && isPredecessor(entry, listedNanos)) {
+      return false;
+    }
     addIfNew(now, entry, via);
     MonitoredNode member = members.get(entry.node());
     if (member == null
@@ -47,6 +52,16 @@ public final class ListedHealth {
       adopt(now, entry, via, member);
     }
     return true;
+  }
+
+  /** Outdated news can revive an ended process on a base, which must not end its successor here. */
+  private boolean isPredecessor(RosterEntry entry, long listedNanos) {
+    MonitoredNode known = members.get(entry.node());
+    return known != null
+        && known.creation != entry.creation()
+        && !known.isDown()
+        && !isHigher(entry, known)
+        && listedNanos - known.joinedNanos < 0;
   }
 
   private void addIfNew(Now now, RosterEntry entry, String via) {
