@@ -203,7 +203,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     return parts.loop.when(core -> !core.discovery().isSearching());
   }
 
-  /** Returns a future that completes when a node is to be dialed, whether or not it answers. */
+  /** Returns a future that completes when discovery or a member has named a node. */
   public Future<Void> whenFound(String node) {
     return parts.loop.when(core -> core.connector().isCandidate(node));
   }
