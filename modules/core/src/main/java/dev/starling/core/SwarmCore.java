@@ -163,7 +163,13 @@ public final class SwarmCore implements Timed {
     this.peers = new Sessions(self, config.rights(), config.leafPace(), transport);
     this.punctuality = new Punctuality(config.health(), problems, node -> topology().isSlow(node));
     this.links =
-        new LinkScheduler(self, config.pacing(), transport, problems, punctuality::busyNanos);
+        new LinkScheduler(
+            self,
+            config.pacing(),
+            transport,
+            problems,
+            punctuality::busyNanos,
+            () -> punctuality.isSlow() && view().isActive());
     ProtocolEffects output = new Output(links, events);
     this.vote = kept.vote();
     this.discovery = new DiscoveryStatus(problems, events);

@@ -70,6 +70,8 @@ final class Link {
 
     long busyNanos(String node);
 
+    boolean isSlowInLargeSwarm();
+
     void pingBeam(String node, long sequence);
   }
 
@@ -262,6 +264,8 @@ final class Link {
 
   /** Ends an input that has touched this link. */
   void finishInput(Now now) {
+    // To a slow node even a LAN looks slow, and compressing all records would keep the node slow.
+    writer.setCompressingControl(!shared.isSlowInLargeSwarm() || peer.isLeafLink());
     if (path.advance(now, isIdle())) {
       mark(now);
     }

@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +40,7 @@ public final class LinkScheduler implements Protocol, Links {
   private final Transport transport;
   private final Problems problems;
   private final ToLongFunction<String> busyNanos;
+  private final BooleanSupplier isSlowInLargeSwarm;
   private final Map<String, Link> links = new HashMap<>();
   private final Map<Lane, Source> sources = new EnumMap<>(Lane.class);
   private final DrainPauses pauses = new DrainPauses(this::commonClockAheadMillis);
@@ -62,13 +64,16 @@ public final class LinkScheduler implements Protocol, Links {
    *
    * @param pacing false if links write as fast as their connections accept the bytes
    * @param busyNanos how much of the delay to a node is a lack of processor time, and no queue
+   * @param isSlowInLargeSwarm whether this node lacks processor time and uses partial views
    */
   public LinkScheduler(
       String self,
       boolean pacing,
       Transport transport,
       Problems problems,
-      ToLongFunction<String> busyNanos) {
+      ToLongFunction<String> busyNanos,
+      BooleanSupplier isSlowInLargeSwarm) {
+    this.isSlowInLargeSwarm = isSlowInLargeSwarm;
     this.busyNanos = busyNanos;
     this.self = self;
     this.pacing = pacing;
@@ -492,6 +497,11 @@ public final class LinkScheduler implements Protocol, Links {
     @Override
     public long busyNanos(String node) {
       return busyNanos.applyAsLong(node);
+    }
+
+    @Override
+    public boolean isSlowInLargeSwarm() {
+      return isSlowInLargeSwarm.getAsBoolean();
     }
 
     @Override

@@ -55,4 +55,7 @@ public interface LinkWriter {
 
   /** Sets whether bytes on this link cost more than the processor time to save them. */
   default void setSlow(boolean slow) {}
+
+  /** Sets whether a slow link compresses the {@linkplain Lane#isControl control lanes}, too. */
+  default void setCompressingControl(boolean compressing) {}
 }

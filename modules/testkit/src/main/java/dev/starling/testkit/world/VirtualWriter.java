@@ -114,6 +114,13 @@ final class VirtualWriter implements LinkWriter {
     ended = true;
   }
 
+  @Override
+  public void setCompressingControl(boolean compressing) {
+    if (bundles != null) {
+      bundles.setCompressingControl(compressing);
+    }
+  }
+
   /** Bytes cost nothing on other wires, and thousands of them would need too much memory. */
   @Override
   public void setSlow(boolean slow) {

@@ -210,6 +210,11 @@ public final class Bundles {
     }
 
     @Override
+    public void setCompressingControl(boolean compressing) {
+      writer.setCompressingControl(compressing);
+    }
+
+    @Override
     public void setSlow(boolean slow) {
       terms.setSlow(slow);
       if (!ended) {

@@ -54,6 +54,7 @@ public final class BundleWriter {
   private int lastLength;
   private long writtenBytes;
   private Compressors.@Nullable Compressor compressor;
+  private boolean compressingControl = true;
 
   /** Whether the last large piece has kept more than half of its size, as measured numbers do. */
   private boolean dense;
@@ -84,6 +85,11 @@ public final class BundleWriter {
       compressor.close();
       compressor = null;
     }
+  }
+
+  /** Sets whether compression without TLS includes the control lanes, as it does at first. */
+  public void setCompressingControl(boolean compressing) {
+    compressingControl = compressing;
   }
 
   /**
@@ -133,7 +139,9 @@ public final class BundleWriter {
       int guess = Math.min(Math.max(2 * bundle.length, lastLength), MAX_BUNDLE_BYTES);
       bundle = Arrays.copyOf(bundle, Math.max(needed, guess));
     }
-    boolean deflated = compressor != null && (!encrypted || lane == Lane.SIGNAL);
+    boolean deflated =
+        compressor != null
+            && (encrypted ? lane == Lane.SIGNAL : compressingControl || !lane.isControl());
     int start = length + HEAD_BYTES;
     int size = bytes;
     if (deflated) {

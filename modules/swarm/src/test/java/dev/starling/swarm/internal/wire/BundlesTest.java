@@ -95,6 +95,7 @@ class BundlesTest {
       if (complete) {
         completed.add(describe(lane, unfinished.remove(lane)));
       }
+      writer.setCompressingControl(step % 7 != 0);
       if (random.nextInt(10) == 0) {
         writer.setCompressing(random.nextBoolean());
         transfer();
@@ -107,10 +108,12 @@ class BundlesTest {
     assertEquals(0, memory.usedBytes());
   }
 
-  @Test
-  void withTlsTheSizeOfUserDataTellsNothingOfItsContent() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void withTlsTheSizeOfUserDataTellsNothingOfItsContent(boolean compressingControl) {
     BundleWriter encrypted = new BundleWriter(bundles::add, true);
     encrypted.setCompressing(true);
+    encrypted.setCompressingControl(compressingControl);
     for (Lane lane : Lane.values()) {
       encrypted.write(lane, Unpooled.wrappedBuffer(new byte[1_000]), 1_000);
       encrypted.flush();
