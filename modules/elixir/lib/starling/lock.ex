@@ -12,7 +12,8 @@ defmodule Starling.Lock do
   A process that traps exits must stop by itself when it gets the signal. Inside `run/4` it is
   killed if it has not returned by the end of its lease. It gets the signal a fifth of the lease
   before that, or three seconds if that is less. After `acquire/3`, its writes stay guarded by the
-  lock until it releases it, or takes the signal from its mailbox.
+  lock until it releases it. Once it has taken the signal from its mailbox, that applies only to
+  the keys that it has read or written under the lock, and for at most a minute.
 
   The lock is freed when its holder ends. If the holder's VM ends, that takes up to a lease, 15 s
   by default. If it goes silent, a lock without `:at_most` stays taken until the JVM node closes the

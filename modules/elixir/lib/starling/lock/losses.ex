@@ -1,8 +1,8 @@
 defmodule Starling.Lock.Losses do
   @moduledoc false
   # A JVM node guards the writes of a process also after it has lost a lock, since it may have been
-  # suspended. Once the process has taken the exit signal from its mailbox, its writes are other
-  # work. The node learns that when the holder itself asks for the time of its lost lock.
+  # suspended. Once the process has taken the exit signal from its mailbox, the guard narrows to the
+  # keys that it has used. The node learns that when the holder asks for the time of its lost lock.
 
   alias Starling.Lock
 

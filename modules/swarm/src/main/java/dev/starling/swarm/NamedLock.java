@@ -116,9 +116,10 @@ public interface NamedLock {
    *
    * <p>What the thread writes to the shared data meanwhile is {@linkplain
    * SharedMap#guardedBy(Lease) guarded}. The last {@code unlock} waits until that is {@linkplain
-   * Lease#handedOver handed over}, and throws as for a lost lease if it is not. The guard also ends
-   * when the lease is over, and {@link Lease#isCurrent} has told this thread so. While the node
-   * leaves, the thread can finish and unlock as usual.
+   * Lease#handedOver handed over}, and throws as for a lost lease if it is not. Once {@link
+   * Lease#isCurrent} has told this thread that the lease is over, the guard covers only the keys
+   * that it has read or written under the lock, for at most a minute. While the node leaves, the
+   * thread can finish and unlock as usual.
    */
   default Lock asLock() {
     throw new UnsupportedOperationException(getClass().getName() + " has no view as a Lock");

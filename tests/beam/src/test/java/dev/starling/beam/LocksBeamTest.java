@@ -10,6 +10,7 @@ import dev.starling.core.api.Rights;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.Swarm;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Processes of real Erlang nodes hold named locks. */
@@ -130,6 +131,7 @@ class LocksBeamTest {
     String put = "Call({put, <<\"m\">>, <<\"n\">>, 1})";
     erl.eval("Trapped = process_flag(trap_exit, true), {ok, _} = Call({lock, late})");
     assertEquals("ok", erl.eval(put));
+    erl.eval("Call({all, <<\"listed\">>})");
     HeldLock held =
         jvm.locks().toCompletableFuture().join().stream()
             .filter(lock -> lock.name().equals("late"))
@@ -147,7 +149,15 @@ class LocksBeamTest {
         "receive {'EXIT', _, {lock_lost, <<\"late\">>, _}} -> process_flag(trap_exit, Trapped) end");
     assertTrue(erl.eval(put).contains("would replace a later one"));
     erl.eval("{error, _} = Call({remaining, late, self()})");
-    assertEquals("ok", erl.eval(put), "the process has shown that it knows of its loss");
+    assertTrue(erl.eval(put).contains("would replace a later one"));
+    for (String map : List.of("listed", "other")) {
+      jvm.map(map, String.class, Integer.class).put("n", 50).toCompletableFuture().join();
+    }
+    assertTrue(erl.eval(put.replace("m", "listed")).contains("would replace a later one"));
+    assertEquals("ok", erl.eval(put.replace("m", "other")), "the process knows of its loss");
+    erl.eval("{ok, _} = Call({lock, next})");
+    assertEquals("ok", erl.eval(put));
+    assertEquals("ok", erl.eval("Call({unlock, next})"));
     assertTrue(erl.eval("Call({unlock, late})").startsWith("{error,{unavailable,"));
     assertEquals("ok", erl.eval(put));
   }

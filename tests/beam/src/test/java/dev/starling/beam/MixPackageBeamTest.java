@@ -251,19 +251,24 @@ class MixPackageBeamTest {
   }
 
   @Test
-  void aProcessIsGuardedUntilItHasReadThatItsLockIsLost() {
+  void aProcessThatHasReadOfItsLossIsGuardedOnlyForItsKeys() {
     try (Swarm orders = builder("orders").swarmName("orders").start()) {
       elixir.eval(
           """
           {:ok, client} = Starling.Client.start_link(name: Orders, nodes: :"orders@127.0.0.1")
           Task.await(Task.async(fn ->
             Process.flag(:trap_exit, true)
-            {:ok, _} = Starling.Lock.acquire(Orders, "order", at_most: 2000, wait: 30_000)
+            {:ok, lock} = Starling.Lock.acquire(Orders, "order", at_most: 2000, wait: 30_000)
             put = &Starling.Map.put(Orders, "orders", "n", &1)
             later = Task.async(fn -> Starling.Lock.run(Orders, "order", [wait: 30_000], fn _ -> put.(50) end) end)
             {:ok, :ok} = Task.await(later, 30_000)
             {:error, _} = put.(1)
             receive do: ({:EXIT, _, {:lock_lost, "order", _}} -> :ok)
+            {:error, _} = put.(1)
+            other = &Starling.Map.put(Orders, "orders", "other", &1)
+            :ok = Task.await(Task.async(fn -> other.(1) end))
+            :ok = other.(2)
+            Starling.Lock.release(lock)
             :ok = put.(51)
           end), 60_000)
           GenServer.stop(client)

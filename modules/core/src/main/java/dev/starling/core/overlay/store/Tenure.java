@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Allowance} of the lease. Or it could replace that value or undo its removal, so after the end of
  * the lease it may only replace what the node had before, and its own late writes.
  *
- * <p>Belongs to the event loop, apart from {@link #isSucceeded}, {@link #hasWrites} and {@link
- * #markUsed}.
+ * <p>Belongs to the event loop, apart from {@link #beganNanos}, {@link #isSucceeded}, {@link
+ * #hasWrites} and {@link #markUsed}.
  */
 public final class Tenure {
   /** Beyond this many keys, a second late write of a key is refused. */
@@ -56,6 +56,7 @@ public final class Tenure {
   private final Source source;
   private final Map<OverlayKey, Late> late = new HashMap<>();
   private final long firstFloor;
+  private final long beganNanos;
   private Allowance stamps;
 
   /** What this node had when the lease was last seen to last. */
@@ -69,7 +70,9 @@ public final class Tenure {
   private volatile boolean used;
   private boolean spoiled;
 
-  Tenure(OverlayReplica replica, Tenures all, String what, Allowance first, Source source) {
+  Tenure(
+      Now now, OverlayReplica replica, Tenures all, String what, Allowance first, Source source) {
+    this.beganNanos = now.nanos();
     this.replica = replica;
     this.all = all;
     this.what = what;
@@ -78,6 +81,10 @@ public final class Tenure {
     this.firstFloor = first.floor();
     this.seen = present();
     this.renewed = seen;
+  }
+
+  public long beganNanos() {
+    return beganNanos;
   }
 
   private Seen present() {

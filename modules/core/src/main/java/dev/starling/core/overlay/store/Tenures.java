@@ -60,7 +60,7 @@ public final class Tenures {
   public Tenure begin(
       Now now, OverlayReplica replica, String what, Allowance first, Tenure.Source source) {
     replica.stampAbove(now, first.floor());
-    Tenure tenure = new Tenure(replica, this, what, first, source);
+    Tenure tenure = new Tenure(now, replica, this, what, first, source);
     handleBegun(what, tenure);
     return tenure;
   }

@@ -65,7 +65,7 @@ public record LockedMethod(String title, KeyExpression key, Duration waitFor) {
     Transaction ofCaller = null;
     Interrupter interrupter = new Interrupter();
     Throwable failure = null;
-    // Unlike the guard of asLock, this one lasts also after the method has seen its lease end.
+    // Unlike the guard of asLock, this one does not narrow when the method sees its lease end.
     LeaseScope writes = LeaseScope.enter(lease);
     try {
       ofCaller = guardTransaction(held);

@@ -49,6 +49,8 @@ record CollectionRequests(SharedData shared, Executor reads) {
 
   private CompletionStage<Term> elements(RequestArguments args) {
     SharedSet<String> set = set(args);
+    // Counting tells the caller's locks of this read, which runs on another thread.
+    var unused = set.size();
     return CompletableFuture.supplyAsync(
         () -> new ListTerm(set.elements().stream().<Term>map(BinaryTerm::utf8).toList()), reads);
   }

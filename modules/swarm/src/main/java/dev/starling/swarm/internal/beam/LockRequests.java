@@ -22,6 +22,7 @@ import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.internal.host.Guard;
+import dev.starling.swarm.internal.host.GuardedKeys;
 import dev.starling.swarm.internal.host.LeaseScope;
 import dev.starling.swarm.internal.host.LockAdvice;
 import dev.starling.swarm.internal.lock.Locks;
@@ -31,6 +32,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -62,8 +64,8 @@ public final class LockRequests implements ProcessHandler {
   private final Locks locks;
   private final Map<Key, Holder> holders = new HashMap<>();
 
-  /** The leases of these holders, also lost ones of which they may not know. */
-  private final Map<Pid, List<Lease>> leases = new HashMap<>();
+  /** Those of each process that have got their lock, also if they have lost it since. */
+  private final Map<Pid, List<Holder>> leases = new HashMap<>();
 
   /** Monitors the holders, also after their links have ended. */
   private final LocalProcess watcher;
@@ -93,11 +95,12 @@ public final class LockRequests implements ProcessHandler {
   /** Returns a handler whose writes are under the locks that the calling process holds. */
   public Requests.Handler underLeasesOfCaller(Requests.Handler handler) {
     return args -> {
-      List<Lease> held = leases.get(args.caller());
+      List<Holder> held = leases.get(args.caller());
       if (held == null) {
         return handler.handle(args);
       }
-      List<LeaseScope> scopes = held.stream().map(LeaseScope::enter).toList();
+      held.removeIf(holder -> holder.keys.expire());
+      List<LeaseScope> scopes = held.stream().map(Holder::enterScope).toList();
       try {
         return handler.handle(args);
       } finally {
@@ -245,7 +248,7 @@ public final class LockRequests implements ProcessHandler {
     }
     Holder holder = holders.get(new Key(pid, args.name(0)));
     if (holder != null && holder.lost && pid.equals(args.caller())) {
-      holder.endGuard(); // The holder knows now, so its further writes are other work.
+      holder.keys.narrow();
     }
     if (holder == null || holder.lease == null || holder.lost) {
       throw new IllegalStateException("that process does not hold that lock");
@@ -309,6 +312,7 @@ public final class LockRequests implements ProcessHandler {
     private final LocalProcess process = node.spawn(this);
     private final Reference monitor;
     private final CompletableFuture<Lease> request;
+    private final GuardedKeys keys;
     private @Nullable Lease lease;
     private boolean lost;
 
@@ -321,6 +325,7 @@ public final class LockRequests implements ProcessHandler {
     Holder(Key key, boolean hasMaximum, CompletableFuture<Lease> request) {
       this.request = request;
       this.key = key;
+      this.keys = locks.guardedKeys(key.name);
       this.hasMaximum = hasMaximum;
       this.monitor = watcher.monitor(key.pid);
     }
@@ -333,7 +338,7 @@ public final class LockRequests implements ProcessHandler {
     private Term hold(Lease granted) {
       lease = granted;
       if (holders.get(key) == this) {
-        leases.computeIfAbsent(key.pid, first -> new ArrayList<>()).add(granted);
+        leases.computeIfAbsent(key.pid, first -> new ArrayList<>()).add(this);
       }
       process.link(key.pid);
       granted.onLost(this::handleLost);
@@ -381,10 +386,15 @@ public final class LockRequests implements ProcessHandler {
       return lease == null ? CompletableFuture.completedFuture(null) : lease.closeAsync();
     }
 
-    void endGuard() {
-      List<Lease> held = leases.get(key.pid);
-      if (held != null && held.remove(lease) && held.isEmpty()) {
-        leases.remove(key.pid);
+    LeaseScope enterScope() {
+      return LeaseScope.enter(Objects.requireNonNull(lease), keys);
+    }
+
+    private void endGuard() {
+      List<Holder> held = leases.get(key.pid);
+      if (held != null) {
+        held.remove(this);
+        leases.remove(key.pid, List.of());
       }
     }
 

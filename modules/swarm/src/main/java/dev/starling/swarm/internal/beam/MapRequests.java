@@ -14,7 +14,9 @@ import dev.starling.swarm.internal.wire.ValueCodec;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
@@ -37,9 +39,11 @@ record MapRequests(SharedData shared) {
         .orElse(Atom.of("error"));
   }
 
-  /** Reads all entries now; the result is converted later. */
-  Map<String, Value> all(RequestArguments args) {
-    return map(args).entries();
+  CompletionStage<Term> all(RequestArguments args, Executor reads) {
+    SharedMap<String, Value> map = map(args);
+    // Counting tells the caller's locks of this read, which runs on another thread.
+    var unused = map.size();
+    return CompletableFuture.supplyAsync(() -> toTerm(map.entries()), reads);
   }
 
   static MapTerm toTerm(Map<String, Value> entries) {

@@ -97,9 +97,11 @@ public final class StarlingRequests {
 
   private CompletionStage<Term> all(RequestArguments args) {
     if (maps.isMap(args)) {
-      return CompletableFuture.supplyAsync(() -> MapRequests.toTerm(maps.all(args)), reads);
+      return maps.all(args, reads);
     }
     OverlayKind kind = args.constant(0, OverlayKind.class);
+    // Counting tells the caller's locks of this read, which runs on another thread.
+    var unused = swarm.overlay().size(kind);
     OverlaySnapshot snapshot = swarm.overlay().snapshot();
     return CompletableFuture.supplyAsync(() -> all(snapshot, kind), reads);
   }

@@ -9,8 +9,23 @@ import org.jspecify.annotations.Nullable;
  * What puts writes under a lease.
  *
  * @param node the shared data of the node that has the lease, as its identity
+ * @param keys null unless the guard narrows when its holder learns of the loss
  */
-public record Guard(Object node, Tenure tenure) {
+public record Guard(Object node, Tenure tenure, @Nullable GuardedKeys keys) {
+  public Guard(Object node, Tenure tenure) {
+    this(node, tenure, null);
+  }
+
+  /** Returns where the holder's reads and writes are to be noted; null if nowhere. */
+  public @Nullable GuardedKeys growingKeys() {
+    return keys == null || keys.isNarrow() ? null : keys;
+  }
+
+  /** Returns the only keys that are still guarded; null if all are. */
+  public @Nullable GuardedKeys narrowKeys() {
+    return keys != null && keys.isNarrow() ? keys : null;
+  }
+
   /** Returns the guard of a lease or a term; null if it carries no data, or no node has made it. */
   public static @Nullable Guard of(Object lease) {
     Object origin = Objects.requireNonNull(lease, "the lease must not be null");

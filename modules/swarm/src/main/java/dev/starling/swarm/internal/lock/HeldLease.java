@@ -11,9 +11,11 @@ import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.internal.host.Exclusive;
 import dev.starling.swarm.internal.host.Guard;
+import dev.starling.swarm.internal.host.GuardedKeys;
 import dev.starling.swarm.internal.host.LeaseScope;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,6 +40,12 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   /** Guards the thread of {@code asLock}; null for a plain lease. */
   private volatile @Nullable LeaseScope scope;
 
+  /** Those of that scope. Belongs to its thread. */
+  private @Nullable GuardedKeys keys;
+
+  /** The guards of lost locks, on the thread that has asked for this one. They give way to it. */
+  private final List<GuardedKeys> earlier;
+
   private volatile BooleanSupplier threadHasWritten;
   private volatile BooleanSupplier nodeHasRead = () -> false;
 
@@ -56,6 +64,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     this.locks = locks;
     this.terms = terms;
     this.thread = thread;
+    this.earlier = LeaseScope.narrowOn(locks.core.shared());
     this.threadHasWritten =
         thread == null ? () -> false : locks.core.shared().use().watchOwnWrites();
     this.lost = new OffloadedFuture<>(locks.calls.callbacks());
@@ -95,6 +104,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     end = ended && end == null ? null : until;
     if (!ended) {
       locks.grants.add(locks.open.add(this) ? 1 : 0);
+      earlier.forEach(lostLock -> lostLock.handleTaken(this));
     }
   }
 
@@ -114,14 +124,18 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
 
   /** Guards the thread that has acquired this lease. From now on only its reads count. */
   void enterScope() {
-    scope = LeaseScope.enter(this);
+    keys = locks.guardedKeys(name());
+    scope = LeaseScope.enter(this, keys);
   }
 
-  /** Has no effect on other threads. */
   void leaveScope() {
-    LeaseScope entered = scope;
-    if (entered != null && isAcquiredByThisThread()) {
-      entered.close();
+    Objects.requireNonNull(scope).close();
+  }
+
+  /** The calling thread has learned of the loss. */
+  private void narrowGuard() {
+    if (isAcquiredByThisThread() && keys != null) {
+      keys.narrow();
     }
   }
 
@@ -177,6 +191,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   /** Returns whether this call has ended the lease. */
   private synchronized boolean stop() {
     end = null;
+    earlier.forEach(lostLock -> lostLock.handleEnded(this));
     return giveNotice();
   }
 
@@ -218,7 +233,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   public boolean isCurrent() {
     boolean exclusive = isExclusive();
     if (!exclusive) {
-      leaveScope(); // The thread knows now, so its further writes are other work.
+      narrowGuard();
     }
     return exclusive && !hasEnded();
   }
@@ -229,7 +244,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     return hasEnded() ? Duration.ZERO : left;
   }
 
-  /** Unlike {@link #isCurrent}, stays true while the node leaves, and ends no guard. */
+  /** Unlike {@link #isCurrent}, stays true while the node leaves, and narrows no guard. */
   @Override
   public boolean isExclusive() {
     return !exclusiveFor().isZero();
@@ -269,7 +284,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   public boolean extend(Duration atLeast, Duration atMost) {
     boolean extended = locks.join(extendAsync(atLeast, atMost));
     if (!extended && !isExclusive()) {
-      leaveScope();
+      narrowGuard();
     }
     return extended;
   }

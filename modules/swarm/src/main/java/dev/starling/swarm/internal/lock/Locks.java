@@ -14,6 +14,7 @@ import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.internal.host.GuardedKeys;
 import dev.starling.swarm.internal.host.LockAdvice;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.PendingCalls;
@@ -170,6 +171,11 @@ public final class Locks {
   public void end() {
     List.copyOf(open).forEach(lease -> lease.end("its node has ended"));
     List.copyOf(closing).forEach(lease -> lease.settle(false));
+  }
+
+  /** Returns the keys for a new holder of a lock. */
+  public GuardedKeys guardedKeys(String name) {
+    return new GuardedKeys(name, clock);
   }
 
   boolean isAcquiredByThisThread(String name) {

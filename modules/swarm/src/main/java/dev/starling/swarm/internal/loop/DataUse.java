@@ -1,10 +1,18 @@
 package dev.starling.swarm.internal.loop;
 
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
 import dev.starling.swarm.internal.host.Guard;
+import dev.starling.swarm.internal.host.GuardedKeys;
 import dev.starling.swarm.internal.host.LeaseScope;
+import java.util.AbstractMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Tells the holders of locks whether the program has used the shared data. Thread-safe. */
 public final class DataUse {
@@ -22,21 +30,62 @@ public final class DataUse {
     this.node = node;
   }
 
-  /** The calling thread reads, or makes a change that depends on what this node has. */
-  public void noteRead() {
+  /**
+   * The calling thread reads, or makes a change that depends on what this node has.
+   *
+   * @return whether it holds a lock that needs to know the keys
+   */
+  public boolean noteRead() {
     long begun = watches.get();
     if (begun == 0) {
-      return;
+      return false;
     }
     if (watchesAtUse.get() < begun) {
       watchesAtUse.accumulateAndGet(begun, Math::max);
     }
     List<Guard> guards = LeaseScope.guards();
+    boolean needsKeys = false;
     for (int i = 0; i < guards.size(); i++) {
       if (guards.get(i).node().equals(node)) {
         guards.get(i).tenure().markUsed();
+        needsKeys |= guards.get(i).growingKeys() != null;
       }
     }
+    return needsKeys;
+  }
+
+  void noteKey(OverlayKind kind, String id) {
+    note(keys -> keys.add(new OverlayKey(kind, id)));
+  }
+
+  void noteRange(OverlayKind kind, String prefix) {
+    note(keys -> keys.addRange(kind, prefix));
+  }
+
+  private void note(Consumer<GuardedKeys> read) {
+    for (Guard guard : LeaseScope.guards()) {
+      GuardedKeys keys = guard.growingKeys();
+      if (keys != null && guard.node().equals(node)) {
+        read.accept(keys);
+      }
+    }
+  }
+
+  /** Returns a view of entries that notes which of them a holder reads. */
+  <V> Map<String, V> noting(OverlayKind kind, Map<String, V> entries) {
+    return new AbstractMap<>() {
+      @Override
+      public @Nullable V get(Object id) {
+        noteKey(kind, (String) id);
+        return entries.get(id);
+      }
+
+      @Override
+      public Set<Entry<String, V>> entrySet() {
+        noteRange(kind, "");
+        return entries.entrySet();
+      }
+    };
   }
 
   public void noteWrite() {

@@ -10,6 +10,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +83,14 @@ final class OverlayIndex {
 
   OverlaySnapshot snapshot() {
     return published.visible;
+  }
+
+  /** Returns a snapshot that reads the entries of each kind through a view. */
+  OverlaySnapshot snapshot(
+      BiFunction<OverlayKind, Map<String, Value.Dictionary>, Map<String, Value.Dictionary>> view) {
+    Published last = published;
+    return new OverlaySnapshot(
+        last.stored.store(), kind -> view.apply(kind, in(last.kinds, kind)), last.visible.size());
   }
 
   TextTree<Value.Dictionary> entries(OverlayKind kind) {

@@ -255,6 +255,17 @@ public final class SharedIndex {
     return new EntryDraft(key, value);
   }
 
+  /** Returns the keys that drafts write or remove, apart from those of counters. */
+  public static List<OverlayKey> keysOf(List<Draft> drafts) {
+    List<OverlayKey> keys = new ArrayList<>(drafts.size());
+    for (Draft draft : drafts) {
+      if (draft instanceof EntryDraft entry) {
+        keys.add(entry.key);
+      }
+    }
+    return keys;
+  }
+
   /** Returns the draft of an addition to a counter; of its removal if the amount is null. */
   public Draft counterDraft(String name, @Nullable Long amount) {
     return new Draft() {
@@ -339,21 +350,34 @@ public final class SharedIndex {
 
   /** Returns the value of a key of a map, or of an element of a set. */
   public @Nullable Value get(SharedKind kind, String collection, String key) {
-    use.noteRead();
+    if (use.noteRead()) {
+      use.noteKey(OverlayKind.ANNOTATION, SharedKey.prefix(kind, collection) + key);
+    }
     early.note(kind, collection);
     return collections.get(kind, collection, key);
   }
 
   /** Returns the keys of a map or the elements of a set. */
   public TextTree<Boolean> keys(SharedKind kind, String collection) {
-    use.noteRead();
+    return keys(kind, collection, "");
+  }
+
+  /** The same for a reader that looks only at the keys with a prefix. */
+  public TextTree<Boolean> keys(SharedKind kind, String collection, String prefix) {
+    noteRange(kind, collection, prefix);
     early.note(kind, collection);
     TextTable<Value.Dictionary> table = collections.tables(kind).get(collection);
     return table == null ? TextTree.empty() : table.keys();
   }
 
+  private void noteRange(SharedKind kind, String collection, String prefix) {
+    if (use.noteRead()) {
+      use.noteRange(OverlayKind.ANNOTATION, SharedKey.prefix(kind, collection) + prefix);
+    }
+  }
+
   public int size(SharedKind kind, String collection) {
-    use.noteRead();
+    noteRange(kind, collection, "");
     early.note(kind, collection);
     TextTable<Value.Dictionary> table = collections.tables(kind).get(collection);
     return table == null ? 0 : table.size();
@@ -372,13 +396,15 @@ public final class SharedIndex {
     return kind == SharedKind.COUNTER ? counterNames : collections.tables(kind).keys();
   }
 
-  public TextTree<Value.Dictionary> entries(OverlayKind kind) {
-    use.noteRead();
+  /** Returns all entries of a kind, for a reader that looks at those with a prefix. */
+  public TextTree<Value.Dictionary> entries(OverlayKind kind, String prefix) {
+    if (use.noteRead()) {
+      use.noteRange(kind, prefix);
+    }
     return overlay.entries(kind);
   }
 
   public OverlaySnapshot snapshot() {
-    use.noteRead();
-    return overlay.snapshot();
+    return use.noteRead() ? overlay.snapshot(use::noting) : overlay.snapshot();
   }
 }

@@ -1,7 +1,9 @@
 package dev.starling.swarm.internal.state;
 
+import dev.starling.core.api.OverlayKey;
 import dev.starling.core.overlay.store.Tenure;
 import dev.starling.swarm.internal.host.Guard;
+import dev.starling.swarm.internal.host.GuardedKeys;
 import dev.starling.swarm.internal.host.LeaseScope;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import java.util.ArrayList;
@@ -17,6 +19,11 @@ record Guards(List<Tenure> named, boolean scoped) {
   static final Guards OF_THREAD = new Guards(List.of(), true);
   static final Guards NONE = new Guards(List.of(), false);
 
+  /** Tells its keys, which most writes are never asked for. */
+  interface Write {
+    List<OverlayKey> keys();
+  }
+
   /** Adds a lease or a term of the node that has these data. */
   Guards and(Object lease, SharedIndex node) {
     Guard guard = Guard.of(lease);
@@ -31,11 +38,29 @@ record Guards(List<Tenure> named, boolean scoped) {
     return new Guards(with(named, guard), scoped);
   }
 
-  /** Returns the leases of a write that the calling thread makes now. */
-  List<Tenure> present(SharedIndex node) {
-    List<Tenure> all = named;
-    for (Guard guard : LeaseScope.guards()) {
-      all = scoped && guard.node().equals(node) ? with(all, guard) : all;
+  /** Returns the leases of a write that the calling thread makes now, and notes its keys. */
+  List<Tenure> present(SharedIndex node, Write write) {
+    List<Guard> ofThread = LeaseScope.guards();
+    if (!scoped || ofThread.isEmpty()) {
+      return named;
+    }
+    List<OverlayKey> written = write.keys();
+    List<Tenure> whole = named;
+    for (Guard guard : ofThread) {
+      if (guard.node().equals(node) && guard.narrowKeys() == null) {
+        whole = with(whole, guard);
+        GuardedKeys keys = guard.keys();
+        if (keys != null) {
+          written.forEach(keys::add);
+        }
+      }
+    }
+    List<Tenure> all = whole;
+    for (Guard guard : ofThread) {
+      GuardedKeys keys = guard.narrowKeys();
+      if (keys != null && guard.node().equals(node) && keys.applyTo(written, whole)) {
+        all = with(all, guard);
+      }
     }
     return all;
   }

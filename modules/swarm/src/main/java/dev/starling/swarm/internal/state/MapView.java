@@ -102,7 +102,7 @@ final class MapView<K, V> implements SharedMap<K, V> {
 
   @Override
   public Page<Map.Entry<K, V>> page(PageQuery query) {
-    return Pages.of(data.keys(), query, (key, present) -> entry(key));
+    return data.page(query, this::entry);
   }
 
   @Override

@@ -9,6 +9,8 @@ import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueException;
+import dev.starling.swarm.Page;
+import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.loop.CoreAccess;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +67,11 @@ record NamedCollection(
 
   TextTree<Boolean> keys() {
     return index.keys(kind, name);
+  }
+
+  <T> Page<T> page(PageQuery query, Function<String, @Nullable T> item) {
+    return Pages.of(
+        index.keys(kind, name, query.prefix()), query, (key, present) -> item.apply(key));
   }
 
   CompletionStage<Void> put(String key, SharedEntry entry) {

@@ -137,12 +137,12 @@ public final class OverlayView implements Overlay {
 
   @Override
   public Page<Map.Entry<String, Value.Dictionary>> page(OverlayKind kind, PageQuery query) {
-    return Pages.of(index.entries(kind), query, Map::entry);
+    return Pages.of(index.entries(kind, query.prefix()), query, Map::entry);
   }
 
   @Override
   public int size(OverlayKind kind) {
-    return index.entries(kind).size();
+    return index.entries(kind, "").size();
   }
 
   @Override

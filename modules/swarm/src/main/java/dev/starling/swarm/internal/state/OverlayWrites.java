@@ -215,10 +215,11 @@ final class OverlayWrites {
   }
 
   /** A write that counts toward the backlog until it is stored or refused. */
-  private abstract class PendingWrite<T> implements BiConsumer<SwarmCore, Now>, WriteCallback {
+  private abstract class PendingWrite<T>
+      implements BiConsumer<SwarmCore, Now>, WriteCallback, Guards.Write {
     final long bytes;
     final Outcome<T> outcome;
-    final List<Tenure> tenures = guards.present(index);
+    List<Tenure> tenures = List.of();
     private boolean released;
 
     PendingWrite(long bytes, List<Draft> drafts) {
@@ -231,6 +232,7 @@ final class OverlayWrites {
       if (outcome.call.isDone()) {
         outcome.drafts.clear(); // The node is closing.
       } else {
+        tenures = guards.present(index, this);
         index.use().noteWrite();
         if (guards.scoped()) {
           index.use().noteRead();
@@ -317,6 +319,11 @@ final class OverlayWrites {
     }
 
     @Override
+    public List<OverlayKey> keys() {
+      return SharedIndex.keysOf(outcome.drafts);
+    }
+
+    @Override
     @Nullable T perform(TacticalOverlay overlay, Now now) {
       return action.perform(overlay, now, this);
     }
@@ -332,6 +339,11 @@ final class OverlayWrites {
       super(value.heapBytes(), drafts);
       this.key = key;
       this.value = value;
+    }
+
+    @Override
+    public List<OverlayKey> keys() {
+      return List.of(key);
     }
 
     @Override

@@ -72,7 +72,7 @@ final class SetView<E> implements SharedSet<E> {
 
   @Override
   public Page<E> page(PageQuery query) {
-    return Pages.of(data.keys(), query, (key, present) -> element(key));
+    return data.page(query, this::element);
   }
 
   @Override

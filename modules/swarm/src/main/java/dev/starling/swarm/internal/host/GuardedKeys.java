@@ -1,0 +1,129 @@
+package dev.starling.swarm.internal.host;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.overlay.store.Tenure;
+import dev.starling.core.port.Now;
+import dev.starling.swarm.Lease;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * The keys that a lock guards for the thread or BEAM process that holds it.
+ *
+ * <p>These are all keys, until the holder learns that the lock is lost. It may then still save what
+ * it has worked on, or go on to other work and never unlock. So the guard <b>narrows</b> to the
+ * keys that the holder has read or written, and ends a minute later.
+ *
+ * <p>Belongs to the thread of the holder, apart from the news of later locks.
+ */
+public final class GuardedKeys {
+  /** Each further key stands for its whole collection. */
+  private static final int MAX_KEYS = 4_096;
+
+  /** Each further range stands for all keys of its {@link OverlayKind}. */
+  private static final int MAX_RANGES = 1_024;
+
+  private static final long NARROW_NANOS = 60_000_000_000L;
+
+  private final String lock;
+  private final Supplier<Now> clock;
+  private final Set<OverlayKey> keys = new HashSet<>();
+
+  /** The id of each is a prefix. */
+  private final Set<OverlayKey> ranges = new HashSet<>();
+
+  /** The leases that the holder has taken since the guard has narrowed, and still has. */
+  private Set<Lease> later = Set.of();
+
+  private boolean narrow;
+  private long narrowedNanos;
+  private volatile boolean retaken;
+
+  public GuardedKeys(String lock, Supplier<Now> clock) {
+    this.lock = lock;
+    this.clock = clock;
+  }
+
+  /** The holder reads or writes a key, which need not exist. */
+  public void add(OverlayKey key) {
+    if (keys.size() < MAX_KEYS) {
+      keys.add(key);
+    } else if (!keys.contains(key)) {
+      SharedKey entry = SharedKey.of(key);
+      addRange(key.kind(), entry == null ? "" : SharedKey.prefix(entry.kind(), entry.collection()));
+    }
+  }
+
+  /** The holder lists or counts the keys with a prefix, and so learns of absent ones, too. */
+  public void addRange(OverlayKind kind, String prefix) {
+    OverlayKey range = new OverlayKey(kind, prefix);
+    if (ranges.size() < MAX_RANGES) {
+      ranges.add(range);
+    } else if (!ranges.contains(range)) {
+      ranges.add(new OverlayKey(kind, SharedKey.isShared(range) ? prefix.substring(0, 1) : ""));
+    }
+  }
+
+  /** The holder has learned that the lock is lost. */
+  public void narrow() {
+    if (!narrow) {
+      narrow = true;
+      narrowedNanos = clock.get().nanos();
+      later = ConcurrentHashMap.newKeySet();
+    }
+  }
+
+  boolean isNarrow() {
+    return narrow;
+  }
+
+  /** A lock that the holder has asked for since {@link #narrow} is granted. */
+  public void handleTaken(Lease lease) {
+    later.add(lease);
+    if (lease.name().equals(lock)) {
+      retaken = true;
+    }
+  }
+
+  public void handleEnded(Lease lease) {
+    later.remove(lease);
+  }
+
+  /** Returns whether the guard has ended, and then forgets the keys. */
+  public boolean expire() {
+    boolean over = narrow && (retaken || clock.get().nanos() - narrowedNanos >= NARROW_NANOS);
+    if (over) {
+      keys.clear();
+      ranges.clear();
+    }
+    return over;
+  }
+
+  /**
+   * Returns whether a narrow guard applies to a write.
+   *
+   * @param others the other leases of the write, which another thread may have taken
+   */
+  public boolean applyTo(Collection<OverlayKey> written, List<Tenure> others) {
+    return !expire()
+        && later.isEmpty()
+        && others.stream().noneMatch(other -> other.beganNanos() - narrowedNanos > 0)
+        && written.stream().anyMatch(this::contains);
+  }
+
+  private boolean contains(OverlayKey key) {
+    return keys.contains(key) || ranges.stream().anyMatch(range -> isIn(key, range));
+  }
+
+  private static boolean isIn(OverlayKey key, OverlayKey range) {
+    return key.kind() == range.kind()
+        && SharedKey.isShared(key) == SharedKey.isShared(range)
+        && key.id().startsWith(range.id());
+  }
+}
