@@ -68,8 +68,8 @@ public interface Lease extends AutoCloseable {
    * node wrote during the lease. Completes after {@link #close} was called, within twelve times
    * {@link SwarmBuilder#lease}.
    *
-   * @return false if no majority had confirmed them when the lease ended, or no commander confirms
-   *     that it has lasted until then, so that they may be lost. A lease {@linkplain
+   * @return false if no majority had confirmed them when the lease ended, or a commander says that
+   *     it was gone before, so that they may be lost. A lease {@linkplain
    *     NamedLock#withoutSharedData without shared data} asks for no such confirmation, and gives
    *     false if the node has written. Also false if a guarded write came too late for this lease
    *     or another one. Never fails

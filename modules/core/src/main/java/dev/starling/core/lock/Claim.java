@@ -84,7 +84,7 @@ public final class Claim {
     EXTENDING,
     /** The program has closed the lease, which is renewed until its writes are safe. */
     SECURING,
-    /** They are safe, and one more renewal must show that nobody has freed the lock by force. */
+    /** They are safe, and one more renewal asks whether somebody has freed the lock by force. */
     CONFIRMING,
     /** It frees what the table may have. */
     RETURNING,
@@ -153,6 +153,12 @@ public final class Claim {
 
   /** The end of a lease whose holder is still to learn whether its writes were safe by then. */
   private @Nullable Deadline secureBy;
+
+  /** Whether a majority had the holder's data before that end. */
+  private boolean safeInTime;
+
+  /** The number of the first request that gave the lock back; 0 until then. */
+  private long firstRelease;
 
   /** Renewals do not move that end beyond this time. */
   private long giveUpNanos;
@@ -257,7 +263,7 @@ public final class Claim {
 
   /** The answer {@code freed} proves as much as a renewal, and so saves its round trip. */
   void chooseProof(boolean commanderFreesEarly) {
-    if (isReturning()) {
+    if (isReturning() && firstRelease == 0) {
       boolean getsFreed = commanderFreesEarly && terms.minMillis() == 0 && longestMillis == 0;
       phase = owesOutcome() && !getsFreed ? Phase.CONFIRMING : Phase.RETURNING;
     }
@@ -271,10 +277,14 @@ public final class Claim {
     } else if (exchange.isDeafTo(term) && phase == Phase.SECURING && !owesOutcome()) {
       returnWith(null);
     }
+    long number = exchange.next(now, term, action());
+    if (phase == Phase.RETURNING && firstRelease == 0) {
+      firstRelease = number;
+    }
     return new Request(
         term,
         id,
-        exchange.next(now, term),
+        number,
         action(),
         terms.name(),
         terms.owner(),
@@ -307,11 +317,11 @@ public final class Claim {
   void confirm(Now now, Answer answer, Allowance allowed) {
     stamps = allowed;
     wanted = !yielded || answer.wanted();
-    Deadline until = Deadline.after(exchange.sent(), answer.validMillis());
+    Deadline until = Deadline.after(exchange.asked(), answer.validMillis());
     if (action() == Action.RENEW) {
       until = until.orLater(now, end());
     } else if (terms.maxMillis() > 0) {
-      limit = Deadline.after(exchange.sent(), terms.maxMillis());
+      limit = Deadline.after(exchange.asked(), terms.maxMillis());
     }
     phase = isAwaited() ? Phase.INHERITING : Phase.HELD;
     if (!answer.locks().entries().isEmpty()) {
@@ -382,6 +392,7 @@ public final class Claim {
     terms = terms.with(terms.owner(), minMillis, maxMillis);
     longestMillis = Math.max(longestMillis, maxMillis);
     phase = Phase.EXTENDING;
+    exchange.askAnew();
   }
 
   private void hold(Deadline until) {
@@ -469,6 +480,19 @@ public final class Claim {
     return tenure != null && tenure.isSpoiled();
   }
 
+  /** A majority has the holder's data. */
+  void handleSecured(Now now) {
+    safeInTime |= untilUnsafeNanos(now) > 0;
+  }
+
+  boolean wasSafeInTime() {
+    return safeInTime;
+  }
+
+  long firstRelease() {
+    return firstRelease;
+  }
+
   boolean owesOutcome() {
     return secureBy != null;
   }
@@ -493,7 +517,7 @@ public final class Claim {
     if (tenure != null) {
       tenure.prolong(now, allowed);
     }
-    Deadline renewed = Deadline.after(exchange.sent(), validMillis);
+    Deadline renewed = Deadline.after(exchange.asked(), validMillis);
     end = end().orLater(now, renewed);
     secureBy = secureBy == null ? null : secureBy.orLater(now, renewed);
   }
@@ -501,6 +525,7 @@ public final class Claim {
   /** The release goes on, and names these writes; null if they are not known to be safe. */
   void returnWith(@Nullable VersionVector writes) {
     phase = Phase.RETURNING;
+    exchange.askAnew();
     wrote = writes;
     detainUntil = null;
   }

@@ -1,6 +1,7 @@
 package dev.starling.core.lock;
 
 import dev.starling.core.api.LockException;
+import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
@@ -9,10 +10,21 @@ import org.jspecify.annotations.Nullable;
 
 /** The requests of one {@link Claim} to the commander, and who waits for their result. */
 final class Exchange {
+  /** Repetitions are a third of a lease apart, so the answer to an older one would gain nothing. */
+  static final int MAX_REPEATED = LockClient.LEASES;
+
   private final List<Claim.Caller> callers = new ArrayList<>();
 
-  /** The last request. Answers to earlier ones are ignored. */
+  /** The last request. */
   private long number;
+
+  /** What it asks for; null if the next one will not be its repetition. */
+  private @Nullable Action awaited;
+
+  /** When the unanswered requests just before it have left, if they ask the same. Oldest first. */
+  private final List<Now> repeated = new ArrayList<>();
+
+  private Now asked;
 
   /** How many requests in a row the present commander has not answered. */
   private int unanswered;
@@ -28,12 +40,13 @@ final class Exchange {
 
   Exchange(Now now) {
     this.sent = now;
+    this.asked = now;
   }
 
   /** A request leaves for the commander of a term. Returns its number. */
-  long next(Now now, long toTerm) {
+  long next(Now now, long toTerm, Action action) {
     ownNanos = now.nanos();
-    ownNumber = nextInRound(now, toTerm);
+    ownNumber = nextInRound(now, toTerm, action);
     return ownNumber;
   }
 
@@ -47,16 +60,69 @@ final class Exchange {
   }
 
   /** The same as {@link #next} for a request that other claims share. */
-  long nextInRound(Now now, long toTerm) {
+  long nextInRound(Now now, long toTerm, Action action) {
+    if (action != awaited || term != toTerm) {
+      repeated.clear();
+    } else if (repeated.add(sent) && repeated.size() > MAX_REPEATED) {
+      repeated.remove(0);
+    }
+    awaited = action;
     sent = now;
     unanswered = term == toTerm ? unanswered + 1 : 1;
     term = toTerm;
     return ++number;
   }
 
-  /** From now on the answer to the last request is ignored. */
-  void ignoreAnswer() {
-    number += hasBegun() ? 1 : 0;
+  /**
+   * Returns whether the answer to a request counts. That to the last one does. So does that to an
+   * earlier renewal, because its repetitions can only prolong the lease. Any other late answer may
+   * be outdated, and only shows how long the last request needs.
+   */
+  boolean accept(Now now, long request, long leaseNanos) {
+    if (request == number) {
+      asked = sent;
+      askAnew();
+    } else if (request > number || request < number - repeated.size()) {
+      return false;
+    } else {
+      int index = repeated.size() - (int) (number - request);
+      Now left = repeated.get(index);
+      repeated.subList(0, index + 1).clear();
+      if (!awaitsRenewal()) {
+        long neededNanos = now.nanos() - left.nanos() + leaseNanos / 2;
+        sendAt(sent.nanos() + Math.max(leaseNanos, Math.min(neededNanos, 2 * leaseNanos)));
+        return false;
+      }
+      asked = left;
+    }
+    resetUnanswered();
+    return true;
+  }
+
+  /** Returns when the request has left whose answer was accepted last. */
+  Now asked() {
+    return asked;
+  }
+
+  /** The next request is another question, even if it has the same action. */
+  void askAnew() {
+    awaited = null;
+    repeated.clear();
+  }
+
+  /**
+   * A request is due, and there is no commander. Unless it would repeat a renewal, an answer to the
+   * last one must not be taken for its own.
+   */
+  void handleUnsent(Action action) {
+    if (action != awaited || !awaitsRenewal()) {
+      askAnew();
+      number += hasBegun() ? 1 : 0;
+    }
+  }
+
+  private boolean awaitsRenewal() {
+    return awaited == Action.RENEW || awaited == Action.EXTEND;
   }
 
   void resetUnanswered() {

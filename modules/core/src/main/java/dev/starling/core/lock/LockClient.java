@@ -249,15 +249,16 @@ public final class LockClient {
     if (claim == null || claim.isSilent() || expire(now, claim)) {
       return;
     }
+    boolean released = releases.handleAnswer(now, claim, answer);
     if (answer.result() == Result.TURN) {
       claim.exchange.resetUnanswered();
       if (claim.action() == Action.WAIT) {
         claim.setSettled(false);
         claim.exchange.sendAt(now.nanos());
       }
-    } else if (answer.number() == claim.exchange.number()
+    } else if (claim.exchange.accept(now, answer.number(), mandate.leaseNanos())
         || isForced(claim, answer)
-        || Releases.isReleased(claim, answer)) {
+        || released) {
       claim.exchange.resetUnanswered();
       handleResult(now, claim, answer);
     } else {
@@ -296,7 +297,7 @@ public final class LockClient {
       claim.becomeBehind();
     } else if (claim.is(Phase.SECURING) && answer.result() == Result.DONE) {
       claim.prolongSecuring(
-          now, answer.validMillis(), data.stampsOf(now, claim.exchange.sent(), answer));
+          now, answer.validMillis(), data.stampsOf(now, claim.exchange.asked(), answer));
     } else if (claim.is(Phase.CONFIRMING)) {
       releases.tellOutcome(now, claim, answer.result() == Result.DONE);
       claim.exchange.sendAt(now.nanos());
@@ -321,8 +322,10 @@ public final class LockClient {
 
   private void handleHeld(Now now, Claim claim, Answer answer) {
     boolean granted = claim.is(Phase.ASKING);
-    claim.exchange.sendAt(claim.exchange.sent().nanos() + mandate.leaseNanos() / 2);
-    claim.confirm(now, answer, data.stampsOf(now, claim.exchange.sent(), answer));
+    if (answer.number() == claim.exchange.number()) {
+      claim.exchange.sendAt(claim.exchange.sent().nanos() + mandate.leaseNanos() / 2);
+    }
+    claim.confirm(now, answer, data.stampsOf(now, claim.exchange.asked(), answer));
     if (claim.is(Phase.HELD)) {
       claim.exchange.answer(answer);
     } else if (granted && !awaitsData(now, claim, answer)) {
@@ -477,8 +480,7 @@ public final class LockClient {
     claim.exchange.sendAt(now.nanos() + mandate.leaseNanos());
     Commander commander = mandate.commander();
     if (commander == null) {
-      // An answer to the last request would be taken for one to the present action.
-      claim.exchange.ignoreAnswer();
+      claim.exchange.handleUnsent(claim.action());
       return;
     }
     claim.chooseProof(link.freesEarly(commander.node()));
@@ -527,7 +529,7 @@ public final class LockClient {
   /** Ends a claim whose time is over. Returns whether it has. */
   private boolean expire(Now now, Claim claim) {
     if (claim.untilUnsafeNanos(now) == 0) {
-      releases.tellOutcome(now, claim, false);
+      releases.tellOutcome(now, claim, claim.wasSafeInTime());
     }
     if (!claim.hasRunOut(now) || !claims.containsKey(claim.id)) {
       return false;

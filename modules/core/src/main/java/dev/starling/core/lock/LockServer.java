@@ -40,6 +40,8 @@ final class LockServer {
   /** How long they wait for a voter that does not answer. */
   private static final long SWEEP_NANOS = 1_000_000_000;
 
+  private static final int MAX_FORCED = 1_024;
+
   private record Received(String from, LockMessage request) {}
 
   private record Decided(String to, long version, LockMessage answer) {}
@@ -56,6 +58,10 @@ final class LockServer {
   private final ReleasedWrites releasedWrites = new ReleasedWrites();
   private final Queue<Received> received = new ArrayDeque<>();
   private final Queue<Decided> decided = new ArrayDeque<>();
+
+  /** The claims of the last leases that were freed by force, whose releases must fail. */
+  private final Queue<Long> forced = new ArrayDeque<>();
+
   private final Alarm expiry = new Alarm();
   private long rewrittenNanos;
   private boolean begun;
@@ -273,7 +279,7 @@ final class LockServer {
   private Result release(Now now, @Nullable LockEntry entry, Request request) {
     queues.remove(request.name(), request.claim());
     if (entry == null) {
-      return Result.DONE;
+      return forced.contains(request.claim()) ? Result.GONE : Result.DONE;
     }
     releasedWrites.handleReleased(request.name(), request.wrote());
     long min = request.action() == Action.RELEASE ? entry.minMillis() : 0;
@@ -294,6 +300,10 @@ final class LockServer {
     }
     write(now, entry.changedBy(entry.number(), 0, 0, 0));
     releasedWrites.handleEnded(entry.name());
+    if (forced.size() == MAX_FORCED) {
+      forced.remove();
+    }
+    forced.add(entry.claim());
     stamps.handleCutShort(now, 0);
     queue(
         now, entry.token().node(), new Answer(entry.claim(), 0, Result.GONE, 0, LockChanges.NONE));

@@ -4,6 +4,7 @@ import dev.starling.core.lock.Claim.Phase;
 import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Result;
+import dev.starling.core.overlay.store.Tenure;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.Mandate;
 import dev.starling.crdt.VersionVector;
@@ -73,16 +74,37 @@ final class Releases {
   private void secure(Now now, Claim claim, Bequest bequest) {
     Handovers.Secured goOn =
         (then, secured) -> {
+          if (secured != null) {
+            claim.handleSecured(then);
+          }
           if (secured == null || claim.untilUnsafeNanos(then) == 0) {
-            tellOutcome(then, claim, false);
+            tellOutcome(then, claim, claim.wasSafeInTime());
           }
           claim.returnWith(bequest.toName(secured));
           send.accept(then, claim);
         };
     VersionVector news = bequest.news();
     BooleanSupplier waits = () -> claim.is(Phase.SECURING) && followed.test(claim);
-    if (!data.secure(now, news, claim.tenure(), waits, goOn)) {
+    Tenure tenure = claim.tenure();
+    if (tenure != null && tenure.holdsBack()) {
+      secureHeldBack(now, claim, news, waits);
+    }
+    if (!data.secure(now, news, tenure, waits, goOn)) {
+      claim.handleSecured(now);
       claim.returnWith(bequest.toName(news));
+    }
+  }
+
+  /** The release waits for a renewal to repeat these writes. They count also if none comes. */
+  private void secureHeldBack(Now now, Claim claim, VersionVector writes, BooleanSupplier waits) {
+    Handovers.Secured note =
+        (then, secured) -> {
+          if (secured != null) {
+            claim.handleSecured(then);
+          }
+        };
+    if (!data.secure(now, writes, null, waits, note)) {
+      claim.handleSecured(now);
     }
   }
 
@@ -107,10 +129,22 @@ final class Releases {
   }
 
   /**
-   * Only the first request of a release finds the lease, so its answer counts also if it is late.
+   * Takes the outcome of a release from an answer, however late that is. Only its first request
+   * must find the lease, since a repetition may follow a {@code freed} that was lost.
+   *
+   * @return whether the lock is freed
    */
-  static boolean isReleased(Claim claim, Answer answer) {
-    return answer.result() == Result.FREED && claim.isReturning() && claim.owesOutcome();
+  boolean handleAnswer(Now now, Claim claim, Answer answer) {
+    if (!claim.isReturning() || !claim.owesOutcome()) {
+      return false;
+    }
+    long first = claim.firstRelease();
+    if (answer.result() == Result.GONE) {
+      tellOutcome(now, claim, false);
+    } else if (answer.result() == Result.DONE && first != 0 && answer.number() >= first) {
+      tellOutcome(now, claim, answer.number() > first);
+    }
+    return answer.result() == Result.FREED;
   }
 
   void handleFreed(Now now, Claim claim, Answer answer) {

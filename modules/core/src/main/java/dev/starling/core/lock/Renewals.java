@@ -60,7 +60,8 @@ final class Renewals {
     Map<Long, Long> numbers = new LinkedHashMap<>();
     for (Claim claim : claims.values()) {
       if (takesPart.test(claim) && numbers.size() < Renew.MAX_CLAIMS) {
-        numbers.put(claim.id, claim.exchange.nextInRound(now, commander.token().term()));
+        numbers.put(
+            claim.id, claim.exchange.nextInRound(now, commander.token().term(), claim.action()));
         claim.exchange.sendAt(now.nanos() + leaseNanos);
         claim.setSettled(false);
       }
@@ -107,14 +108,15 @@ final class Renewals {
     return waiting;
   }
 
-  /** Returns the claim and adds it to the list, unless it has ended or asked again since. */
+  /**
+   * Returns the claim and adds it to the list, unless it has ended or the answer no longer counts.
+   */
   private @Nullable Claim accept(Now now, Rounds.Outcome outcome, List<Claim> waiting) {
     Claim claim = claims.get(outcome.claim());
-    if (claim == null || claim.exchange.number() != outcome.number()) {
+    if (claim == null || !claim.exchange.accept(now, outcome.number(), link.mandate.leaseNanos())) {
       return null;
     }
     waiting.add(claim);
-    claim.exchange.resetUnanswered();
     if (outcome.mustAsk()) {
       claim.exchange.sendAt(now.nanos());
     }

@@ -12,7 +12,6 @@ import dev.starling.core.message.Stamps;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,6 +32,9 @@ final class Rounds {
    */
   record Outcome(long claim, long number, @Nullable Answer renewal, boolean mustAsk) {}
 
+  /** A round, and for each of its claims the number that this request has for it. */
+  private record Sent(Renew request, Map<Long, Long> numbers) {}
+
   private final Subject subject;
   private final CommanderLink link;
   private final LongSupplier ids;
@@ -40,12 +42,13 @@ final class Rounds {
   /** The claims that the last answer has refused. */
   private final Set<Long> refused = new HashSet<>();
 
-  /** The last round; null if the commander may not know it. */
-  private @Nullable Renew last;
+  /** The rounds without an answer, oldest first. */
+  private final List<Sent> pending = new ArrayList<>();
 
-  private Map<Long, Long> numbers = new LinkedHashMap<>();
+  /** The last round; null if the commander may not know it. */
+  private @Nullable Sent last;
+
   private long sentNanos;
-  private boolean answered;
 
   Rounds(Subject subject, CommanderLink link, LongSupplier ids) {
     this.subject = subject;
@@ -63,14 +66,15 @@ final class Rounds {
   }
 
   /**
-   * Returns whether a round may begin. It would make the answer to the last one worthless.
+   * Returns whether a round may begin.
    *
    * @param pauseNanos the least time after a round that is answered
    * @param patienceNanos the same after one that is not
    */
   boolean mayBegin(Now now, Commander commander, long pauseNanos, long patienceNanos) {
     return link.renewsTogether(commander)
-        && (last == null || now.nanos() - sentNanos >= (answered ? pauseNanos : patienceNanos));
+        && (last == null
+            || now.nanos() - sentNanos >= (pending.isEmpty() ? pauseNanos : patienceNanos));
   }
 
   /**
@@ -79,11 +83,12 @@ final class Rounds {
    * @param next for each claim that takes part, the number that this request has for it
    */
   void begin(Now now, Commander commander, long leaseMillis, Map<Long, Long> next) {
-    long since = last != null && answered ? last.round() : 0;
-    Set<Long> known = since == 0 ? Set.of() : numbers.keySet();
+    Sent before = pending.isEmpty() ? last : null;
+    long since = before == null ? 0 : before.request().round();
+    Set<Long> known = before == null ? Set.of() : before.numbers().keySet();
     // It is random, so that an answer to an earlier process of this node does not fit, and not 0.
     long round = ids.getAsLong() | 1;
-    last =
+    Renew request =
         new Renew(
             commander.token().term(),
             subject,
@@ -92,25 +97,34 @@ final class Rounds {
             LockTable.withoutMargin(leaseMillis),
             minus(next.keySet(), known),
             minus(known, next.keySet()));
-    numbers = next;
+    if (pending.size() > Exchange.MAX_REPEATED) {
+      pending.remove(0);
+    }
+    last = new Sent(request, next);
+    pending.add(last);
     sentNanos = now.nanos();
-    answered = false;
-    link.send(now, commander, last);
+    link.send(now, commander, request);
   }
 
   private static LongList minus(Set<Long> claims, Set<Long> others) {
     return LongList.copyOf(claims.stream().filter(claim -> !others.contains(claim)).toList());
   }
 
-  /** Divides an answer among the claims. Returns nothing unless it is that of the last round. */
+  /** Divides an answer among the claims. Returns nothing if a later round has been answered. */
   List<Outcome> handleAnswer(Renewed answer) {
-    if (last == null || answered || answer.round() != last.round()) {
-      return List.of();
+    for (int i = 0; i < pending.size(); i++) {
+      Sent round = pending.get(i);
+      if (round.request().round() == answer.round()) {
+        pending.subList(0, i + 1).clear();
+        return divide(answer, round.request().validMillis(), round.numbers());
+      }
     }
-    answered = true;
-    long validMillis = last.validMillis();
+    return List.of();
+  }
+
+  private List<Outcome> divide(Renewed answer, long validMillis, Map<Long, Long> numbers) {
     Stamps stamps = answer.stamps();
-    if (stamps == null) {
+    if (stamps == null && pending.isEmpty()) {
       forget();
     }
     refused.clear();
