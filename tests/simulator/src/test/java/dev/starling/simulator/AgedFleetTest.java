@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.OverlayConfig;
@@ -20,15 +21,19 @@ import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.testkit.VirtualSwarm;
 import dev.starling.testkit.world.World;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the earlier starts of a fleet cost a leaf, in bytes with all headers. */
 @Tag("slow")
@@ -78,6 +83,29 @@ class AgedFleetTest {
     long young = bytesOfAReturn(fleet(1));
     long aged = bytesOfAReturn(fleet(240));
     assertTrue(aged < 2 * young, aged + " bytes against " + young);
+  }
+
+  /** All simulated nodes run on this thread, so its allocation stands for their work. */
+  private static long allocationOfNewLocks(int starts, String holder) {
+    Star star = fleet(starts);
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = 0;
+    for (int i = 0; i <= 50; i++) {
+      Lock lock = star.swarm.node(holder).lock("order-" + i).asLock();
+      assertTrue(lock.tryLock());
+      star.put(holder, "order");
+      lock.unlock();
+      before = i == 0 ? threads.getCurrentThreadAllocatedBytes() : before;
+    }
+    return threads.getCurrentThreadAllocatedBytes() - before;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "t0"})
+  void aLockWithANewNameCostsAboutAsMuchAfterThirtyDays(String holder) {
+    long young = allocationOfNewLocks(1, holder);
+    long aged = allocationOfNewLocks(120, holder);
+    assertTrue(aged < 1.5 * young, aged + " bytes against " + young);
   }
 
   @Test

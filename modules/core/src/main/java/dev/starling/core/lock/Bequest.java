@@ -7,19 +7,29 @@ import org.jspecify.annotations.Nullable;
  * What the release of a lock passes on. A whole vector does not fit into a grant, so it names only
  * what the next holder would not get anyway.
  *
- * @param seen all that the next holder must have
- * @param known what it gets through earlier releases in the same slot of {@link ReleasedWrites}
+ * @param news the changes that must be secured
+ * @param isWhole whether the next holder needs no others. Otherwise it must ask a majority
  */
-record Bequest(VersionVector seen, VersionVector known) {
-  VersionVector news() {
-    return GrantData.news(seen, known);
+record Bequest(VersionVector news, boolean isWhole) {
+  /**
+   * Finds the news.
+   *
+   * @param seen all that the next holder must have
+   * @param known what it gets through earlier releases in the same slot of {@link ReleasedWrites}
+   */
+  static Bequest of(VersionVector seen, VersionVector known, GrantData data) {
+    if (known.coversRetired(seen)) {
+      VersionVector news = seen.newerThan(known);
+      if (news.size() <= ReleasedWrites.MAX_WRITERS) {
+        return new Bequest(news, true);
+      }
+    }
+    return new Bequest(data.unsecured(seen).newerThan(known), false);
   }
 
   /** Returns what to name of the secured news; null if the next holder must ask a majority. */
   @Nullable VersionVector toName(@Nullable VersionVector secured) {
-    return secured != null
-            && secured.size() <= ReleasedWrites.MAX_WRITERS
-            && known.coversRetired(seen)
+    return isWhole && secured != null && secured.size() <= ReleasedWrites.MAX_WRITERS
         ? secured
         : null;
   }

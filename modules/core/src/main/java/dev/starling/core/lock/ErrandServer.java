@@ -14,13 +14,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** Does the {@link Errand}s of members: for each, at most one survey and one release at a time. */
 final class ErrandServer {
   private record Key(String node, Action action) {}
 
-  /** An errand, which ends unless it is repeated, with the changes that it secures. */
-  private record Open(Request request, long endNanos, boolean surveyed, VersionVector changes) {}
+  /**
+   * An errand, which ends unless it is repeated.
+   *
+   * @param changes those that it secures
+   * @param whole this node's vector, if they are all that was not secured of it
+   */
+  private record Open(
+      Request request,
+      long endNanos,
+      boolean surveyed,
+      VersionVector changes,
+      @Nullable VersionVector whole) {}
 
   private final GrantData data;
   private final BiConsumer<String, Answer> send;
@@ -33,25 +44,23 @@ final class ErrandServer {
 
   void handleRequest(Now now, String from, Request request) {
     Key key = new Key(from, request.action());
-    boolean repeated = isOpen(key, request);
+    long endNanos = now.nanos() + 2 * request.leaseMillis() * NANOS_PER_MILLI;
     Open before = open.get(key);
-    open.put(
-        key,
-        new Open(
-            request,
-            now.nanos() + 2 * request.leaseMillis() * NANOS_PER_MILLI,
-            repeated && before != null && before.surveyed(),
-            repeated && before != null ? before.changes() : changesOf(request)));
-    if (!repeated && request.action() == Action.SURVEY) {
+    if (before != null && isOpen(key, request)) {
+      open.put(
+          key, new Open(request, endNanos, before.surveyed(), before.changes(), before.whole()));
+      return;
+    }
+    VersionVector named = request.wrote();
+    VersionVector whole = named == null && request.action() == Action.SECURE ? data.vector() : null;
+    VersionVector changes =
+        whole == null
+            ? Objects.requireNonNullElse(named, VersionVector.EMPTY)
+            : data.unsecured(whole);
+    open.put(key, new Open(request, endNanos, false, changes, whole));
+    if (request.action() == Action.SURVEY) {
       data.survey(now, () -> isOpen(key, request), then -> answerSurvey(key, request));
     }
-  }
-
-  private VersionVector changesOf(Request request) {
-    VersionVector named = request.wrote();
-    return named == null && request.action() == Action.SECURE
-        ? GrantData.news(data.vector(), VersionVector.EMPTY)
-        : Objects.requireNonNullElse(named, VersionVector.EMPTY);
   }
 
   /**
@@ -64,7 +73,8 @@ final class ErrandServer {
     } else if (isOpen(key, request)) {
       open.computeIfPresent(
           key,
-          (same, errand) -> new Open(errand.request(), errand.endNanos(), true, errand.changes()));
+          (same, errand) ->
+              new Open(errand.request(), errand.endNanos(), true, errand.changes(), null));
     }
   }
 
@@ -86,6 +96,10 @@ final class ErrandServer {
               if (errand.surveyed()) {
                 answerSurvey(key, errand.request());
               } else if (key.action() == Action.SECURE && data.passOn(now, errand.changes())) {
+                VersionVector whole = errand.whole();
+                if (whole != null) {
+                  data.noteSecured(whole);
+                }
                 answer(key, errand.request(), writes == null ? VersionVector.EMPTY : writes);
               }
             });

@@ -2,6 +2,7 @@ package dev.starling.core.lock;
 
 import static dev.starling.core.lock.LockTable.NANOS_PER_MILLI;
 
+import dev.starling.core.api.Commander;
 import dev.starling.core.message.Completeness;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.NamedWrites;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -79,6 +81,9 @@ final class GrantData {
   private Mark surveyed = new Mark(0, 0);
 
   private Mark caughtUp = surveyed;
+
+  private VersionVector secured = VersionVector.EMPTY;
+  private @Nullable Commander securedUnder;
 
   private @Nullable String problem;
   private boolean off;
@@ -194,11 +199,22 @@ final class GrantData {
     return vector().join(ownChanges());
   }
 
-  /** Returns the changes beyond some known ones. Those of retired processes are safe already. */
-  static VersionVector news(VersionVector changes, VersionVector known) {
+  /**
+   * Returns the changes that this node has not secured yet, so that the earlier starts of a fleet
+   * cost only one release in each term. Those of retired processes are safe already.
+   */
+  VersionVector unsecured(VersionVector changes) {
     Map<Replica, Long> news = new HashMap<>();
-    changes.forEachNewerThan(known, (writer, after, upTo) -> news.put(writer, upTo));
+    changes.forEachNewerThan(
+        Objects.equals(securedUnder, mandate.commander()) ? secured : VersionVector.EMPTY,
+        (writer, after, upTo) -> news.put(writer, upTo));
     return VersionVector.of(news);
+  }
+
+  /** A majority has all that was this node's {@link #vector} at some time. */
+  void noteSecured(VersionVector vector) {
+    secured = vector;
+    securedUnder = mandate.commander();
   }
 
   /**
@@ -225,7 +241,22 @@ final class GrantData {
 
   /** The same for a shard or the command: all that was {@link #seen}, or only the own writes. */
   boolean secure(Now now, boolean hasRead, BooleanSupplier waits, Handovers.Secured to) {
-    return secure(now, hasRead ? news(seen(), VersionVector.EMPTY) : ownChanges(), null, waits, to);
+    if (!hasRead) {
+      return secure(now, ownChanges(), null, waits, to);
+    }
+    VersionVector vector = vector();
+    Handovers.Secured noting =
+        (then, safe) -> {
+          if (safe != null) {
+            noteSecured(vector);
+          }
+          to.done(then, safe);
+        };
+    boolean added = secure(now, unsecured(seen()), null, waits, noting);
+    if (!added && !off) {
+      noteSecured(vector);
+    }
+    return added;
   }
 
   /** Sends the writes of another node to the voters. Returns whether they are safe. */

@@ -67,7 +67,7 @@ final class Releases {
       claim.becomeSecuring(
           now, leaseEnd, used ? data.vector() : VersionVector.EMPTY, mandate.leaseNanos(), detains);
       VersionVector before = passed.getOrDefault(slotOf(claim), VersionVector.EMPTY);
-      secure(now, claim, new Bequest(seen, before.join(claim.inherited())));
+      secure(now, claim, Bequest.of(seen, before.join(claim.inherited()), data));
     }
   }
 
@@ -116,6 +116,7 @@ final class Releases {
   void notePassed(Claim claim) {
     if (!claim.passed().isEmpty()) {
       passed.put(slotOf(claim), claim.passed());
+      data.noteSecured(claim.passed());
     }
   }
 
