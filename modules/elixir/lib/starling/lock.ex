@@ -13,7 +13,7 @@ defmodule Starling.Lock do
   killed if it has not returned by the end of its lease. It gets the signal a fifth of the lease
   before that, or three seconds if that is less. After `acquire/3`, its writes stay guarded by the
   lock until it releases it. Once it has taken the signal from its mailbox, that applies only to
-  the keys that it has read or written under the lock, and for at most a minute.
+  the keys that it has read or written under the lock, until a minute after the signal was sent.
 
   The lock is freed when its holder ends. If the holder's VM ends, that takes up to a lease, 15 s
   by default. If it goes silent, a lock without `:at_most` stays taken until the JVM node closes the

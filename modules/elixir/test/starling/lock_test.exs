@@ -84,6 +84,7 @@ defmodule Starling.LockTest do
     end
 
     assert silence_holder(name, true, hold) == :told
+    assert_receive {:asked, _, {:expired, _}}
     assert_receive {:asked, _, {:unlock, _}}
   end
 

@@ -194,6 +194,8 @@ defmodule Starling.Lock.Guard do
 
     # The node may only be slow, and would renew the lock for a holder that traps exits.
     if state.phase != :told and not state.expires do
+      # With this, the node still guards what the holder saves. Earlier releases ignore it.
+      Wire.tell(lock.node, {:expired, lock.name}, holder)
       Wire.tell(lock.node, {:unlock, lock.name}, holder)
       # A handler may block, and the holder may wait for the end of this process.
       spawn(fn -> Telemetry.emit([:lock, :expired], %{name: lock.name, node: lock.node}) end)

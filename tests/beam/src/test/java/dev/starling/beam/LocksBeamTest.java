@@ -148,17 +148,37 @@ class LocksBeamTest {
     erl.eval(
         "receive {'EXIT', _, {lock_lost, <<\"late\">>, _}} -> process_flag(trap_exit, Trapped) end");
     assertTrue(erl.eval(put).contains("would replace a later one"));
+    erl.eval("Call({all, <<\"other\">>}), {ok, _} = Call({lock, next})");
     erl.eval("{error, _} = Call({remaining, late, self()})");
+    assertEquals("ok", erl.eval(put), "it answers only to the later lock");
+    assertEquals("ok", erl.eval("Call({unlock, next})"));
     assertTrue(erl.eval(put).contains("would replace a later one"));
     for (String map : List.of("listed", "other")) {
       jvm.map(map, String.class, Integer.class).put("n", 50).toCompletableFuture().join();
     }
     assertTrue(erl.eval(put.replace("m", "listed")).contains("would replace a later one"));
     assertEquals("ok", erl.eval(put.replace("m", "other")), "the process knows of its loss");
-    erl.eval("{ok, _} = Call({lock, next})");
-    assertEquals("ok", erl.eval(put));
-    assertEquals("ok", erl.eval("Call({unlock, next})"));
     assertTrue(erl.eval("Call({unlock, late})").startsWith("{error,{unavailable,"));
     assertEquals("ok", erl.eval(put));
+    aReleaseInTheHoldersNameKeepsItsGuard(jvm, erl, put);
+  }
+
+  private static void aReleaseInTheHoldersNameKeepsItsGuard(Swarm jvm, Beam erl, String put)
+      throws InterruptedException {
+    for (String end : List.of("{error, _} =", "{ok, _} = Call({lock, late}), ok =")) {
+      erl.eval("{ok, _} = Call({lock, late}), ok = " + put);
+      erl.eval("Call({expired, late}), ok = Call({unlock, late})");
+      try (Lease next = jvm.lock("late").acquire(PATIENCE)) {
+        jvm.map("m", String.class, Integer.class)
+            .guardedBy(next)
+            .put("n", 50)
+            .toCompletableFuture()
+            .join();
+        erl.eval("{error, {taken, _}} = Call({lock, late})");
+      }
+      assertTrue(erl.eval(put).contains("would replace a later one"));
+      erl.eval(end + " Call({unlock, late})");
+      assertEquals("ok", erl.eval(put));
+    }
   }
 }

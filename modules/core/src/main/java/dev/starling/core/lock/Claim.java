@@ -462,6 +462,10 @@ public final class Claim {
     return passed;
   }
 
+  void doubtPassed() {
+    passed = VersionVector.EMPTY;
+  }
+
   /** Returns whether the holder may have read or changed shared data. */
   boolean hasUsedData() {
     return tenure != null && (tenure.isUsed() || Objects.requireNonNull(holder).mayHaveRead());

@@ -76,7 +76,7 @@ final class Exchange {
   /**
    * Returns whether the answer to a request counts. That to the last one does. So does that to an
    * earlier renewal, because its repetitions can only prolong the lease. Any other late answer may
-   * be outdated, and only shows how long the last request needs.
+   * be outdated, and only postpones the next repetition, so that the last request has time.
    */
   boolean accept(Now now, long request, long leaseNanos) {
     if (request == number) {

@@ -529,7 +529,7 @@ public final class LockClient {
   /** Ends a claim whose time is over. Returns whether it has. */
   private boolean expire(Now now, Claim claim) {
     if (claim.untilUnsafeNanos(now) == 0) {
-      releases.tellOutcome(now, claim, claim.wasSafeInTime());
+      releases.tellUnconfirmed(now, claim);
     }
     if (!claim.hasRunOut(now) || !claims.containsKey(claim.id)) {
       return false;

@@ -78,7 +78,7 @@ final class Releases {
             claim.handleSecured(then);
           }
           if (secured == null || claim.untilUnsafeNanos(then) == 0) {
-            tellOutcome(then, claim, claim.wasSafeInTime());
+            tellUnconfirmed(then, claim);
           }
           claim.returnWith(bequest.toName(secured));
           send.accept(then, claim);
@@ -120,6 +120,12 @@ final class Releases {
     }
   }
 
+  /** No commander has said whether the lease lasted, so none need have noted what it passes on. */
+  void tellUnconfirmed(Now now, Claim claim) {
+    claim.doubtPassed();
+    tellOutcome(now, claim, claim.wasSafeInTime());
+  }
+
   void tellOutcome(Now now, Claim claim, boolean safe) {
     if (claim.owesOutcome()) {
       claim.tellOutcome(safe);
@@ -140,10 +146,11 @@ final class Releases {
       return false;
     }
     long first = claim.firstRelease();
-    if (answer.result() == Result.GONE) {
+    boolean foundNoLease = answer.result() == Result.DONE && first != 0 && answer.number() >= first;
+    if (answer.result() == Result.GONE || (foundNoLease && answer.number() == first)) {
       tellOutcome(now, claim, false);
-    } else if (answer.result() == Result.DONE && first != 0 && answer.number() >= first) {
-      tellOutcome(now, claim, answer.number() > first);
+    } else if (foundNoLease) {
+      tellUnconfirmed(now, claim);
     }
     return answer.result() == Result.FREED;
   }

@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +86,7 @@ public final class LockRequests implements ProcessHandler {
         .command(Right.WRITE, "lock", 2, args -> lock(key(args), options(args)))
         .command(Right.WRITE, "extend", 2, args -> extend(key(args), millis(args.term(1))))
         .query("remaining", 2, this::remaining)
+        .query("expired", 1, args -> markExpired(key(args)))
         .queryAsync("unlock", 1, args -> unlock(key(args)))
         .queryAsync(
             "locks",
@@ -99,14 +101,36 @@ public final class LockRequests implements ProcessHandler {
       if (held == null) {
         return handler.handle(args);
       }
-      held.removeIf(holder -> holder.keys.expire());
-      List<LeaseScope> scopes = held.stream().map(Holder::enterScope).toList();
+      List<LeaseScope> scopes = enterScopes(held);
       try {
         return handler.handle(args);
       } finally {
         scopes.forEach(LeaseScope::close);
       }
     };
+  }
+
+  /** Nothing shows when a process has read of a loss, so any lock after the lost one is later. */
+  private static List<LeaseScope> enterScopes(List<Holder> held) {
+    held.removeIf(holder -> holder.keys.expire());
+    List<LeaseScope> scopes = new ArrayList<>();
+    boolean holdsLater = false;
+    for (int i = held.size() - 1; i >= 0; i--) {
+      Holder holder = held.get(i);
+      if (!holdsLater || !holder.keys.isNarrow()) {
+        scopes.add(LeaseScope.enter(Objects.requireNonNull(holder.lease), holder.keys));
+      }
+      holdsLater |= !holder.keys.isNarrow();
+    }
+    return scopes;
+  }
+
+  private void endGuards(Pid pid, Predicate<Holder> which) {
+    List<Holder> held = leases.get(pid);
+    if (held != null) {
+      held.removeIf(which);
+      leases.remove(pid, List.of());
+    }
   }
 
   /**
@@ -201,7 +225,7 @@ public final class LockRequests implements ProcessHandler {
     if (earlier != null && !earlier.lost) {
       throw new IllegalStateException("this process already holds or waits for that lock");
     } else if (earlier != null) {
-      var unused = earlier.release();
+      var unused = earlier.releaseButGuard();
     } else if (holders.size() >= MAX_HOLDERS) {
       throw new IllegalStateException("BEAM processes have " + MAX_HOLDERS + " locks, the maximum");
     }
@@ -256,13 +280,23 @@ public final class LockRequests implements ProcessHandler {
     return TupleTerm.of(Atom.OK, IntegerTerm.of(holder.promise(holder.lease).toMillis()));
   }
 
+  private Term markExpired(Key key) {
+    Holder holder = holders.get(key);
+    if (holder != null) {
+      holder.expired = true;
+    }
+    return Atom.OK;
+  }
+
   private CompletionStage<Term> unlock(Key key) {
     Holder holder = holders.get(key);
     if (holder == null) {
+      endGuards(key.pid, earlier -> earlier.key.equals(key));
       throw new IllegalStateException("this process does not hold that lock");
     }
     Lease lease = holder.lease;
-    return holder.release().thenCompose(done -> outcome(lease));
+    return (holder.expired ? holder.releaseButGuard() : holder.release())
+        .thenCompose(done -> outcome(lease));
   }
 
   private static CompletionStage<Term> outcome(@Nullable Lease closed) {
@@ -316,6 +350,11 @@ public final class LockRequests implements ProcessHandler {
     private @Nullable Lease lease;
     private boolean lost;
 
+    /** Whether its own node has ended its time, and sends the next {@code unlock} in its name. */
+    private boolean expired;
+
+    private boolean keepsGuard;
+
     /** Why its node may no longer wait; usually null. */
     private @Nullable String revoked;
 
@@ -338,6 +377,7 @@ public final class LockRequests implements ProcessHandler {
     private Term hold(Lease granted) {
       lease = granted;
       if (holders.get(key) == this) {
+        endGuards(key.pid, earlier -> earlier.key.equals(key));
         leases.computeIfAbsent(key.pid, first -> new ArrayList<>()).add(this);
       }
       process.link(key.pid);
@@ -375,6 +415,7 @@ public final class LockRequests implements ProcessHandler {
     private void lose(String why) {
       if (holders.get(key) == this && !lost) {
         lost = true;
+        keys.markTold();
         process.exit(
             TupleTerm.of(Atom.of("lock_lost"), BinaryTerm.utf8(key.name), BinaryTerm.utf8(why)));
       }
@@ -386,22 +427,21 @@ public final class LockRequests implements ProcessHandler {
       return lease == null ? CompletableFuture.completedFuture(null) : lease.closeAsync();
     }
 
-    LeaseScope enterScope() {
-      return LeaseScope.enter(Objects.requireNonNull(lease), keys);
-    }
-
-    private void endGuard() {
-      List<Holder> held = leases.get(key.pid);
-      if (held != null) {
-        held.remove(this);
-        leases.remove(key.pid, List.of());
-      }
+    /** The process has not asked for this release, and may still save its work. */
+    CompletionStage<Void> releaseButGuard() {
+      keepsGuard = true;
+      keys.narrow();
+      Runnable end = () -> endGuards(key.pid, this::equals);
+      var unused = node.eventLoop().schedule(end, GuardedKeys.NARROW_NANOS, TimeUnit.NANOSECONDS);
+      return release();
     }
 
     private void forget() {
       if (holders.remove(key, this)) {
         watcher.demonitor(monitor);
-        endGuard();
+        if (!keepsGuard) {
+          endGuards(key.pid, this::equals);
+        }
         if (!lost) {
           process.unlink(key.pid);
           process.exit(Atom.of("normal"));

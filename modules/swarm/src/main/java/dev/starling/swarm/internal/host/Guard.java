@@ -16,9 +16,9 @@ public record Guard(Object node, Tenure tenure, @Nullable GuardedKeys keys) {
     this(node, tenure, null);
   }
 
-  /** Returns where the holder's reads and writes are to be noted; null if nowhere. */
+  /** Returns where the holder's reads are to be noted; null if nowhere. */
   public @Nullable GuardedKeys growingKeys() {
-    return keys == null || keys.isNarrow() ? null : keys;
+    return keys == null || keys.isTold() ? null : keys;
   }
 
   /** Returns the only keys that are still guarded; null if all are. */

@@ -29,7 +29,7 @@ public final class GuardedKeys {
   /** Each further range stands for all keys of its {@link OverlayKind}. */
   private static final int MAX_RANGES = 1_024;
 
-  private static final long NARROW_NANOS = 60_000_000_000L;
+  public static final long NARROW_NANOS = 60_000_000_000L;
 
   private final String lock;
   private final Supplier<Now> clock;
@@ -42,7 +42,8 @@ public final class GuardedKeys {
   private Set<Lease> later = Set.of();
 
   private boolean narrow;
-  private long narrowedNanos;
+  private boolean told;
+  private long toldNanos;
   private volatile boolean retaken;
 
   public GuardedKeys(String lock, Supplier<Now> clock) {
@@ -70,16 +71,29 @@ public final class GuardedKeys {
     }
   }
 
-  /** The holder has learned that the lock is lost. */
-  public void narrow() {
-    if (!narrow) {
-      narrow = true;
-      narrowedNanos = clock.get().nanos();
+  /**
+   * The news of the loss is on its way to the holder, which may act on it long before it says so.
+   * The minute begins, and what it reads from now on may be for other work.
+   */
+  public void markTold() {
+    if (!told) {
+      told = true;
+      toldNanos = clock.get().nanos();
       later = ConcurrentHashMap.newKeySet();
     }
   }
 
-  boolean isNarrow() {
+  /** The holder has learned that the lock is lost. */
+  public void narrow() {
+    markTold();
+    narrow = true;
+  }
+
+  boolean isTold() {
+    return told;
+  }
+
+  public boolean isNarrow() {
     return narrow;
   }
 
@@ -97,7 +111,7 @@ public final class GuardedKeys {
 
   /** Returns whether the guard has ended, and then forgets the keys. */
   public boolean expire() {
-    boolean over = narrow && (retaken || clock.get().nanos() - narrowedNanos >= NARROW_NANOS);
+    boolean over = narrow && (retaken || clock.get().nanos() - toldNanos >= NARROW_NANOS);
     if (over) {
       keys.clear();
       ranges.clear();
@@ -113,7 +127,7 @@ public final class GuardedKeys {
   public boolean applyTo(Collection<OverlayKey> written, List<Tenure> others) {
     return !expire()
         && later.isEmpty()
-        && others.stream().noneMatch(other -> other.beganNanos() - narrowedNanos > 0)
+        && others.stream().noneMatch(other -> other.beganNanos() - toldNanos > 0)
         && written.stream().anyMatch(this::contains);
   }
 
