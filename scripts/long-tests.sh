@@ -2,6 +2,9 @@
 # shellcheck disable=SC2034,SC2154 # ./test has the variables.
 # Sourced by ./test: the parts of ./test --long. Together they run each test of the short form, too.
 
+# shellcheck source=scripts/release-list.sh
+. "$root/scripts/release-list.sh"
+
 part_lint() {
   need_linters
   mvn -B -q -Plint spotless:check test-compile && lint/run --built tests "${lint[@]+"${lint[@]}"}" || status=1
@@ -49,24 +52,27 @@ part_processes() { run_processes 'dev/starling/beam/*Test,!*BeamTest,!*NetworkTe
 
 part_deployments() { [ "$beam" = false ] || run_module tests/deployment; }
 
+# upgrade_tests NUMBER: prints the tests for that release. The first three lack features that later tests need.
+upgrade_tests() {
+  local all='RollingUpgradeTest,DoctorNetworkTest#*Release' deployments='*DeploymentTest#*UpgradeFromTheLastRelease'
+  case $1 in
+    1) echo "$all,DeploymentTest#*UpgradeFromTheFirstRelease,ProxiesTest#*OfTheFirstRelease*" ;;
+    2) echo "$all,$deployments,LockUpgradeTest#noLockIsLost*" ;;
+    3) echo "$all,$deployments,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#a*Release*+ordersWait*" ;;
+    *) echo "$all,$deployments,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#*Release*,AgedFleetUpgradeTest" ;;
+  esac
+}
+
 part_upgrades() {
-  local first second third last
-  if ! first=$(scripts/released.sh first) || ! second=$(scripts/released.sh second) ||
-    ! third=$(scripts/released.sh third) || ! last=$(scripts/released.sh last); then
-    missing "upgrades from earlier releases, because scripts/released.sh could not build them; see above"
-  elif [ "$beam" = true ]; then
-    run_only tests/deployment 'AgedFleetUpgradeTest,RollingUpgradeTest,DoctorNetworkTest#*Release,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#*Release*,*DeploymentTest#*UpgradeFromTheLastRelease' \
-      "-Dstarling.previous=$last"
-    run_only tests/deployment 'RollingUpgradeTest,DoctorNetworkTest#*Release,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#a*Release*+ordersWait*,*DeploymentTest#*UpgradeFromTheLastRelease' \
-      "-Dstarling.previous=$third"
-    run_only tests/deployment 'RollingUpgradeTest,DoctorNetworkTest#*Release,LockUpgradeTest#noLockIsLost*,*DeploymentTest#*UpgradeFromTheLastRelease' \
-      "-Dstarling.previous=$second"
-    run_only tests/deployment 'RollingUpgradeTest,DoctorNetworkTest#*Release,DeploymentTest#*UpgradeFromTheFirstRelease,ProxiesTest#*OfTheFirstRelease*' \
-      "-Dstarling.previous=$first"
-    scripts/released-programs.sh last || status=1
-    scripts/released-programs.sh third || status=1
-    scripts/released-programs.sh second || status=1
-  fi
+  local number jar
+  for number in $(release_numbers 1); do
+    if ! jar=$(scripts/released.sh "$number"); then
+      missing "upgrades from release $number, because scripts/released.sh could not build it; see above"
+    elif [ "$beam" = true ]; then
+      run_only tests/deployment "$(upgrade_tests "$number")" "-Dstarling.previous=$jar"
+      [ "$number" -eq 1 ] || scripts/released-programs.sh "$number" || status=1
+    fi
+  done
 }
 
 part_browser() { if need_browser; then run_module tests/browser "${browser[@]}"; fi; }

@@ -8,16 +8,14 @@ set -euo pipefail
 root=$(CDPATH='' cd -P "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 # shellcheck source=scripts/toolchain.sh
 . "$root/scripts/toolchain.sh"
+# shellcheck source=scripts/release-list.sh
+. "$root/scripts/release-list.sh"
 export LC_ALL=C.UTF-8
 
 parts="starter guides examples package nodes"
-refuse() { say "usage: scripts/released-programs.sh second|third|last [PART...]; the parts are: $parts"; exit 2; }
-case ${1:-} in
-  second) commit=$(sed -n 2p "$root/tests/compat/releases.txt") ;;
-  third) commit=$(sed -n 3p "$root/tests/compat/releases.txt") ;;
-  last) commit=$(tail -n 1 "$root/tests/compat/releases.txt") ;;
-  *) refuse ;;
-esac
+refuse() { say "usage: scripts/released-programs.sh RELEASE [PART...], from second to last; the parts are: $parts"; exit 2; }
+commit=$(release_commit "${1:-}") || refuse
+[ "$commit" != "$(release_commit first)" ] || refuse
 shift
 for part in "$@"; do [[ $part =~ ^(${parts// /|})$ ]] || refuse; done
 [ $# -eq 0 ] || parts=$*

@@ -1,19 +1,18 @@
 #!/usr/bin/env bash
 # Builds a release from the history of this clone, and prints the path of its jar, for the tests of upgrades.
-# tests/compat/releases.txt lists the commits, oldest first. Later calls reuse the build.
+# Later calls reuse the build.
 set -euo pipefail
 
 root=$(CDPATH='' cd -P "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 # shellcheck source=scripts/toolchain.sh
 . "$root/scripts/toolchain.sh"
+# shellcheck source=scripts/release-list.sh
+. "$root/scripts/release-list.sh"
 
-case "$#:${1:-}" in
-  1:first) commit=$(head -n 1 "$root/tests/compat/releases.txt") ;;
-  1:second) commit=$(sed -n 2p "$root/tests/compat/releases.txt") ;;
-  1:third) commit=$(sed -n 3p "$root/tests/compat/releases.txt") ;;
-  1:last) commit=$(tail -n 1 "$root/tests/compat/releases.txt") ;;
-  *) say "usage: scripts/released.sh first|second|third|last"; exit 2 ;;
-esac
+if [ $# -ne 1 ] || ! commit=$(release_commit "$1"); then
+  say "usage: scripts/released.sh RELEASE, such as first or last"
+  exit 2
+fi
 dir=${XDG_CACHE_HOME:-$HOME/.cache}/starling/releases/$commit
 
 if [ ! -d "$dir" ]; then

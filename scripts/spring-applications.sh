@@ -1,6 +1,9 @@
 # shellcheck shell=bash disable=SC2154 # A part of spring-example.sh, which sets the variables.
 # Runs the programs of tests/spring: whole applications in processes of their own.
 
+# shellcheck source=scripts/release-list.sh
+. "$root/scripts/release-list.sh"
+
 # applications NAME SED_SCRIPT: builds them, with a pom that the script edits.
 applications() {
   rm -rf "${work:?}/$1"
@@ -19,10 +22,10 @@ check() {
     { say "$2 fails; see the logs in $folder"; exit 1; }
 }
 
-# released_starter LINE: prints the class path of that release of releases.txt, with its starter.
+# released_starter RELEASE: prints the class path of that release, with its starter.
 released_starter() {
   local commit source
-  commit=$(sed -n "$1p" "$root/tests/compat/releases.txt")
+  commit=$(release_commit "$1")
   source=$work/released-$commit
   if [ ! -f "$source/built" ]; then
     mkdir -p "$source"
@@ -34,15 +37,12 @@ released_starter() {
 }
 
 check_applications() {
-  local netty jackson second third last
+  local netty jackson number starter
   netty="s:<properties>:&<netty.version>$(property netty.version)</netty.version>:"
   applications applications-4 "$netty"
   # The dependencies that the guide names for Spring Boot 3.5.
   jackson=$(sed -n '/JacksonCodec. needs/,/^## /{/^ *</p}' "$root/docs/guides/spring-boot.md" | tr -d '\n')
   applications applications-3 "$older;$netty;s:<dependencies>:&$jackson:"
-  second=$(released_starter 2)
-  third=$(released_starter 3)
-  last=$(released_starter '$')
   for name in applications-4 applications-3; do
     say "checking $name"
     check $name Codecs
@@ -50,9 +50,13 @@ check_applications() {
     check $name LostMajority
   done
   check applications-4 Pods
-  check applications-4 Upgrade "$second" --without-deputies
-  rm "$work/applications-4/upgrade.ledger"
-  check applications-4 Upgrade "$third"
-  rm "$work/applications-4/upgrade.ledger"
-  check applications-4 Upgrade "$last"
+  for number in $(release_numbers 2); do
+    starter=$(released_starter "$number")
+    rm -f "$work/applications-4/upgrade.ledger"
+    if [ "$number" -eq 2 ]; then
+      check applications-4 Upgrade "$starter" --without-deputies
+    else
+      check applications-4 Upgrade "$starter"
+    fi
+  done
 }

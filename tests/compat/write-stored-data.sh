@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Lets a build write data directories, a backup and a fence, for StoredDataTest. Run it with each release that changes a
+# Lets a build write data directories, a backup and a fence, for the tests here. Run it with each release that changes a
 # format, and commit the folder. It needs root for a network of its own, and the Debian packages curl and libfaketime.
 # usage: write-stored-data.sh STARLING_APP_JAR FOLDER
 set -euo pipefail
@@ -26,9 +26,10 @@ await() {
   return 1
 }
 
-# call NODE METHOD PATH [BODY]
+# call NODE METHOD PATH [BODY [HEADER]]
 call() {
-  curl -fsS --noproxy '*' -X "$2" ${4:+-H Content-Type:application/json -d "$4"} "http://127.0.0.1:${port[$1]}/api/v1/$3"
+  curl -fsS --noproxy '*' -X "$2" ${4:+-H Content-Type:application/json -d "$4"} ${5:+-H "$5"} \
+    "http://127.0.0.1:${port[$1]}/api/v1/$3"
 }
 
 # start NODE DIRECTORY OPTION...
@@ -95,6 +96,8 @@ locks=false
 if call a GET locks >/dev/null 2>&1; then locks=true; fi
 outbox=false
 if call a GET outbox >/dev/null 2>&1; then outbox=true; fi
+keys=false
+if java -jar "$jar" outbox send --help 2>/dev/null | grep -e --key >/dev/null; then keys=true; fi
 large=false
 if curl -fsS --noproxy '*' "http://127.0.0.1:${port[a]}/metrics" | grep lock_table_used >/dev/null; then large=true; fi
 [ $collections = false ] || java -jar "$jar" backup backup --url "http://127.0.0.1:${port[a]}"
@@ -195,6 +198,37 @@ if [ $outbox = true ]; then
   order 'Größe ✓'
   record a orders/expected.json "${paths[@]}"
   cp -r orders/clean orders/killed
+  stop TERM a
+fi
+
+# A leaf remembers its swarm. Two idempotency keys are in its snapshot, and one is in its log.
+if [ $keys = true ]; then
+  mkdir leaf
+  paths=(maps/routes outbox 'outbox?outcome=expired&limit=2')
+  # report KEY: a stores the key as a message for b.
+  report() {
+    local id
+    id=$(call a POST outbox "{\"to\":\"b@127.0.0.1\",\"body\":\"$1\",\"lifetimeMs\":604800000}" "Idempotency-Key: $1" | cut -d '"' -f 4)
+    echo "$1 $id" >>leaf/keys.txt
+    paths+=("outbox/$id")
+  }
+  start_in_2090 b "$work/base" --swarm bench
+  start_in_2090 a leaf/clean --swarm bench --leaf
+  call b PUT maps/routes/north '"of the base"'
+  await shows a maps/routes north
+  stop TERM b
+  # The file outcomes-N appears at 1,000 outcomes. curl repeats the request, and does not send the fragment.
+  call a POST 'outbox#[1-1000]' '{"to":"b@127.0.0.1","body":0,"lifetimeMs":1}' >/dev/null
+  await shows a outbox '^\[\]'
+  report canceled
+  call a DELETE "${paths[-1]}" >/dev/null
+  report earlier
+  await compgen -G 'leaf/clean/outbox/outcomes-*'
+  stop KILL a
+  start_in_2090 a leaf/clean --swarm bench --leaf
+  report later
+  record a leaf/expected.json "${paths[@]}"
+  cp -r leaf/clean leaf/killed
   stop TERM a
 fi
 find . \( -name lock -o -name reserve \) -delete

@@ -39,6 +39,7 @@ class PortableScriptsTest {
           "scripts/class-archive.sh",
           "scripts/long-tests.sh",
           "scripts/maven/mvn",
+          "scripts/release-list.sh",
           "scripts/toolchain.sh");
   private static final String TOOLS =
       "awk cat date dirname find grep id mkdir mv readlink rm sed sleep sort touch";

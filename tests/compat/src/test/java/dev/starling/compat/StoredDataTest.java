@@ -1,5 +1,8 @@
 package dev.starling.compat;
 
+import static dev.starling.compat.StoredBuilds.STORED;
+import static dev.starling.compat.StoredBuilds.since;
+import static dev.starling.compat.StoredBuilds.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -30,8 +33,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -41,26 +45,31 @@ import tools.jackson.databind.node.ObjectNode;
  * is named after the commit of its build. Its {@code expected.json} holds that build's responses.
  */
 class StoredDataTest {
-  private static final Path STORED = Path.of("src", "test", "resources", "stored");
   private static final JsonMapper JSON = JsonMapper.shared();
 
   @TempDir private Path folder;
 
+  static Stream<String> releases() throws IOException {
+    return since(1);
+  }
+
+  /** The build c20cec6a is older than the first release. */
+  static Stream<Arguments> directories() throws IOException {
+    return Stream.concat(
+        with(Stream.concat(Stream.of("c20cec6a"), since(1)), "clean", "killed"),
+        with(since(3), "hook"));
+  }
+
+  static Stream<Arguments> lockTables() throws IOException {
+    return Stream.concat(with(since(2), "seats"), with(since(3), "large"));
+  }
+
+  static Stream<Arguments> outboxes() throws IOException {
+    return with(since(4), "clean", "killed");
+  }
+
   @ParameterizedTest
-  @CsvSource({
-    "c20cec6a, clean",
-    "c20cec6a, killed",
-    "df483cd7, clean",
-    "df483cd7, killed",
-    "410604cf, clean",
-    "410604cf, killed",
-    "e4c1ad21, clean",
-    "e4c1ad21, killed",
-    "e4c1ad21, hook",
-    "7993c67b, clean",
-    "7993c67b, killed",
-    "7993c67b, hook"
-  })
+  @MethodSource("directories")
   void aDataDirectoryOpensWholeAndAcceptsWrites(String build, String name) throws Exception {
     Path directory = copy(build, name);
     try (Nodes nodes = new Nodes()) {
@@ -111,7 +120,7 @@ class StoredDataTest {
 
   /** The voters had clocks in 2090, so the next term is higher only if they remember their vote. */
   @ParameterizedTest
-  @ValueSource(strings = {"df483cd7", "410604cf", "e4c1ad21", "7993c67b"})
+  @MethodSource("releases")
   void votersRememberTheirVoteAndAnEntryThatExpires(String build) throws Exception {
     Token last = token(build);
     assertTrue(last.term() > System.currentTimeMillis());
@@ -142,13 +151,7 @@ class StoredDataTest {
 
   /** One voter stays away, so only the stored set of voters can name it. */
   @ParameterizedTest
-  @CsvSource({
-    "410604cf, seats",
-    "e4c1ad21, seats",
-    "e4c1ad21, large",
-    "7993c67b, seats",
-    "7993c67b, large"
-  })
+  @MethodSource("lockTables")
   void votersRememberTheirSeatsAndTheLocks(String build, String swarm) throws Exception {
     JsonNode stored = JSON.readTree(STORED.resolve(build).resolve(swarm + "/expected.json"));
     try (Nodes nodes = new Nodes()) {
@@ -183,7 +186,7 @@ class StoredDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"df483cd7", "410604cf", "e4c1ad21", "7993c67b"})
+  @MethodSource("releases")
   void aBackupIsRestoredWhole(String build) throws Exception {
     try (Nodes nodes = new Nodes()) {
       SwarmServer node = nodes.start("new", settings -> settings);
@@ -196,7 +199,7 @@ class StoredDataTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"df483cd7", "410604cf", "e4c1ad21", "7993c67b"})
+  @MethodSource("releases")
   void aFenceKeepsItsToken(String build) throws Exception {
     Token last = token(build);
     Token earlier = new Token(last.term() - 1, last.birth(), last.node());
@@ -210,7 +213,7 @@ class StoredDataTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"7993c67b, clean", "7993c67b, killed"})
+  @MethodSource("outboxes")
   void anOutboxKeepsItsOutcomesAndDeliversWhatIsPending(String build, String name)
       throws Exception {
     JsonNode stored = JSON.readTree(STORED.resolve(build).resolve("orders/expected.json"));
@@ -256,13 +259,6 @@ class StoredDataTest {
   }
 
   private Path copy(String build, String name) throws IOException {
-    Path from = STORED.resolve(build).resolve(name);
-    Path to = folder.resolve(from.getFileName().toString());
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, to.resolve(from.relativize(file).toString()));
-      }
-    }
-    return to;
+    return StoredBuilds.copy(build, name, folder);
   }
 }
