@@ -36,6 +36,11 @@ public final class Claim {
       return false;
     }
 
+    /** Returns whether a node that leaves still waits for the release. */
+    default boolean delaysLeaving() {
+      return true;
+    }
+
     /** Tells once after the release whether the next holder will have what this one saw. */
     default void secured(boolean safe) {}
   }
@@ -545,6 +550,17 @@ public final class Claim {
   void markOverdue(Now now) {
     lateness = Lateness.OVERDUE;
     end = Deadline.after(now, OVERDUE_MILLIS);
+  }
+
+  /** Tells the holder that this node leaves, unless the lease has a maximum time. */
+  public void askToFinish() {
+    if (isGranted() && terms.maxMillis() == 0) {
+      lose(LockClient.LEAVING);
+    }
+  }
+
+  boolean delaysLeaving() {
+    return (isGranted() && (holder == null || holder.delaysLeaving())) || exchange.hasCallers();
   }
 
   void lose(String why) {

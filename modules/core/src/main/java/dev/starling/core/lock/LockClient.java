@@ -621,8 +621,8 @@ public final class LockClient {
       if (claim.isAwaited()) {
         fail(now, claim, leavingFailure());
         advance(now, claim);
-      } else if (claim.isGranted() && claim.terms().maxMillis() == 0) {
-        claim.lose(LEAVING);
+      } else {
+        claim.askToFinish();
       }
     }
   }
@@ -631,10 +631,11 @@ public final class LockClient {
     return new LockException(Reason.UNAVAILABLE, LEAVING + "; " + SHUTDOWN_ADVICE);
   }
 
-  /** Returns whether the program holds no lock, and waits for no answer. */
+  /**
+   * Returns whether the program holds no lock that is worth waiting for, and waits for no answer.
+   */
   boolean isIdle() {
-    return claims.values().stream()
-        .noneMatch(claim -> claim.isGranted() || claim.exchange.hasCallers());
+    return claims.values().stream().noneMatch(Claim::delaysLeaving);
   }
 
   /** Returns the names of the locks that this node has taken and not given back. */

@@ -72,9 +72,9 @@ public final class BeamServers {
   }
 
   /** Tells clients and holders of locks that this node has begun to leave. */
-  void handleLeaving(Duration leaveTimeout) {
+  void handleLeaving(Duration leaveTimeout, Duration drained) {
     status.handleLeaving();
     // Half of the time for which the node waits for its leases.
-    locks.handleLeaving(leaveTimeout.dividedBy(8));
+    locks.handleLeaving(leaveTimeout.dividedBy(8), drained);
   }
 }

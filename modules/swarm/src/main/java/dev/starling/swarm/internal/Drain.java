@@ -37,6 +37,8 @@ final class Drain {
   private final long budgetNanos;
   private final AtomicLong spentNanos = new AtomicLong();
   private @Nullable Future<?> unlisted;
+  private @Nullable OpenLeases leases;
+  private volatile boolean leavesNext;
 
   Drain(NodeParts parts, ExposedFunctions functions, Duration leaveTimeout) {
     this.parts = parts;
@@ -49,9 +51,23 @@ final class Drain {
     return spentNanos.get();
   }
 
+  /** Returns the leases that were open at the first call. */
+  synchronized OpenLeases leases() {
+    if (leases == null) {
+      leases = new OpenLeases(parts, functions, budgetNanos);
+    }
+    return leases;
+  }
+
+  /** The handover follows the drain, so no later work of the program needs the open leases. */
+  void expectLeaving() {
+    leavesNext = true;
+  }
+
   /** Attracts no further work, and waits for what has come. The node still serves afterwards. */
   void begin(Predicate<String> keptTopics) {
     parts.inbox.beginStop();
+    var unused = leases();
     Future<?> known = unlist();
     // One that is behind would collect a second backlog, which counts as delivered. The others
     // stay, since tasks and handlers may depend on them.
@@ -136,7 +152,14 @@ final class Drain {
   private boolean spend(Unfinished work, long maxNanos) {
     long beforeNanos = spentNanos.get();
     long startNanos = System.nanoTime();
-    boolean finished = await(work, Math.min(budgetNanos - beforeNanos, maxNanos));
+    Unfinished besideLeases =
+        () -> {
+          if (leavesNext) {
+            leases().handleDraining(beforeNanos + (System.nanoTime() - startNanos));
+          }
+          return work.remains();
+        };
+    boolean finished = await(besideLeases, Math.min(budgetNanos - beforeNanos, maxNanos));
     spentNanos.accumulateAndGet(beforeNanos + (System.nanoTime() - startNanos), Math::max);
     return finished;
   }

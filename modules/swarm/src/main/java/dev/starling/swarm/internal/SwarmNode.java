@@ -163,7 +163,11 @@ public final class SwarmNode implements Swarm, HostedNode {
     Duration leaveTimeout = settings.deployment().leaveTimeout();
     loop.when(
         core -> core.lifecycle().isLeaving(),
-        (core, now) -> loop.afterInput(() -> parts.beamServers.handleLeaving(leaveTimeout)));
+        (core, now) ->
+            loop.afterInput(
+                () ->
+                    parts.beamServers.handleLeaving(
+                        leaveTimeout, Duration.ofNanos(drain.spentNanos()))));
     if (!settings.deployment().grantsCarryData()) {
       loop.input((core, now) -> core.locks().carryNoData(now));
     }
@@ -257,6 +261,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     departure
         .handOver(
             beginLeaving(),
+            this::markOverdueLeases,
             nanos -> {
               if (!closed.get() && !drain.awaitAccepted(nanos)) {
                 System.err.println(Drain.LATE);
@@ -280,9 +285,14 @@ public final class SwarmNode implements Swarm, HostedNode {
   /** Comes before the handover, in which handlers get no locks. Returns the time spent. */
   private long beginLeaving() {
     leaving = true;
+    drain.expectLeaving();
     drain.begin(topic -> false);
     parts.inbox.beginLeaving();
     return drain.spentNanos();
+  }
+
+  private boolean markOverdueLeases(long sinceDrainNanos) {
+    return drain.leases().markOverdue(drain.spentNanos(), sinceDrainNanos);
   }
 
   private void changeHook(Consumer<Thread> change) {
@@ -529,6 +539,11 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   @Override
+  public void expectLeaving() {
+    drain.expectLeaving();
+  }
+
+  @Override
   public void drain(Predicate<String> keptTopics) {
     despiteInterrupt(() -> drain.begin(keptTopics));
   }
@@ -582,6 +597,7 @@ public final class SwarmNode implements Swarm, HostedNode {
       handover =
           departure.handOver(
               beginLeaving(),
+              this::markOverdueLeases,
               nanos -> {
                 drain.end(nanos);
                 refuseCalls();

@@ -28,6 +28,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.Lifecycle;
+import org.springframework.context.Phased;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
@@ -120,7 +121,14 @@ final class ShutdownOrder {
   }
 
   private static boolean isRunning(@Nullable Object bean) {
-    return bean instanceof Lifecycle lifecycle && lifecycle.isRunning();
+    return bean instanceof Lifecycle lifecycle && lifecycle.isRunning() && !stopsWithNode(bean);
+  }
+
+  /** The starter's beans in these phases have stopped by the time the node could leave. */
+  private static boolean stopsWithNode(Object bean) {
+    return bean instanceof Phased phased
+        && phased.getPhase() >= SwarmLifecycle.PHASE
+        && bean.getClass().getName().startsWith("dev.starling.spring.");
   }
 
   private static boolean isPartOfNode(Object bean) {

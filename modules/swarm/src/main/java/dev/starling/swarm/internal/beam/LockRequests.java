@@ -139,11 +139,16 @@ public final class LockRequests implements ProcessHandler {
    *
    * @param grace after this time all of them get it, so that their locks can be given back
    */
-  public void handleLeaving(Duration grace) {
+  public void handleLeaving(Duration grace, Duration drained) {
+    signalAfter(grace.minus(drained), Locks::wasOpenAtStop);
+    signalAfter(grace, lease -> true);
+  }
+
+  private void signalAfter(Duration grace, Predicate<Lease> selected) {
     Runnable signal =
         () ->
             List.copyOf(holders.values()).stream()
-                .filter(holder -> holder.lease != null)
+                .filter(holder -> holder.lease != null && selected.test(holder.lease))
                 .forEach(holder -> holder.lose(LockClient.LEAVING));
     var unused = node.eventLoop().schedule(signal, grace.toNanos(), TimeUnit.NANOSECONDS);
   }

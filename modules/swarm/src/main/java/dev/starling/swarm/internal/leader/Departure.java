@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 
 /**
  * Takes a node through the steps of {@link dev.starling.core.lifecycle.Lifecycle} that hand over
@@ -25,6 +26,8 @@ public final class Departure {
   private static final long LAST_STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final CoreLoop loop;
   private final CommanderWatch tasks;
@@ -43,15 +46,17 @@ public final class Departure {
    * Hands over within the timeout. The node keeps running.
    *
    * @param spentNanos the part of the timeout that is used up
+   * @param markOverdue gets the nanoseconds waited for leases here, and returns whether it has
+   *     changed which of them are awaited
    * @param endWrites runs once the tasks have ended, before the data is handed over. It gets the
    *     nanoseconds for which it may wait for the program
    */
-  public Handover handOver(long spentNanos, LongConsumer endWrites) {
+  public Handover handOver(long spentNanos, LongPredicate markOverdue, LongConsumer endWrites) {
     long startNanos = System.nanoTime() - spentNanos;
     List<String> missed = new ArrayList<>();
     tasks.tasks().handleLeaving();
     loop.input((core, now) -> core.lifecycle().handleLeaving(now, Duration.ofNanos(timeoutNanos)));
-    await(loop.when(core -> core.lifecycle().mayEndTasks()), timeoutNanos / 4);
+    awaitLeases(markOverdue);
     // Before the command is released, so that no other node takes over while a task runs here.
     if (!tasks.end(Math.min(timeoutNanos / 2, programNanos(startNanos)))) {
       missed.add("the end of its tasks: one still runs, and may overlap with the next commander's");
@@ -68,6 +73,24 @@ public final class Departure {
     }
     missed.addAll(rest);
     return new Handover(missed);
+  }
+
+  /** Also waits for shards and for a successor, which can begin only now. */
+  private void awaitLeases(LongPredicate markOverdue) {
+    long startNanos = System.nanoTime();
+    CompletableFuture<?> holdersAsked = loop.when(core -> core.lifecycle().isLeaving());
+    CompletableFuture<?> over =
+        CompletableFuture.anyOf(loop.when(core -> core.lifecycle().mayEndTasks()), left);
+    long waitedNanos = 0;
+    while (waitedNanos < timeoutNanos / 4
+        && !over.isDone()
+        && !Thread.currentThread().isInterrupted()) {
+      if (holdersAsked.isDone() && markOverdue.test(waitedNanos)) {
+        loop.input(SwarmCore::advance);
+      }
+      await(over, Math.min(POLL_NANOS, timeoutNanos / 4 - waitedNanos));
+      waitedNanos = System.nanoTime() - startNanos;
+    }
   }
 
   /** Waits for the end of the handover, and returns what it has missed. */

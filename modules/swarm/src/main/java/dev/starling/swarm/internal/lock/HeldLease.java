@@ -60,6 +60,13 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   private boolean ended;
   private @Nullable CompletableFuture<@Nullable Void> closed;
 
+  final long requestedNanos = System.nanoTime();
+
+  /** Null unless this lease was open when its node began to stop. */
+  private volatile @Nullable LeaseAtStop atStop;
+
+  private volatile boolean hasListeners;
+
   HeldLease(Locks locks, LockTerms terms, @Nullable Thread thread) {
     this.locks = locks;
     this.terms = terms;
@@ -111,6 +118,9 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   @Override
   public void lost(String why) {
     if (why.equals(LockClient.LEAVING) ? giveNotice() : stop()) {
+      if (atStop != null) {
+        atStop.handleAsked();
+      }
       locks.core.afterInput(() -> reportLoss(why));
     }
   }
@@ -212,6 +222,29 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     return Thread.currentThread().equals(thread);
   }
 
+  LeaseAtStop beginStop(BooleanSupplier isInHandler) {
+    LeaseAtStop begun = new LeaseAtStop(this, isInHandler);
+    atStop = begun;
+    return begun;
+  }
+
+  boolean wasOpenAtStop() {
+    return atStop != null;
+  }
+
+  boolean hasListeners() {
+    return hasListeners;
+  }
+
+  void askToFinish() {
+    locks.input((client, now) -> Objects.requireNonNull(claim).askToFinish());
+  }
+
+  @Override
+  public boolean delaysLeaving() {
+    return atStop == null || !atStop.isOverdue();
+  }
+
   void giveUpIfOwn() {
     if (isAcquiredByThisThread()) {
       end("this node is leaving the swarm");
@@ -251,6 +284,9 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   }
 
   private Duration exclusiveFor() {
+    if (atStop != null) {
+      atStop.handlePolled();
+    }
     synchronized (this) {
       long leftNanos = end == null ? 0 : end.leftNanos(locks.clock.get());
       if (leftNanos > 0 || !stop()) {
@@ -269,6 +305,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   @Override
   public void onLost(Consumer<String> listener) {
     Objects.requireNonNull(listener, "listener");
+    hasListeners = true;
     var unused =
         lost.thenAccept(
             why -> {

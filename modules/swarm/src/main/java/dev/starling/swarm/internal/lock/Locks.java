@@ -33,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -165,6 +166,20 @@ public final class Locks {
   /** This thread makes the node leave, and so will not close the leases that it has acquired. */
   public void giveUpOwn() {
     List.copyOf(open).forEach(HeldLease::giveUpIfOwn);
+  }
+
+  /**
+   * The node begins to stop. Returns the leases that are open.
+   *
+   * @param isInHandler tells whether the calling thread handles a message or a call
+   */
+  public List<LeaseAtStop> beginStop(BooleanSupplier isInHandler) {
+    return List.copyOf(open).stream().map(lease -> lease.beginStop(isInHandler)).toList();
+  }
+
+  /** Returns whether a lease was open when its node began to stop. */
+  public static boolean wasOpenAtStop(Lease lease) {
+    return lease instanceof HeldLease held && held.wasOpenAtStop();
   }
 
   /** The node has ended. */

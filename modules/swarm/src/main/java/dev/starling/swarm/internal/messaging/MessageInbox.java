@@ -410,6 +410,11 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
         () -> current != null && nanoClock.getAsLong() - current.atNanos() < patience.toNanos());
   }
 
+  /** Returns whether handlers have had their present message since a time, or for longer. */
+  public boolean runsSince(long nanos) {
+    return unfinishedWhile(() -> current != null && current.atNanos() - nanos <= 0).remains();
+  }
+
   /** Confirms what was handled, and nothing after it. Returns how many fresh messages are left. */
   public int end() {
     int left;

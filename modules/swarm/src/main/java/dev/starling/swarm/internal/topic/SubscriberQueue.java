@@ -248,6 +248,14 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
     return unfinished(1);
   }
 
+  /** Returns the message that is being handled. */
+  synchronized Unfinished running() {
+    Entry entry = current;
+    long left = entry == null ? 0 : entry.messages();
+    return unfinishedWhile(
+        () -> entry != null && entry.equals(current) && entry.messages() == left);
+  }
+
   private synchronized Unfinished unfinished(int leastInBatch) {
     long upTo = entries;
     Predicate<Entry> isOwed = entry -> entry.number <= upTo;

@@ -309,6 +309,11 @@ public final class Topics {
     return Unfinished.anyOf(queues.stream().map(SubscriberQueue::unfinished).toList());
   }
 
+  /** Returns the messages that subscribers are handling. */
+  public Unfinished running() {
+    return Unfinished.anyOf(queues.stream().map(SubscriberQueue::running).toList());
+  }
+
   private Opened open(SubscriberQueue<?> queue) {
     hub.add(queue);
     queues.add(queue);
