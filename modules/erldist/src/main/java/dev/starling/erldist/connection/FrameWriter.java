@@ -100,6 +100,13 @@ final class FrameWriter {
     }
   }
 
+  /** Tells such a peer that this process exits. The caller has to flush. */
+  void announceExit() {
+    if (ledger != null) {
+      ledger.writeExit(batch());
+    }
+  }
+
   /** Writes a receipt if it cannot wait for another frame. */
   void receiptIfUrgent() {
     if (ledger != null && ledger.isReceiptUrgent()) {

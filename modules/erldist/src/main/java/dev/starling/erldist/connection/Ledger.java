@@ -24,6 +24,9 @@ final class Ledger {
   /** A receipt for no bytes announces the end. Earlier releases accept it, and never send it. */
   private static final long END = 0;
 
+  /** A receipt for one byte announces that the process exits. Earlier releases just accept it. */
+  private static final long EXIT = 1;
+
   private final long id;
   private final SentBytes sent;
 
@@ -31,6 +34,7 @@ final class Ledger {
   private long received;
   private long confirmedToPeer;
   private boolean peerHasEnded;
+  private boolean peerExits;
 
   /** Bytes that the current socket will bring although an earlier one has brought them. */
   private long repeatedBytes;
@@ -91,12 +95,24 @@ final class Ledger {
     return peerHasEnded;
   }
 
+  void writeExit(ByteBuf out) {
+    if (received >= EXIT) {
+      out.writeInt(1 + Long.BYTES).writeByte(RECEIPT).writeLong(EXIT);
+    }
+  }
+
+  /** Returns whether the peer has announced the end of the connection, or of its process. */
+  boolean expectsClose() {
+    return peerHasEnded || peerExits;
+  }
+
   void handleReceipt(long position) throws FrameException {
     if (position < 0 || position > sent.end()) {
       throw new FrameException(
           "a receipt for " + position + " bytes, but " + sent.end() + " were sent");
     }
     peerHasEnded |= position == END;
+    peerExits |= position == EXIT;
     confirm(position);
   }
 

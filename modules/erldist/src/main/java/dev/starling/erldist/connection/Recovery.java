@@ -87,7 +87,8 @@ final class Recovery {
         };
     // A process that exits often resets its connections, and hidden tools do so all the time.
     boolean mayBeExit = reason == CloseReason.RESET || reason == CloseReason.REMOTE_CLOSED;
-    if (why != null && (connection.peer().visible() || !mayBeExit)) {
+    boolean isAnnounced = connection.expectsClose() && (mayBeExit || carrier.isAbandoned());
+    if (why != null && !isAnnounced && (connection.peer().visible() || !mayBeExit)) {
       log.log(
           reason,
           mayBeExit ? Level.INFO : Level.WARNING,

@@ -356,6 +356,19 @@ final class TcpConnection implements Connection, PacedConnection {
   }
 
   @Override
+  public void announceExit() {
+    // It would overtake the rest of a large message, which the exit may well lose.
+    if (!ended && pendingBytes() <= committedBytes()) {
+      outbound.writer().announceExit();
+      outbound.writer().flush();
+    }
+  }
+
+  boolean expectsClose() {
+    return ledger != null && ledger.expectsClose();
+  }
+
+  @Override
   public void leaveDialsToPeer() {
     mayDial = false;
   }

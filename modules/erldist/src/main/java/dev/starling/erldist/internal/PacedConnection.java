@@ -51,6 +51,12 @@ public interface PacedConnection {
    */
   void leaveRetriesToOwner(Runnable interrupted, Runnable notResumed);
 
+  /**
+   * Tells the peer that this process exits in order, so that it logs no loss when the socket
+   * closes. Until then the connection works, and resumes, as before.
+   */
+  void announceExit();
+
   /** The peer must not be dialed. The connection still resumes if the peer dials. */
   void leaveDialsToPeer();
 }

@@ -17,7 +17,9 @@ import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.message.LabelKind;
 import dev.starling.erldist.callback.Advice;
 import dev.starling.erldist.callback.OffloadedFuture;
+import dev.starling.erldist.connection.PeerInfo;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.PacedConnection;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.term.Term;
 import dev.starling.swarm.Beam;
@@ -273,12 +275,21 @@ public final class SwarmNode implements Swarm, HostedNode {
     if (parts.disk != null) {
       parts.disk.drainForShutdown();
     }
+    loop.input((core, now) -> announceExit());
     departure.linger();
     problems().stream()
         .filter(problem -> problem.code().equals(LastMessages.ABANDONED.code()))
         .forEach(problem -> System.err.println(problem.subject() + ": " + problem.text()));
     if (!closed.get()) {
       log.accept("has left the swarm");
+    }
+  }
+
+  private void announceExit() {
+    for (PeerInfo peer : parts.node.nodes()) {
+      if (parts.node.connection(peer.node()) instanceof PacedConnection connection) {
+        connection.announceExit();
+      }
     }
   }
 
