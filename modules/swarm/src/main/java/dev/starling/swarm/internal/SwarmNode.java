@@ -545,6 +545,11 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   @Override
+  public void beginRunners(Runnable handlerAdded) {
+    parts.inbox.beginRunners(handlerAdded);
+  }
+
+  @Override
   public void beginStop() {
     parts.inbox.beginStop();
   }

@@ -7,10 +7,12 @@ import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.HostedNode;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -38,7 +40,10 @@ public final class MessageLifecycle implements SmartLifecycle, SmartApplicationL
   private static final System.Logger LOG = System.getLogger("dev.starling.spring");
 
   /** Runners register handlers, too, but one may never return. */
-  private static final long RUNNERS_SECONDS = 5;
+  private static final Duration RUNNERS = Duration.ofSeconds(5);
+
+  /** A runner that adds no further handler for so long may be waiting for its messages. */
+  private static final Duration AFTER_HANDLER = Duration.ofSeconds(2);
 
   private final @Nullable HostedNode node;
   private final Gate gate;
@@ -51,6 +56,7 @@ public final class MessageLifecycle implements SmartLifecycle, SmartApplicationL
   public static final class Gate implements BeanPostProcessor {
     private final List<HostedNode> nodes = new ArrayList<>();
     private boolean open;
+    private int handlers;
 
     @Override
     public synchronized Object postProcessBeforeInitialization(Object bean, String name) {
@@ -60,6 +66,23 @@ public final class MessageLifecycle implements SmartLifecycle, SmartApplicationL
       // Each bean prolongs the wait. It ends by itself if one of them waits for a stored message.
       nodes.forEach(node -> node.setStarting(true));
       return bean;
+    }
+
+    /** All beans exist. From now on a timer opens the gate, unless the runners return first. */
+    synchronized void beginRunners(BiConsumer<Duration, Runnable> timer) {
+      timer.accept(RUNNERS, this::open);
+      nodes.forEach(node -> node.beginRunners(() -> handleHandlerAdded(timer)));
+    }
+
+    private synchronized void handleHandlerAdded(BiConsumer<Duration, Runnable> timer) {
+      int number = ++handlers;
+      timer.accept(AFTER_HANDLER, () -> openIfLast(number));
+    }
+
+    private synchronized void openIfLast(int handler) {
+      if (handler == handlers) {
+        open();
+      }
     }
 
     private synchronized void open() {
@@ -101,8 +124,11 @@ public final class MessageLifecycle implements SmartLifecycle, SmartApplicationL
     }
     if (event instanceof ContextRefreshedEvent) {
       if (context.getBeanNamesForType(ApplicationArguments.class, false, false).length > 0) {
-        CompletableFuture.delayedExecutor(RUNNERS_SECONDS, TimeUnit.SECONDS, Runnable::run)
-            .execute(gate::open);
+        gate.beginRunners(
+            (delay, task) ->
+                CompletableFuture.delayedExecutor(
+                        delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+                    .execute(task));
       } else {
         gate.open(); // Without SpringApplication, nothing follows.
       }

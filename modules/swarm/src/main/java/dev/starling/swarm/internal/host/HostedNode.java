@@ -28,6 +28,13 @@ public interface HostedNode {
    */
   void setStarting(boolean starting);
 
+  /**
+   * The start has reached the program's own work, which may wait for stored messages.
+   *
+   * @param handlerAdded runs for each handler that is registered while they still wait
+   */
+  void beginRunners(Runnable handlerAdded);
+
   /** The program begins to stop, so it gets no further stored messages. */
   void beginStop();
 

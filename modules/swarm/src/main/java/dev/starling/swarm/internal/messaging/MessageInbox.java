@@ -35,6 +35,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
   static final int MAX_WAITING = 10_000;
   private static final long FIRST_PAUSE_MILLIS = 100;
   private static final long LONGEST_PAUSE_MILLIS = 30_000;
+  private static final long SLOW_BEAN_NANOS = Duration.ofSeconds(5).toNanos();
 
   private static final Logger LOG = BackgroundLogger.of("dev.starling.messages");
 
@@ -71,6 +72,10 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
   private boolean tookBacklog;
 
   private boolean warnedOfLateHandler;
+  private boolean warnedOfWaitingBean;
+
+  /** Null until all beans exist. */
+  private volatile @Nullable Runnable handlerAdded;
 
   /** Only for the thread that adds messages. */
   private boolean wakeScheduled;
@@ -167,10 +172,14 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
       warnOfIdleHandlers();
     }
     wake();
+    if (phase == Phase.STARTING && handlerAdded != null) {
+      handlerAdded.run();
+    }
     return subscriptions.add(() -> remove(handler));
   }
 
   private synchronized void remove(Consumer<MessageReceived> handler) {
+    warnOfWaitingBean(); // It may have given up.
     handlers = handlers.without(handler);
   }
 
@@ -188,6 +197,21 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
       LOG.log(
           Level.WARNING,
           "this node has an inbox for HTTP clients, which takes all messages; handlers of onMessage get none");
+    }
+  }
+
+  private void warnOfWaitingBean() {
+    if (phase == Phase.STARTING
+        && handlerAdded == null
+        && !warnedOfWaitingBean
+        && runsHandlers()
+        && messages.peek(each -> each.stored != null) != null) {
+      warnedOfWaitingBean = true;
+      LOG.log(
+          Level.WARNING,
+          "stored messages wait until all beans exist, so a bean that awaits one gets it only"
+              + " after 30 s; if a bean does that, register its handler and wait in an"
+              + " ApplicationRunner instead");
     }
   }
 
@@ -303,6 +327,9 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     long longAgoNanos = nowNanos - HeldMessages.STALL.toNanos();
     boolean waitsLong =
         messages.peek(each -> each.isCritical() && each.atNanos() - longAgoNanos <= 0) != null;
+    if (nowNanos - startingNanos >= SLOW_BEAN_NANOS) {
+      warnOfWaitingBean();
+    }
     if (waitsLong && phase == Phase.STARTING && startingNanos - longAgoNanos <= 0) {
       setStarting(false); // The start may be waiting for one of these messages.
     }
@@ -364,6 +391,11 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
             startingNanos = nanoClock.getAsLong();
           }
         });
+  }
+
+  /** All beans exist. Tells of each handler that is added while stored messages still wait. */
+  public void beginRunners(Runnable handlerAdded) {
+    this.handlerAdded = handlerAdded;
   }
 
   private boolean isStopping() {
