@@ -7,15 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.spring.internal.node.MessageLifecycle;
+import dev.starling.spring.internal.node.SwarmLifecycle;
+import dev.starling.swarm.Lease;
 import dev.starling.swarm.Swarm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,6 +86,60 @@ class MessagesTest {
       LockSupport.parkNanos(50_000_000);
       published.add(order);
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void aBeanThatAwaitsAnOrderIsToldTheCure(@TempDir Path data) {
+    contexts.start(
+        "a",
+        beans ->
+            beans.registerBean(
+                String.class,
+                () -> {
+                  Swarm swarm = beans.getBean(Swarm.class);
+                  swarm.comms().onMessage(message -> {});
+                  swarm
+                      .outbox()
+                      .send(SELF, Value.NULL, Duration.ofDays(1))
+                      .toCompletableFuture()
+                      .join();
+                  return warnings.await("wait in an ApplicationRunner");
+                }),
+        "starling.data-directory=" + data);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("slow")
+  void aLongDrainAsksHoldersToFinishUnlessTheNodeStays(boolean stays) {
+    var context =
+        contexts.start(
+            "a",
+            beans -> beans.register(stays ? ShutdownTest.Pool.class : Slow.class),
+            "starling.leave-timeout=20s");
+    Swarm swarm = context.getBean(Swarm.class);
+    Lease lease = swarm.lock("open").acquireAsync(Duration.ofMinutes(1)).join();
+    CompletableFuture<Boolean> askedInDrain = new CompletableFuture<>();
+    MessageLifecycle messages = context.getBean(MessageLifecycle.class);
+    SwarmLifecycle node = context.getBean(SwarmLifecycle.class);
+    lease.onLost(
+        why -> {
+          askedInDrain.complete(!messages.isRunning() && node.isRunning());
+          lease.close();
+        });
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    swarm
+        .comms()
+        .onMessage(
+            message -> {
+              begun.complete(null);
+              askedInDrain.join();
+            });
+    swarm.comms().send(SELF, Value.NULL, Priority.HIGH);
+    begun.join();
+    context.close();
+    assertEquals(!stays, askedInDrain.join());
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -234,6 +235,33 @@ class StoppingTest {
     truck.counter("stops").add(1).toCompletableFuture().join();
     assertTrue(truck.leave().isComplete());
     assertPending(ids);
+  }
+
+  /** If the wait began after the drain, the lease would run out first. */
+  @Test
+  @Tag("slow")
+  void theWaitsForABacklogAndForALeaseDoNotAddUp() {
+    truck.close();
+    truck = startTruck(Duration.ofSeconds(24));
+    Lease lease =
+        truck
+            .lock("open")
+            .atMost(Duration.ofSeconds(12))
+            .acquireAsync(Duration.ofMinutes(1))
+            .join();
+    truck
+        .comms()
+        .onMessage(
+            message -> {
+              begun.complete(null);
+              release.join();
+            });
+    var unused = send(0);
+    begun.join();
+    CompletableFuture<String> lost = new CompletableFuture<>();
+    lease.onLost(lost::complete);
+    truck.close();
+    assertEquals("its node has ended", lost.join());
   }
 
   @Test

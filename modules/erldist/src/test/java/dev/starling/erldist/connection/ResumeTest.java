@@ -329,6 +329,22 @@ class ResumeTest {
   }
 
   @Test
+  void afterAnAnnouncedExitItStillResumes() throws IOException {
+    Linked pair = new Linked(USUAL);
+    for (int round = 0; round < 2; round++) {
+      pair.send(10);
+      pair.assertNothingIsLost();
+      pair.b.onLoop(() -> ((PacedConnection) pair.b.handler.connected.get(0)).announceExit());
+      pair.send(10);
+      pair.assertNothingIsLost();
+      pair.there.reset();
+      pair.back.reset();
+      pair.send(10);
+      pair.assertNothingIsLost();
+    }
+  }
+
+  @Test
   void aRefusalEndsTheConnection() throws IOException {
     Linked pair = new Linked(USUAL);
     pair.back.close();

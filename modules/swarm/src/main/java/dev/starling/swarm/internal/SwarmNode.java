@@ -302,8 +302,12 @@ public final class SwarmNode implements Swarm, HostedNode {
     return drain.spentNanos();
   }
 
+  OpenLeases openLeases() {
+    return drain.leases();
+  }
+
   private boolean markOverdueLeases(long sinceDrainNanos) {
-    return drain.leases().markOverdue(drain.spentNanos(), sinceDrainNanos);
+    return openLeases().markOverdue(drain.spentNanos(), sinceDrainNanos);
   }
 
   private void changeHook(Consumer<Thread> change) {

@@ -138,6 +138,7 @@ public final class LockRequests implements ProcessHandler {
    * their signal already.
    *
    * @param grace after this time all of them get it, so that their locks can be given back
+   * @param drained the part of it that is over for those that held their locks before the stop
    */
   public void handleLeaving(Duration grace, Duration drained) {
     signalAfter(grace.minus(drained), Locks::wasOpenAtStop);

@@ -1,0 +1,163 @@
+package dev.starling.swarm.internal;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.Value;
+import dev.starling.erldist.support.Ports;
+import dev.starling.swarm.Lease;
+import dev.starling.swarm.Swarm;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The tests say how long the stop has waited, so no time has to pass. */
+class OpenLeasesTest {
+  private static final String SELF = "a@127.0.0.1";
+  private static final Duration TIMEOUT = Duration.ofMinutes(40);
+  private static final long BUDGET = TIMEOUT.toNanos() / 4;
+
+  private final SwarmNode node =
+      (SwarmNode)
+          Swarm.builder()
+              .name(SELF)
+              .cookie("leases")
+              .epmdPort(Ports.free())
+              .discoveryGrace(Duration.ofMillis(1))
+              .leaveTimeout(TIMEOUT)
+              .handOverOnShutdown(false)
+              .start();
+  private final CompletableFuture<Void> release = new CompletableFuture<>();
+
+  @AfterEach
+  void close() {
+    release.complete(null);
+    node.close();
+  }
+
+  private Lease take(String name) {
+    return node.lock(name).acquireAsync(TIMEOUT).join();
+  }
+
+  /** Taking a lock shows that earlier inputs are done, and that handlers still get locks. */
+  private void drain(long waitedNanos) {
+    node.openLeases().handleDraining(waitedNanos);
+    take("other").close();
+  }
+
+  private void runIn(String kind, Runnable work) {
+    switch (kind) {
+      case "handler" -> {
+        node.comms().onMessage(message -> work.run());
+        node.comms().send(SELF, Value.NULL, Priority.CRITICAL);
+      }
+      case "subscriber" -> {
+        node.topic("t", Integer.class).subscribe(number -> work.run(), missed -> {});
+        node.topic("t", Integer.class).publish(1, Priority.CRITICAL);
+      }
+      default -> {
+        node.expose(
+            "m",
+            "f",
+            (caller, arguments) -> {
+              work.run();
+              return CompletableFuture.completedFuture(Value.NULL);
+            });
+        node.call(SELF, "m", "f", List.of(), TIMEOUT);
+      }
+    }
+  }
+
+  @Test
+  void aLeaseThatNobodyWatchesIsOverdueWithTheDrain() {
+    try (Lease lease = take("open")) {
+      CompletableFuture<Void> begun = new CompletableFuture<>();
+      runIn(
+          "handler",
+          () -> {
+            begun.complete(null);
+            release.join();
+          });
+      begun.join();
+      assertFalse(node.openLeases().markOverdue(BUDGET / 2, BUDGET / 2 - 1));
+      assertTrue(node.openLeases().markOverdue(BUDGET, 0));
+      release.complete(null);
+      assertTrue(node.leave().missed().toString().contains('"' + lease.name() + '"'));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aHolderThatWatchesHasItsWholeTimeAfterTheRequest(boolean polls) {
+    try (Lease lease = take("open")) {
+      if (!polls) {
+        lease.onLost(why -> {});
+      }
+      drain(BUDGET / 2 - 1);
+      assertTrue(!polls || lease.isCurrent());
+      drain(BUDGET / 2);
+      assertFalse(lease.isCurrent());
+      drain(BUDGET);
+      assertFalse(node.openLeases().markOverdue(BUDGET, BUDGET / 2 - 1));
+      assertTrue(node.openLeases().markOverdue(BUDGET, BUDGET / 2));
+    }
+  }
+
+  @Test
+  void aLeaseWithAMaximumStaysCurrent() {
+    try (Lease lease = node.lock("open").atMost(TIMEOUT).acquireAsync(TIMEOUT).join()) {
+      lease.onLost(why -> {});
+      drain(BUDGET);
+      assertTrue(lease.isCurrent());
+      assertTrue(node.openLeases().markOverdue(BUDGET, 0));
+    }
+  }
+
+  @Test
+  void aLeaseFromTheDrainIsLeftAlone() {
+    drain(0);
+    try (Lease lease = take("later")) {
+      assertLeftAlone(lease);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"handler", "subscriber", "function"})
+  void runningWorkKeepsItsLock(String kind) {
+    CompletableFuture<Lease> taken = new CompletableFuture<>();
+    runIn(
+        kind,
+        () -> {
+          taken.complete(take("own"));
+          release.join();
+        });
+    try (Lease lease = taken.join()) {
+      assertLeftAlone(lease);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"handler", "subscriber", "function"})
+  void aLeaseThatTheBacklogChecksStaysCurrent(String kind) {
+    try (Lease lease = take("shared")) {
+      drain(0);
+      CompletableFuture<Boolean> checked = new CompletableFuture<>();
+      runIn(kind, () -> checked.complete(lease.isCurrent()));
+      assertTrue(checked.join());
+      drain(BUDGET);
+      assertTrue(lease.isCurrent());
+    }
+  }
+
+  private void assertLeftAlone(Lease lease) {
+    lease.onLost(why -> {});
+    drain(BUDGET);
+    assertTrue(lease.isCurrent());
+    assertFalse(node.openLeases().markOverdue(BUDGET, BUDGET - 1));
+  }
+}
