@@ -97,7 +97,7 @@ final class Lanes {
     Source source = sources.apply(lane);
     Message message = source == null ? null : source.poll(now, peer.node(), lane, pieceBytes);
     if (message != null) {
-      turns.add(lane);
+      turns.begin(lane);
       write(lane, message, partBytes);
     }
     return message != null;

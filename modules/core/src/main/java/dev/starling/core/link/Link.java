@@ -270,6 +270,7 @@ final class Link {
       mark(now);
     }
     pull(now);
+    lanes.turns.noteBacklog(now.nanos());
     boolean wrote = writer.writtenBytes() != writtenBeforeInput;
     if (wrote) {
       sendRiders();

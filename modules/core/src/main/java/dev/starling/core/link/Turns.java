@@ -5,14 +5,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Knows which lanes of a link have something to send, and whose turn it is: the most important one,
- * with two exceptions. Shared data get an eighth of the bytes under any flood, so that they
- * converge. And since there is always a newer position, fresh data leave a quarter to the lanes
- * below them.
+ * with three exceptions. Shared data get an eighth of the bytes under any flood, so that they
+ * converge. The lane {@link Lane#HIGH} gets an eighth beside a lasting critical backlog. And since
+ * there is always a newer position, fresh data leave a quarter to the lanes below them.
  */
 final class Turns {
   private static final Lane[] LANES = Lane.values();
+  private static final int CRITICAL = bit(Lane.CRITICAL);
   private static final int STATE = bit(Lane.STATE);
   private static final int BELOW_STATE = bit(Lane.NORMAL) | bit(Lane.LOW);
+
+  /** A critical backlog is lasting once its lane has waited this much longer than it was empty. */
+  private static final long LASTING_NANOS = 1_000_000_000;
 
   private int waiting;
   private boolean bulk;
@@ -21,6 +25,16 @@ final class Turns {
   private long owedToState;
 
   private long owedToLower;
+  private long owedToHigh;
+
+  /** Rises while critical messages wait, and falls while none do. A short gap does not reset it. */
+  private long backlogNanos;
+
+  private long notedNanos;
+  private boolean criticalWaited;
+
+  /** Whether a critical message has waited for another. One is no backlog, however large it is. */
+  private boolean criticalQueued;
 
   private static int bit(Lane lane) {
     return 1 << lane.number();
@@ -28,6 +42,12 @@ final class Turns {
 
   void add(Lane lane) {
     waiting |= bit(lane);
+  }
+
+  /** A lane begins a message of its source, and may have more. */
+  void begin(Lane lane) {
+    waiting |= bit(lane);
+    criticalQueued |= criticalWaited && lane == Lane.CRITICAL;
   }
 
   void remove(Lane lane) {
@@ -47,6 +67,21 @@ final class Turns {
     return (waiting & bit(lane)) != 0;
   }
 
+  /** The lanes have written all that they may for now. */
+  void noteBacklog(long nowNanos) {
+    if (criticalWaited || backlogNanos > 0) {
+      long change = criticalWaited ? nowNanos - notedNanos : notedNanos - nowNanos;
+      backlogNanos = Math.max(0, Math.min(backlogNanos + change, 2 * LASTING_NANOS));
+      criticalQueued &= criticalWaited || backlogNanos > 0;
+    }
+    criticalWaited = (waiting & CRITICAL) != 0;
+    notedNanos = nowNanos;
+  }
+
+  private boolean isBacklogLasting() {
+    return criticalQueued && backlogNanos >= LASTING_NANOS;
+  }
+
   /** Returns the lane that may use the room in the window; null if none waits. */
   @Nullable Lane next() {
     if (waiting == 0) {
@@ -56,6 +91,13 @@ final class Turns {
     if (!first.isControl() && contains(Lane.STATE) && owedToState > 0) {
       return Lane.STATE;
     }
+    if (owedToHigh > 0
+        && first == Lane.CRITICAL
+        && contains(Lane.HIGH)
+        && criticalWaited
+        && isBacklogLasting()) {
+      return Lane.HIGH;
+    }
     if (first == Lane.STATE && (waiting & BELOW_STATE) != 0 && (bulk || owedToLower > 0)) {
       return LANES[Integer.numberOfTrailingZeros(waiting & BELOW_STATE)];
     }
@@ -64,6 +106,12 @@ final class Turns {
 
   /** A lane has had its turn. A debt ends when its creditor has nothing to send. */
   void wrote(Lane lane, long bytes) {
+    if (isBacklogLasting()) {
+      long owed = lane == Lane.HIGH ? Math.max(owedToHigh, 0) - bytes : owedToHigh + bytes / 7;
+      owedToHigh = contains(Lane.HIGH) ? owed : Math.min(owed, 0);
+    } else {
+      owedToHigh = 0;
+    }
     if (lane == Lane.STATE) {
       owedToState = Math.max(owedToState, 0) - bytes;
       owedToLower = (waiting & BELOW_STATE) == 0 ? 0 : owedToLower + bytes / 3;
