@@ -1,5 +1,6 @@
 package dev.starling.testkit;
 
+import static dev.starling.core.api.OutboxException.Reason.DISK;
 import static dev.starling.testkit.OutboxFleet.BASE;
 import static dev.starling.testkit.OutboxFleet.DAY;
 import static dev.starling.testkit.OutboxFleet.TRUCK;
@@ -126,5 +127,26 @@ class OutboxSpaceTest {
     fleet.listen(TRUCK);
     assertEquals(270, fleet.drain().size());
     assertThrows(IllegalArgumentException.class, () -> Swarm.builder().outboxLimit(0));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {250, 350})
+  void aBacklogBeyondTheLimitLeavesRoomForAReceiverWithoutOne(int count) {
+    fleet.swarm.start(BASE);
+    for (int i = 0; i < count; i++) {
+      fleet.result(fleet.outbox().send("parked@hill", Value.of("x".repeat(10_000)), DAY));
+    }
+    folder.resize(Long.MAX_VALUE - folder.usableBytes() + DISK_BYTES - count * 10_000L);
+    fleet.listen(TRUCK);
+    for (int round = 0; round < 2; round++) {
+      fleet.restartBase();
+      fleet.handled.clear();
+      long accepted = offer(50, 100);
+      assertTrue(accepted >= 40, accepted + " accepted");
+      fleet.await(() -> fleet.outbox().pending(1_000).size() == count);
+      assertEquals(accepted, fleet.handled.size());
+      assertEquals(0, offer(50, 40_000));
+      assertEquals(DISK, fleet.refusal(fleet.outbox().send("parked@hill", Value.of("go"), DAY)));
+    }
   }
 }

@@ -18,6 +18,15 @@ final class Usage {
   /** Half of the space stays free for shared data and other programs, but no more than this. */
   private static final long MAX_SPARED_BYTES = 256L << 20;
 
+  /** A receiver whose messages take no more than this on the disk has no backlog. */
+  private static final int LIGHT_BYTES = 32 << 10;
+
+  /** Beyond the limit of the disk, such receivers share one of so many parts of the free space. */
+  private static final int LIGHT_PARTS = 8;
+
+  /** If others have taken that, each has one of so many parts: a quarter for 4,096 receivers. */
+  private static final int OWN_PARTS = 16_384;
+
   static final int MIN_OUTCOMES = 1_000;
   private static final int MIN_FILE_BYTES = 64 << 10;
 
@@ -31,6 +40,10 @@ final class Usage {
       return bytes + messages * RECORDS_BYTES;
     }
 
+    long lightBytes() {
+      return diskBytes() <= LIGHT_BYTES ? diskBytes() : 0;
+    }
+
     Amount plus(Letter letter, int sign) {
       return new Amount(messages + sign, bytes + (long) sign * letter.bytes());
     }
@@ -39,6 +52,9 @@ final class Usage {
   private final OutboxLimits limits;
   private final Map<String, Amount> byReceiver = new HashMap<>();
   private Amount total = Amount.NONE;
+
+  /** What the receivers without a backlog take on the disk. */
+  private long lightBytes;
 
   /** What would be free on the disk without the pending messages. */
   private long spaceBytes = OutboxLimits.UNLIMITED_BYTES;
@@ -81,7 +97,10 @@ final class Usage {
   /** Counts a message with the sign 1, and takes that back with -1. */
   void count(Letter letter, int sign) {
     total = total.plus(letter, sign);
-    byReceiver.put(letter.to(), of(letter.to()).plus(letter, sign));
+    Amount before = of(letter.to());
+    Amount after = before.plus(letter, sign);
+    lightBytes += after.lightBytes() - before.lightBytes();
+    byReceiver.put(letter.to(), after);
     byReceiver.remove(letter.to(), Amount.NONE);
   }
 
@@ -96,6 +115,7 @@ final class Usage {
     if (own.messages() <= SHARE * (limits.maxMessages() - all.messages())
         && own.bytes() <= SHARE * (limits.maxBytes() - all.bytes())) {
       return own.diskBytes() <= SHARE * (maxDiskBytes() - all.diskBytes())
+              || fitsBesideBacklogs(own, letter, spaceBytes - all.diskBytes())
           ? null
           : lackOfSpace(letter.to());
     }
@@ -105,6 +125,17 @@ final class Usage {
             + ("it holds " + Plural.of(total.messages(), "message") + " with " + total.bytes())
             + (" bytes, and has room for " + limits.maxMessages() + " with " + limits.maxBytes())
             + " bytes in all; wait, or cancel some");
+  }
+
+  /**
+   * Backlogs can exceed the limit of the disk, because an earlier release had none, or other files
+   * have grown. That must not stop the few small messages for all other receivers.
+   */
+  private boolean fitsBesideBacklogs(Amount own, Letter letter, long freeBytes) {
+    long ownBytes = own.plus(letter, 1).diskBytes();
+    return ownBytes <= LIGHT_BYTES
+        && (lightBytes - own.diskBytes() + ownBytes <= freeBytes / LIGHT_PARTS
+            || ownBytes <= freeBytes / OWN_PARTS);
   }
 
   private OutboxException lackOfSpace(String to) {
