@@ -69,9 +69,9 @@ public interface Comms {
    * Calls {@code handler} for every message from now on: one at a time, critical messages first, on
    * {@link SwarmBuilder#listenerExecutor}. A critical message is acknowledged when all handlers
    * have returned or thrown; but see {@link SwarmBuilder#redeliverOnFailure}. While the node stops,
-   * an exception acknowledges nothing. Senders take turns. If there is no handler, critical
-   * messages wait for one until {@link SwarmBuilder#criticalDeadline} has passed; others are
-   * dropped.
+   * an exception acknowledges nothing. Messages of one priority keep the order of their arrival,
+   * unless the handlers are overloaded. If there is no handler, critical messages wait for one
+   * until {@link SwarmBuilder#criticalDeadline} has passed; others are dropped.
    */
   Subscription onMessage(Consumer<? super MessageReceived> handler);
 

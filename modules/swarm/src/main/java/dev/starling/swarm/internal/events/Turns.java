@@ -1,14 +1,13 @@
 package dev.starling.swarm.internal.events;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -17,13 +16,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue in which senders take turns, each in its own order. So one that floods a node delays
- * mostly itself. The owner bounds it. Not thread-safe.
+ * A queue in the order of arrival, in which a sender that floods delays mostly itself. Each sender
+ * keeps its own order. The owner bounds it. Not thread-safe.
+ *
+ * <p>Each sender has a line of items, which normally stands at the place of its first item. The
+ * line of a sender that <em>yields</em> goes behind all waiting items after each turn instead. So
+ * it does not starve, the others keep their order, and if all yield, they take turns. A sender
+ * yields until the items that waited during an overload are gone, since their rest would hold up
+ * the others again.
  *
  * @param <T> the type of the items
  */
 public final class Turns<T extends Turns.Item> {
-  /** A sender floods if so many of its messages wait, and the first has waited for so long. */
+  /** The queue is overloaded if so many messages wait, and the first has waited for so long. */
   private static final int FLOOD_MESSAGES = 100;
 
   private static final long FLOOD_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -31,6 +36,9 @@ public final class Turns<T extends Turns.Item> {
   /** Its answers must not change while it waits. */
   public interface Item {
     String from();
+
+    /** Returns a number, not below 0, that rises in the order of arrival. */
+    long place();
 
     long bytes();
 
@@ -43,10 +51,21 @@ public final class Turns<T extends Turns.Item> {
   }
 
   /** The items of one sender. Never empty. */
-  private final class Line {
+  private final class Line extends PlaceHeap.Member {
     final Deque<T> items = new ArrayDeque<>(2);
     int ownMessages;
     long ownBytes;
+
+    /** The place of the newest item in the queue when this sender last flooded it. */
+    long floodedUpTo = -1;
+
+    boolean floods() {
+      return items.getFirst().place() <= floodedUpTo;
+    }
+
+    boolean yields() {
+      return items.getFirst().place() <= Math.max(floodedUpTo, overloadedUpTo);
+    }
 
     void count(T item, int sign) {
       ownMessages += sign * item.messages();
@@ -56,83 +75,185 @@ public final class Turns<T extends Turns.Item> {
     }
   }
 
-  /** By sender, in the order of their turns. */
   private final Map<String, Line> lines = new LinkedHashMap<>();
+
+  /** The lines that are not paused. */
+  private final PlaceHeap<Line> order = new PlaceHeap<>();
 
   private int messages;
   private long bytes;
+  private long newestPlace;
+  private long turns;
+
+  /** The place of the newest item when the queue was last overloaded although nobody flooded. */
+  private long overloadedUpTo = -1;
+
+  /** Outlasts the line of the item that was taken last, which may be a whole flood in one batch. */
+  private long takenFloodedUpTo = -1;
 
   public void add(T item) {
-    enter(item).addLast(item);
+    newestPlace = Math.max(newestPlace, item.place());
+    enter(item).items.addLast(item);
   }
 
-  /** Adds an item before the others of its sender. */
+  /** Returns the item that was taken last to the front of its line. */
   public void putBack(T item) {
-    enter(item).addFirst(item);
-  }
-
-  private Deque<T> enter(T item) {
-    Line line = lines.computeIfAbsent(item.from(), from -> new Line());
-    line.count(item, 1);
-    return line.items;
-  }
-
-  /** Returns the item whose turn it is, among the senders whose first item is ready. */
-  public @Nullable T peek(Predicate<? super T> isReady) {
-    for (Line line : lines.values()) {
-      T first = line.items.element();
-      if (isReady.test(first)) {
-        return first;
-      }
+    Line line = enter(item);
+    line.items.addFirst(item);
+    line.floodedUpTo = Math.max(line.floodedUpTo, takenFloodedUpTo);
+    if (line.yields()) {
+      moveToEnd(line);
+    } else {
+      order.put(line, item.place(), 0);
     }
-    return null;
+  }
+
+  private Line enter(T item) {
+    Line line = lines.get(item.from());
+    if (line == null) {
+      line = new Line();
+      lines.put(item.from(), line);
+      order.put(line, item.place(), 0);
+    }
+    line.count(item, 1);
+    return line;
+  }
+
+  /** Returns the next item, among the senders whose first item is ready. */
+  public @Nullable T peek(Predicate<? super T> isReady) {
+    if (lines.isEmpty()) {
+      return null;
+    }
+    Line line = order.first((each, ready) -> ready.test(each.items.getFirst()), isReady);
+    return line == null ? null : line.items.getFirst();
+  }
+
+  /** Removes an item that has had its turn. */
+  public void take(T item) {
+    remove(item, true);
   }
 
   /** Removes an item, if it waits. That is fast for the first and the last of a sender. */
   public void remove(T item) {
+    remove(item, false);
+  }
+
+  private void remove(T item, boolean hadTurn) {
     Line line = lines.get(item.from());
-    if (line != null
-        && (item.equals(line.items.getLast())
-            ? line.items.removeLastOccurrence(item)
-            : line.items.remove(item))) {
-      line.count(item, -1);
-      if (line.items.isEmpty()) {
-        lines.remove(item.from());
+    if (line == null) {
+      return;
+    }
+    boolean wasFirst = item.equals(line.items.getFirst());
+    if (wasFirst) {
+      line.items.removeFirst();
+    } else if (item.equals(line.items.getLast())) {
+      line.items.removeLast();
+    } else if (!line.items.remove(item)) {
+      return;
+    }
+    line.count(item, -1);
+    if (hadTurn) {
+      takenFloodedUpTo = line.floodedUpTo;
+    }
+    if (line.items.isEmpty()) {
+      lines.remove(item.from());
+      order.remove(line);
+    } else if (line.yields()) {
+      if (hadTurn || (wasFirst && !line.isPlaced())) {
+        moveToEnd(line);
       }
+    } else if (wasFirst) {
+      order.put(line, line.items.getFirst().place(), 0);
     }
   }
 
-  /** Puts a sender behind all others. */
-  public void endTurn(String from) {
-    Line line = lines.size() > 1 ? lines.remove(from) : null;
-    if (line != null) {
-      lines.put(from, line);
+  /**
+   * Returns what undoes the coming removal of an item that {@link #peek} has returned. Run several
+   * of them in reverse, and before any other change.
+   */
+  public Runnable restorer(T item) {
+    Line line = Objects.requireNonNull(lines.get(item.from()));
+    long place = line.place;
+    long turn = line.turn;
+    return () -> {
+      lines.put(item.from(), line);
+      line.items.addFirst(item);
+      line.count(item, 1);
+      order.put(line, place, turn);
+    };
+  }
+
+  /** Lets all items that wait now pass the first one of a sender. */
+  public void postpone(String from) {
+    moveToEnd(Objects.requireNonNull(lines.get(from)));
+  }
+
+  private void moveToEnd(Line line) {
+    order.put(line, newestPlace, ++turns);
+  }
+
+  /** Hides a sender from {@link #peek}, until it resumes or its first item is removed. */
+  public void pause(String from) {
+    order.remove(Objects.requireNonNull(lines.get(from)));
+  }
+
+  /**
+   * Ends a pause, behind all waiting items. Items that keep failing would starve them otherwise.
+   */
+  public void resume(String from) {
+    Line line = lines.get(from);
+    if (line != null && !line.isPlaced()) {
+      moveToEnd(line);
     }
+  }
+
+  /** Decides who yields. Call this periodically, since it looks at all senders. */
+  public void checkOverload(long nowNanos, Predicate<? super T> isReady) {
+    if (messages < FLOOD_MESSAGES) {
+      return;
+    }
+    List<Line> ready =
+        lines.values().stream().filter(line -> isReady.test(line.items.getFirst())).toList();
+    if (ready.stream().mapToInt(line -> line.ownMessages).sum() >= FLOOD_MESSAGES
+        && ready.stream().anyMatch(line -> waitsLong(line, nowNanos))) {
+      ready.stream().filter(line -> line.ownMessages >= FLOOD_MESSAGES).forEach(this::markFlood);
+      overloadedUpTo = ready.stream().anyMatch(Line::floods) ? -1 : newestPlace;
+    }
+  }
+
+  private boolean waitsLong(Line line, long nowNanos) {
+    return nowNanos - line.items.getFirst().atNanos() >= FLOOD_NANOS;
+  }
+
+  /** A sender has filled the queue, so it yields at once. */
+  public void handleOverflow(String from) {
+    Line line = lines.get(from);
+    if (line != null) {
+      markFlood(line);
+    }
+  }
+
+  private void markFlood(Line line) {
+    if (!line.yields()) {
+      moveToEnd(line);
+    }
+    line.floodedUpTo = newestPlace;
+  }
+
+  public boolean yields(String from) {
+    Line line = lines.get(from);
+    return line != null && line.yields();
+  }
+
+  /** Returns whether the sender of an item has an earlier one in this queue. */
+  public boolean hasEarlier(T item) {
+    Line line = lines.get(item.from());
+    return line != null && line.items.getFirst().place() < item.place();
   }
 
   /** Returns all items, sender by sender. */
   public Stream<T> stream() {
     return lines.values().stream().flatMap(line -> line.items.stream());
-  }
-
-  /** Returns the items that meet a condition, in whole rounds until there are enough. */
-  public List<T> firstRounds(Predicate<? super T> condition, int enough) {
-    List<T> found = new ArrayList<>();
-    List<Iterator<T>> rests = new ArrayList<>();
-    lines.values().forEach(line -> rests.add(line.items.iterator()));
-    while (found.size() < enough && !rests.isEmpty()) {
-      for (Iterator<T> rest : rests) {
-        int before = found.size();
-        while (found.size() == before && rest.hasNext()) {
-          T item = rest.next();
-          if (condition.test(item)) {
-            found.add(item);
-          }
-        }
-      }
-      rests.removeIf(rest -> !rest.hasNext());
-    }
-    return found;
   }
 
   /** Returns the lowest value that the first item of any sender has. */
@@ -168,8 +289,7 @@ public final class Turns<T extends Turns.Item> {
   public void addFlooders(long nowNanos, Set<String> flooders) {
     lines.forEach(
         (from, line) -> {
-          if (line.ownMessages >= FLOOD_MESSAGES
-              && nowNanos - line.items.element().atNanos() >= FLOOD_NANOS) {
+          if (line.ownMessages >= FLOOD_MESSAGES && waitsLong(line, nowNanos)) {
             flooders.add(from);
           }
         });
@@ -195,6 +315,7 @@ public final class Turns<T extends Turns.Item> {
 
   public void clear() {
     lines.clear();
+    order.clear();
     messages = 0;
     bytes = 0;
   }

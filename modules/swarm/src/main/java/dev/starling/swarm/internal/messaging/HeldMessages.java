@@ -86,7 +86,7 @@ final class HeldMessages implements ClientInbox {
 
   @Override
   public List<Entry> read(int limit) {
-    return list(limit, this::begin);
+    return list(limit, true);
   }
 
   /** Returns whether a client may act on a message. From then on, a cancel cannot be confirmed. */
@@ -94,35 +94,46 @@ final class HeldMessages implements ClientInbox {
     activeNanos = nanoClock.getAsLong();
     if (waiting.attempts++ == 0) {
       waiting.sinceNanos = activeNanos;
-    } else {
-      messages.endTurn(waiting); // The client may be failing on it.
     }
     return waiting.stored == null || waiting.stored.begin();
   }
 
   @Override
   public List<Entry> peek(int limit) {
-    return list(limit, any -> true);
+    return list(limit, false);
   }
 
-  private List<Entry> list(int limit, Predicate<Waiting> shown) {
+  private List<Entry> list(int limit, boolean reads) {
     List<Entry> entries = new ArrayList<>();
     long bytes = 0;
     synchronized (inbox) {
-      for (Waiting each : messages.list(limit, next -> inbox.mayStart(next) && !next.isOver())) {
+      List<Waiting> next = messages.list(limit, inbox::mayStart);
+      for (Waiting each : next) {
         Entry entry =
             new Entry(
                 prefix + each.message.number(),
                 each.message,
                 each.attempts > 0,
                 each.stored == null ? null : each.stored.remaining());
-        if (bytes < MAX_READ_BYTES && shown.test(each)) {
+        if (bytes < MAX_READ_BYTES && (!reads || begin(each))) {
           entries.add(entry);
           bytes += BufferMemory.bytes(each.message);
         }
       }
+      if (reads && !next.isEmpty()) {
+        noteFirst(next.get(0), next.size() == limit || bytes >= MAX_READ_BYTES);
+      }
     }
     return entries;
+  }
+
+  /** The client may be failing on a message that comes first again, which must not hide others. */
+  private void noteFirst(Waiting first, boolean answerIsFull) {
+    if (first.wasFirst && answerIsFull) {
+      messages.postpone(first);
+      messages.handleReady(activeNanos);
+    }
+    first.wasFirst = true;
   }
 
   @Override
@@ -147,6 +158,7 @@ final class HeldMessages implements ClientInbox {
       }
       activeNanos = nanoClock.getAsLong();
       messages.take(waiting);
+      messages.handleReady(activeNanos);
       if (waiting.stored != null) {
         return waiting.stored.handled();
       } else if (waiting.isCritical()) {

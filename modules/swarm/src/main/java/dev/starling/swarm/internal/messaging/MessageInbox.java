@@ -240,7 +240,8 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
           verdicts.accept(message, verdict);
           host.problems().concluded(message);
           if (verdict == StoredMessage.Verdict.UNSURE) {
-            arrivals.execute(() -> change(() -> {})); // Later ones may have waited for its pause.
+            // Later ones may have waited for its pause.
+            arrivals.execute(() -> change(() -> messages.resume(message.from())));
           }
         },
         next -> {
@@ -253,7 +254,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     synchronized (this) {
       messages.add(waiting);
       if (held == null && messages.hasCompany(waiting)) {
-        return; // Looking for work would pass all senders that pause.
+        return; // It cannot start before the earlier ones of its sender.
       }
     }
     change(() -> {});
@@ -344,6 +345,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
       stall = "critical messages wait for a handler; register one with comms().onMessage";
     }
     host.problems().stalled(stall);
+    messages.checkOverload(nowNanos, mayStart);
     Set<String> flooders = messages.findFlooders(nowNanos);
     if (hasReceiver() && stall == null) {
       host.problems().flooded(flooders, "messages");
@@ -474,12 +476,14 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
 
   @Override
   protected @Nullable Run next() {
+    long nowNanos = nanoClock.getAsLong();
+    messages.handleReady(nowNanos);
     Waiting waiting = runsHandlers() ? messages.peek(mayStart) : null;
     current = null;
     if (waiting != null) {
       messages.take(waiting);
       tookBacklog |= waiting.stored != null || (phase == Phase.STARTING && waiting.isCritical());
-      current = new Run(waiting, handlers, nanoClock.getAsLong());
+      current = new Run(waiting, handlers, nowNanos);
     }
     return current;
   }
@@ -521,8 +525,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
 
   /** Returns the number of its earlier failures. */
   private synchronized long pause(Waiting waiting) {
-    waiting.pauses = true;
-    messages.putBack(waiting);
+    messages.pause(waiting);
     return waiting.attempts++;
   }
 
@@ -532,7 +535,12 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
       host.problems().retrying(waiting.message, thrown);
     }
     long millis = Math.min(FIRST_PAUSE_MILLIS << Math.min(before, 16), LONGEST_PAUSE_MILLIS);
-    host.timer().after(Duration.ofMillis(millis), () -> change(() -> waiting.pauses = false));
+    host.timer().after(Duration.ofMillis(millis), () -> change(() -> resume(waiting)));
+  }
+
+  private void resume(Waiting waiting) {
+    waiting.pauses = false;
+    messages.resume(waiting.from());
   }
 
   @Override

@@ -26,6 +26,9 @@ final class Waiting implements Turns.Item {
   /** Whether it waits for its next attempt, and with it the later ones of its sender and rank. */
   boolean pauses;
 
+  /** Whether a client has read it as the first message of an answer. */
+  boolean wasFirst;
+
   Waiting(MessageReceived message, StoredMessages.@Nullable Delivery stored, long atNanos) {
     this.message = message;
     this.stored = stored;
@@ -62,6 +65,11 @@ final class Waiting implements Turns.Item {
   @Override
   public String from() {
     return message.from();
+  }
+
+  @Override
+  public long place() {
+    return message.number();
   }
 
   /** Returns 0 for a critical message, whose memory the core bounds. */

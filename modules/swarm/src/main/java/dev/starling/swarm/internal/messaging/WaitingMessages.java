@@ -1,7 +1,9 @@
 package dev.starling.swarm.internal.messaging;
 
 import dev.starling.swarm.internal.events.Turns;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The order in which handlers or clients get received messages. Fresh critical ones come first.
- * Stored ones, those of outboxes, alternate with all others. Within each of these three ranks,
- * senders take turns. Guarded by its {@link MessageInbox}.
+ * Stored ones, those of outboxes, alternate with all others. Each of these three ranks has the
+ * order of {@link Turns}. Guarded by its {@link MessageInbox}.
  */
 final class WaitingMessages {
-  /** After so many critical messages, a flood lets one of a lower rank and another sender pass. */
+  /** After so many critical messages, a flood or lasting backlog lets one of a lower rank pass. */
   private static final int FLOOD_TURNS = 3;
 
   private final Turns<Waiting> critical = new Turns<>();
@@ -31,7 +33,7 @@ final class WaitingMessages {
   /** The senders that have lost messages since the last call of {@link #findFlooders}. */
   private final Set<String> overflowing = new HashSet<>();
 
-  private Set<String> criticalFlooders = Set.of();
+  private final LowerShare lowerShare = new LowerShare();
   private long criticalInRow;
   private boolean storedWasLast;
 
@@ -51,8 +53,16 @@ final class WaitingMessages {
     return rankOf(waiting).messagesOf(waiting.from()) > 1;
   }
 
-  void putBack(Waiting waiting) {
+  /** Puts a message back, where it holds up its sender within its rank. */
+  void pause(Waiting waiting) {
+    waiting.pauses = true;
     rankOf(waiting).putBack(waiting);
+    rankOf(waiting).pause(waiting.from());
+  }
+
+  /** The first stored message of a sender may have become ready. */
+  void resume(String from) {
+    stored.resume(from);
   }
 
   /**
@@ -64,6 +74,7 @@ final class WaitingMessages {
     while (others.messages() > (others.bytes() > maxBytes ? 1 : maxMessages)) {
       Waiting dropped = others.ofLargest(lastSender, others.bytes() > maxBytes, dropsOldest);
       overflowing.add(dropped.from());
+      others.handleOverflow(dropped.from());
       remove(dropped);
     }
     return before - others.messages();
@@ -71,14 +82,38 @@ final class WaitingMessages {
 
   /** Returns the next message. One that is not ready holds up its sender within its rank. */
   @Nullable Waiting peek(Predicate<Waiting> isReady) {
+    return peek(isReady, true);
+  }
+
+  private @Nullable Waiting peek(Predicate<Waiting> isReady, boolean countsTime) {
     Waiting first = critical.peek(isReady);
     if (first == null) {
       return peekLower(isReady);
-    } else if (criticalInRow < FLOOD_TURNS || !criticalFlooders.contains(first.from())) {
+    } else if (stored.messages() + others.messages() == 0 || !letsLowerPass(first, countsTime)) {
       return first;
     }
-    Waiting passing = peekLower(isReady.and(each -> critical.messagesOf(each.from()) == 0));
+    Waiting passing = peekLower(isReady.and(each -> !critical.hasEarlier(each)));
     return passing == null ? first : passing;
+  }
+
+  private boolean letsLowerPass(Waiting first, boolean countsTime) {
+    return criticalInRow >= FLOOD_TURNS
+        ? lowerShare.appliesTo(first) || critical.yields(first.from())
+        : countsTime && criticalInRow == 0 && lowerShare.appliesTo(first) && lowerShare.isOwed();
+  }
+
+  /** The program is ready for its next message. */
+  void handleReady(long nowNanos) {
+    if (critical.messages() == 0) {
+      endBacklog();
+    } else if (criticalInRow >= FLOOD_TURNS || lowerShare.isBacklogged()) {
+      lowerShare.count(nowNanos, criticalInRow > 0);
+    }
+  }
+
+  private void endBacklog() {
+    criticalInRow = 0;
+    lowerShare.end();
   }
 
   private @Nullable Waiting peekLower(Predicate<Waiting> isReady) {
@@ -88,12 +123,18 @@ final class WaitingMessages {
 
   /** Removes a message that has had its turn. */
   void take(Waiting waiting) {
-    remove(waiting);
-    endTurn(waiting);
+    rankOf(waiting).take(waiting);
+    countTurn(waiting);
+    unlist(waiting);
   }
 
-  void endTurn(Waiting waiting) {
-    rankOf(waiting).endTurn(waiting.from());
+  /** A message has had a turn and stays. The others of its rank go first. */
+  void postpone(Waiting waiting) {
+    rankOf(waiting).postpone(waiting.from());
+    countTurn(waiting);
+  }
+
+  private void countTurn(Waiting waiting) {
     if (waiting.isCritical() && waiting.stored == null) {
       criticalInRow++;
     } else {
@@ -104,6 +145,10 @@ final class WaitingMessages {
 
   private void remove(Waiting waiting) {
     rankOf(waiting).remove(waiting);
+    unlist(waiting);
+  }
+
+  private void unlist(Waiting waiting) {
     if (!listed.isEmpty()) {
       listed.remove(waiting.message.number());
     }
@@ -113,6 +158,9 @@ final class WaitingMessages {
     List<Waiting> found =
         Stream.concat(critical.stream(), others.stream()).filter(condition).toList();
     found.forEach(this::remove);
+    if (critical.messages() == 0) {
+      endBacklog();
+    }
     return found;
   }
 
@@ -122,22 +170,28 @@ final class WaitingMessages {
   }
 
   /** Returns the next messages, as if they were taken one after another. */
-  List<Waiting> list(int limit, Predicate<Waiting> isShown) {
-    WaitingMessages copy = new WaitingMessages();
-    copy.criticalFlooders = criticalFlooders;
-    copy.criticalInRow = criticalInRow;
-    copy.storedWasLast = storedWasLast;
-    ranks.forEach(rank -> rank.firstRounds(isShown, limit).forEach(copy::add));
+  List<Waiting> list(int limit, Predicate<Waiting> isReady) {
+    long criticalBefore = criticalInRow;
+    boolean storedBefore = storedWasLast;
+    Deque<Runnable> restorers = new ArrayDeque<>();
     List<Waiting> next = new ArrayList<>();
     while (next.size() < limit) {
-      Waiting waiting = copy.peek(any -> true);
+      Waiting waiting = peek(isReady, next.isEmpty()); // How long these will take is unknown.
       if (waiting == null) {
         break;
       }
-      copy.take(waiting);
-      next.add(waiting);
-      listed.put(waiting.message.number(), waiting);
+      restorers.push(rankOf(waiting).restorer(waiting));
+      if (waiting.isOver()) {
+        rankOf(waiting).remove(waiting);
+      } else {
+        take(waiting);
+        next.add(waiting);
+        listed.put(waiting.message.number(), waiting);
+      }
     }
+    restorers.forEach(Runnable::run);
+    criticalInRow = criticalBefore;
+    storedWasLast = storedBefore;
     return next;
   }
 
@@ -146,14 +200,18 @@ final class WaitingMessages {
     return listed.get(number);
   }
 
+  /** Decides which senders yield. Call this periodically. */
+  void checkOverload(long nowNanos, Predicate<Waiting> isReady) {
+    ranks.forEach(rank -> rank.checkOverload(nowNanos, isReady));
+  }
+
   /**
    * Returns the senders that are faster than the program. A stored backlog is not counted, since it
    * is meant to wait. Call this periodically.
    */
   Set<String> findFlooders(long nowNanos) {
-    criticalFlooders = new HashSet<>();
-    critical.addFlooders(nowNanos, criticalFlooders);
-    Set<String> all = new HashSet<>(criticalFlooders);
+    Set<String> all = new HashSet<>();
+    critical.addFlooders(nowNanos, all);
     others.addFlooders(nowNanos, all);
     all.addAll(overflowing);
     overflowing.clear();

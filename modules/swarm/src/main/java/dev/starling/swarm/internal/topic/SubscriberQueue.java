@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that wait for one subscriber, with the gaps between them. Critical ones come first,
- * and publishers take turns. A gap follows all older messages, because a subscriber that recovers
- * from it must get none of them afterwards. The later messages of its publisher wait for it, or all
- * if that is unknown. Thread-safe.
+ * and both ranks have the order of {@link Turns}. A gap follows all older messages, because a
+ * subscriber that recovers from it must get none of them afterwards. The later messages of its
+ * publisher wait for it, or all if that is unknown. Thread-safe.
  */
 @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
@@ -39,7 +39,7 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
   /** In a full queue, a publisher may hold one of so many parts of the reserve that is left. */
   private static final int RESERVE_PARTS = 8;
 
-  /** Then another message has its turn, since a slow subscriber does not slow publishers down. */
+  /** Then another message may pass, since a slow subscriber does not slow publishers down. */
   private static final int CRITICAL_TURNS = 3;
 
   /** Beyond this, a publisher without waiting messages gets no gap of its own. */
@@ -58,6 +58,13 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
   private long criticalInRow;
   private long entries;
   private @Nullable Entry current;
+  private final Predicate<Entry> isReady = this::isReady;
+
+  /** The least place of all entries; 0 unless a gap has needed it for the present choice. */
+  private long oldestPlace;
+
+  /** The time of a check for overload, which waits until the current batch is back in its rank. */
+  private @Nullable Long checkNanos;
 
   /** Whether the current entry should end its turn after one value. */
   private volatile boolean contended;
@@ -99,7 +106,8 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
     }
 
     /** A gap that has grown has the number of the newest entry, and comes behind it. */
-    long place() {
+    @Override
+    public long place() {
       return 2 * number + (batch == null ? 1 : 0);
     }
 
@@ -156,6 +164,7 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
     Turns<Entry> rank = rankOf(batch.priority());
     if (!hasRoom(rank, batch.from(), count)) {
       gapOf(rank, batch.from()).slow += count;
+      rank.handleOverflow(batch.from());
       hub.count(Cause.SLOW, count);
       return false;
     }
@@ -212,8 +221,11 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
       last = new Entry(++entries, from, null);
       rank.add(last);
       ownGaps++;
+    } else if (last.number != entries) {
+      rank.remove(last);
+      last.number = entries;
+      rank.add(last);
     }
-    last.number = entries;
     return last;
   }
 
@@ -233,9 +245,11 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
     ownGaps = 0;
   }
 
-  synchronized void addFlooders(Set<String> flooders) {
-    critical.addFlooders(System.nanoTime(), flooders);
-    others.addFlooders(System.nanoTime(), flooders);
+  /** Adds the publishers that flood to a set, and lets them yield. Call this periodically. */
+  synchronized void findFlooders(long nowNanos, Set<String> flooders) {
+    checkNanos = nowNanos;
+    critical.addFlooders(nowNanos, flooders);
+    others.addFlooders(nowNanos, flooders);
   }
 
   /** Returns the messages that have arrived until now. */
@@ -274,39 +288,44 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
   @Override
   protected @Nullable Entry next() {
     if (!closed && current != null && current.batch != null && current.messages() > 0) {
-      Turns<Entry> rank = rankOf(current.batch.priority());
-      rank.putBack(current);
-      rank.endTurn(current.from);
+      rankOf(current.batch.priority()).putBack(current);
       hub.freeBytes.addAndGet(-current.bytes());
     }
-    Predicate<Entry> isReady = readiness();
-    boolean yields = criticalInRow >= CRITICAL_TURNS;
-    Entry next = takeFrom(yields ? others : critical, isReady);
-    next = next != null ? next : takeFrom(yields ? critical : others, isReady);
-    current = next != null ? next : commonGaps.poll();
+    if (checkNanos != null) {
+      critical.checkOverload(checkNanos, any -> true);
+      others.checkOverload(checkNanos, any -> true);
+      checkNanos = null;
+    }
+    oldestPlace = 0;
+    Entry first = critical.peek(isReady);
+    Entry other = first == null || criticalInRow >= CRITICAL_TURNS ? others.peek(isReady) : null;
+    if (other != null
+        && (first == null || other.place() < first.place() || critical.yields(first.from))) {
+      current = take(others, other);
+    } else {
+      current = first == null ? commonGaps.poll() : take(critical, first);
+    }
     updateContended();
     return current;
   }
 
-  private Predicate<Entry> readiness() {
-    long barrier = commonGaps.isEmpty() ? Long.MAX_VALUE : commonGaps.element().number;
-    long oldest =
-        ownGaps == 0
-            ? 0
-            : Math.min(critical.leastOfFirst(Entry::place), others.leastOfFirst(Entry::place));
-    return entry -> entry.number < barrier && (entry.batch != null || entry.place() == oldest);
+  private boolean isReady(Entry entry) {
+    if (!commonGaps.isEmpty() && entry.number >= commonGaps.element().number) {
+      return false;
+    }
+    if (entry.batch == null && oldestPlace == 0) {
+      oldestPlace =
+          Math.min(critical.leastOfFirst(Entry::place), others.leastOfFirst(Entry::place));
+    }
+    return entry.batch != null || entry.place() == oldestPlace;
   }
 
-  private @Nullable Entry takeFrom(Turns<Entry> rank, Predicate<Entry> isReady) {
-    Entry entry = rank.peek(isReady);
-    if (entry != null) {
-      ownGaps -= entry.batch == null ? 1 : 0;
-      criticalInRow =
-          rank.equals(critical) && others.messages() + ownGaps > 0 ? criticalInRow + 1 : 0;
-      rank.remove(entry);
-      rank.endTurn(entry.from);
-      hub.freeBytes.addAndGet(entry.bytes());
-    }
+  private Entry take(Turns<Entry> rank, Entry entry) {
+    ownGaps -= entry.batch == null ? 1 : 0;
+    criticalInRow =
+        rank.equals(critical) && others.messages() + ownGaps > 0 ? criticalInRow + 1 : 0;
+    rank.take(entry);
+    hub.freeBytes.addAndGet(entry.bytes());
     return entry;
   }
 

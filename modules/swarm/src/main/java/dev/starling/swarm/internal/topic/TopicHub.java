@@ -180,7 +180,7 @@ public final class TopicHub implements TopicManager.Subscribers {
     queues.forEach(
         (topic, all) -> {
           Set<String> flooders = new HashSet<>();
-          all.forEach(queue -> queue.addFlooders(flooders));
+          all.forEach(queue -> queue.findFlooders(System.nanoTime(), flooders));
           if (!flooders.isEmpty()) {
             found.accept(topic, flooders);
           }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ class SenderTurnsTest implements MessageInbox.Outcomes {
   private final List<String> handled = new ArrayList<>();
   private long nowNanos;
   private long numbers;
+  private Consumer<String> work = text -> {};
   private final MessageInbox inbox =
       new MessageInbox(tasks::add, 1L << 30, this, Duration.ofDays(1), () -> nowNanos);
   private final Handlers stored =
@@ -40,19 +42,29 @@ class SenderTurnsTest implements MessageInbox.Outcomes {
 
   /** Returns what lets the program take all messages. */
   private Runnable program(boolean isClient) {
+    return program(isClient, 3);
+  }
+
+  private Runnable program(boolean isClient, int limit) {
     if (!isClient) {
-      inbox.subscribe(message -> handled.add(message.body().as(String.class)));
+      inbox.subscribe(this::handle);
       return () -> tasks.remove().run();
     }
     ClientInbox held = inbox.hold(stalled -> {});
     return () -> {
-      for (var page = held.read(3); !page.isEmpty(); page = held.read(3)) {
+      for (var page = held.read(limit); !page.isEmpty(); page = held.read(limit)) {
         for (ClientInbox.Entry entry : page) {
-          handled.add(entry.message().body().as(String.class));
+          handle(entry.message());
           assertTrue(held.delete(entry.id()));
         }
       }
     };
+  }
+
+  private void handle(MessageReceived message) {
+    String text = message.body().as(String.class);
+    handled.add(text);
+    work.accept(text);
   }
 
   private void receive(String from, String kind, int count) {
@@ -76,12 +88,101 @@ class SenderTurnsTest implements MessageInbox.Outcomes {
     "true,stored",
     "true,high"
   })
-  void sendersAlternateEachInItsOrder(boolean isClient, String kind) {
+  void messagesKeepTheOrderOfArrivalUnlessASenderFloods(boolean isClient, String kind) {
     Runnable program = program(isClient);
-    receive("a", kind, 4);
-    receive("b", kind, 2);
+    for (int round = 0; round < 2; round++) {
+      receive("a", kind, 3);
+      receive("b", kind, 2);
+      receive("a", kind, 1);
+      assertEquals(List.of("a0", "a1", "a2", "b0", "b1", "a0"), after(9, program));
+
+      receive("a", kind, 200);
+      receive("b", kind, 1);
+      assertEquals(200, after(4, program).indexOf("b0"));
+
+      receive("a", kind, 100);
+      receive("b", kind, 2);
+      receive("c", kind, 2);
+      assertEquals(List.of("b0", "b1", "c0", "c1", "a0"), after(5, program).subList(0, 5));
+
+      receive("a", kind, 99);
+      receive("b", kind, 2);
+      assertEquals(List.of("a0", "b0", "a1", "b1", "a2"), after(5, program).subList(0, 5));
+    }
+  }
+
+  /** Returns what a program handles if it is late by some seconds. */
+  private List<String> after(int seconds, Runnable program) {
+    nowNanos += TimeUnit.SECONDS.toNanos(seconds);
+    inbox.expire();
+    handled.clear();
     program.run();
-    assertEquals(List.of("a0", "b0", "a1", "b1", "a2", "a3"), handled);
+    return handled;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,high", "false,stored", "true,high", "true,stored"})
+  void anUploadToASlowProgramLetsTheReadingsOfItsSenderThrough(boolean isClient, String kind) {
+    Runnable program = program(isClient, 1);
+    int[] pieces = {0};
+    work =
+        text -> {
+          nowNanos += text.equals("piece") ? 200_000_000 : 1_000_000;
+          if (text.equals("piece") && ++pieces[0] < 100) {
+            receivePiece();
+            receive("a", kind, 1);
+          }
+        };
+    for (int round = 0; round < 2; round++) {
+      pieces[0] = 0;
+      receivePiece();
+      receivePiece();
+      int lastPiece = after(0, program).lastIndexOf("piece");
+      assertTrue(handled.size() - lastPiece < 5, handled::toString);
+
+      receive("b", kind, 1);
+      for (int i = 0; i < 20; i++) {
+        receivePiece();
+      }
+      assertEquals(20, after(0, program).indexOf("b0"), "a burst is no lasting backlog");
+    }
+  }
+
+  @Test
+  void aStoredMessageThatAClientNeverDeletesDoesNotStopAnUpload() {
+    ClientInbox held = inbox.hold(stalled -> {});
+    receive("b", "stored", 1);
+    receivePiece();
+    int pieces = 0;
+    for (int i = 0; i < 100; i++) {
+      ClientInbox.Entry first = held.read(1).get(0);
+      nowNanos += 200_000_000;
+      if (first.message().from().equals("a")) {
+        receivePiece();
+        assertTrue(held.delete(first.id()));
+        pieces++;
+      }
+    }
+    assertTrue(pieces > 50 && pieces < 100, pieces + " pieces");
+  }
+
+  private void receivePiece() {
+    inbox.add(new MessageReceived(0, ++numbers, "a", Priority.CRITICAL, false, Value.of("piece")));
+  }
+
+  @Test
+  void aClientThatReadsMoreThanItDeletesSeesTheOrderOfArrival() {
+    ClientInbox held = inbox.hold(stalled -> {});
+    List<String> senders = List.of("a", "a", "b", "a", "c", "b", "a");
+    senders.forEach(from -> receive(from, "critical", 1));
+    for (int i = 0; i < 3; i++) {
+      assertEquals(senders, held.read(9).stream().map(each -> each.message().from()).toList());
+    }
+    for (String from : senders) {
+      ClientInbox.Entry first = held.read(4).get(0);
+      assertEquals(from, first.message().from());
+      assertTrue(held.delete(first.id()));
+    }
   }
 
   @ParameterizedTest
@@ -93,7 +194,7 @@ class SenderTurnsTest implements MessageInbox.Outcomes {
     receive("c", "high", 2);
     program.run();
     assertEquals(10_000, handled.size());
-    assertTrue(handled.containsAll(List.of("b0", "c0", "c1")));
+    assertTrue(handled.subList(0, 5).containsAll(List.of("b0", "c0", "c1")));
   }
 
   @ParameterizedTest
