@@ -75,6 +75,7 @@ class SwarmCoreTest {
                     "checksums",
                     "follows",
                     "outlines",
+                    "gaps",
                     "comms",
                     "batches",
                     "topics",

@@ -8,11 +8,13 @@ import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Value;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.testkit.world.World;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -53,6 +55,7 @@ class ShiftFaultsTest {
     private final DataWorld data;
     private final World world;
     private final List<String> bases;
+    private final boolean endsWithShortContact;
     private final Set<String> written = new TreeSet<>();
     private final Set<String> removed = new TreeSet<>();
 
@@ -60,6 +63,7 @@ class ShiftFaultsTest {
       random = new SplittableRandom(seed);
       data = new DataWorld(seed, CONFIG, Quorum.ONE, true);
       world = data.world;
+      endsWithShortContact = seed % 4 >= 2;
       bases = seed % 2 == 0 ? List.of("a") : List.of("a", "b");
       world.setForgetAfter(ofSeconds(1));
       bases.forEach(world::add);
@@ -78,7 +82,11 @@ class ShiftFaultsTest {
       Replica first = Replica.of("t0", world.requireProcess("t0").core().incarnation());
       work(2);
       bases.forEach(world.disks()::save);
-      world.leave(PARKED);
+      if (endsWithShortContact) {
+        passBy();
+      } else {
+        world.leave(PARKED);
+      }
       for (int shift = 0; shift < 6; shift++) {
         work(1 + random.nextInt(4));
         endShift(SHIFTS.get(shift % 3));
@@ -101,6 +109,26 @@ class ShiftFaultsTest {
         assertEquals(
             0, data.overlay(node).divergences() + data.overlay(node).contradictions(), node);
       }
+    }
+
+    /** The leaf restarts with a backlog, and is switched off before its link has carried that. */
+    private void passBy() {
+      bases.forEach(base -> world.cut(base, PARKED));
+      for (int i = 0; i < 40; i++) {
+        String id = "e" + written.size();
+        String text = random.longs(1_000).boxed().toList().toString();
+        Value.Dictionary value = Value.map(Map.of("text", Value.of(text)));
+        data.input(PARKED, (core, now) -> core.overlay().put(now, OverlayKind.ENTITY, id, value));
+        data.await("a write", () -> data.has(PARKED, id));
+        written.add(id);
+      }
+      world.switchOff(PARKED);
+      world.bottlenecks().uplink(PARKED).setRate(128_000);
+      bases.forEach(base -> world.heal(base, PARKED));
+      world.start(PARKED);
+      work(2 + random.nextInt(6));
+      world.switchOff(PARKED);
+      world.bottlenecks().uplink(PARKED).setRate(100_000_000);
     }
 
     private void work(int steps) {

@@ -40,6 +40,8 @@ public enum Feature {
    * {@linkplain OverlayMessage.State#unadoptable unadoptable} retirements.
    */
   OUTLINES,
+  /** Retires no incarnation whose changes were overtaken by a later one, until they arrive. */
+  GAPS,
   /** Receives and relays messages of users. */
   COMMS,
   /** Reads several {@linkplain CommsMessage.Critical critical messages} in one. */

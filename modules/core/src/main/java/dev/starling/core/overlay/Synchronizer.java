@@ -17,6 +17,7 @@ import dev.starling.core.overlay.repair.ReceivedSummaries;
 import dev.starling.core.overlay.repair.Suppliers;
 import dev.starling.core.overlay.repair.VectorExchange;
 import dev.starling.core.overlay.repair.VectorSender;
+import dev.starling.core.overlay.retirement.Gaps;
 import dev.starling.core.overlay.retirement.Incarnations;
 import dev.starling.core.overlay.sending.AckSender;
 import dev.starling.core.overlay.sending.DeltaSender;
@@ -57,6 +58,7 @@ final class Synchronizer {
   private final MissingChanges missing;
   private final OverdueChanges overdue;
   private final Suppliers suppliers;
+  private final Gaps gaps;
   private final Incarnations incarnations;
 
   private long nacks;
@@ -73,7 +75,8 @@ final class Synchronizer {
       SyncPeers peers,
       RandomGenerator random,
       OverlayOutput output,
-      OverlayMembers members) {
+      OverlayMembers members,
+      Gaps.Writer notes) {
     this.replica = replica;
     this.peers = peers;
     this.output = output;
@@ -92,8 +95,9 @@ final class Synchronizer {
     this.missing = new MissingChanges(replica, fanout, vectors, followed, transfer);
     this.overdue = new OverdueChanges(replica, vectors, transfer, output);
     this.suppliers = new Suppliers(replica.node(), peers, deltas, vectors, output, members);
+    this.gaps = new Gaps(replica, members, notes);
     this.incarnations =
-        new Incarnations(config.replicaRetention(), replica, peers, vectors, output, members);
+        new Incarnations(config.replicaRetention(), replica, peers, vectors, output, members, gaps);
   }
 
   void handleConnected(Now now, String node) {
@@ -390,6 +394,7 @@ final class Synchronizer {
 
   private void handleChanges(Now now, SyncPeer peer, OverlayMessage.Changes changes) {
     Delta<OverlayKey, Value.Dictionary> delta = changes.delta();
+    gaps.beforeDelta(now, peer, delta);
     VersionVector before = replica.vector();
     peer.expect(delta, before);
     peer.confirm(delta.spans());
@@ -459,6 +464,9 @@ final class Synchronizer {
       missing.handleState(now, peer);
       if (peer.isLeafLink()) {
         overdue.handleState(now, peer);
+      }
+      if (isFirst) {
+        gaps.handleFirstState(now, peer);
       }
     }
   }

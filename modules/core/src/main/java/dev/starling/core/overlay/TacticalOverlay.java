@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +80,8 @@ public final class TacticalOverlay implements Protocol {
   private List<Tenure> tenures = List.of();
 
   private BooleanSupplier held = () -> false;
+  private BiFunction<OverlayKey, Value.@Nullable Dictionary, WriteCallback> noteWatcher =
+      (key, note) -> WriteCallback.IGNORED;
   private boolean wasHeld;
 
   /** Whether the expiry of stored entries is known. */
@@ -141,7 +144,8 @@ public final class TacticalOverlay implements Protocol {
             shares,
             output::emit);
     this.peers = new SyncPeers(replica, members);
-    this.synchronizer = new Synchronizer(config, replica, peers, random, output, members);
+    this.synchronizer =
+        new Synchronizer(config, replica, peers, random, output, members, this::writeNote);
     this.counters =
         new Counters(
             replica,
@@ -435,6 +439,37 @@ public final class TacticalOverlay implements Protocol {
         };
     List<Delta<OverlayKey, Value.Dictionary>> deltas = replica.restamp(writes);
     durability.store(now, new StateJournal.Changes(deltas), new Write(deltas, outcome));
+  }
+
+  private void writeNote(
+      Now now, OverlayKey key, Value.@Nullable Dictionary note, Runnable refused) {
+    if (durability.refusal(now) != null) {
+      refused.run();
+      return;
+    }
+    WriteCallback watcher = noteWatcher.apply(key, note);
+    write(
+        now,
+        Collections.singletonMap(key, note),
+        true,
+        new WriteCallback() {
+          @Override
+          public void done() {
+            watcher.done();
+          }
+
+          @Override
+          public void refused(OverlayException why) {
+            watcher.refused(why);
+            refused.run();
+          }
+        });
+  }
+
+  /** Announces each note of a gap before it is written, for a checker that logs all writes. */
+  public void watchNotes(
+      BiFunction<OverlayKey, Value.@Nullable Dictionary, WriteCallback> watcher) {
+    noteWatcher = watcher;
   }
 
   private void checkAdmitted() {

@@ -2,6 +2,7 @@ package dev.starling.testkit.check;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlaySnapshot;
+import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import java.util.Comparator;
@@ -60,7 +61,9 @@ final class EventReplay {
 
   void checkAll(OverlaySnapshot now) {
     now.forEach(this::check);
-    if (now.size() != values.size()) {
+    int[] notes = {0};
+    now.store().forEachKey(key -> notes[0] += SharedKey.isShared(key) ? 1 : 0);
+    if (now.size() - notes[0] != values.size()) {
       throw violation.apply(
           "the snapshot has " + now.size() + " ids, but the events lead to " + values);
     }

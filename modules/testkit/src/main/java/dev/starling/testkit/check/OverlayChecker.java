@@ -90,6 +90,16 @@ public final class OverlayChecker implements Observer {
     this.timestamps = new TimestampCheck(self, snapshot, this::violation);
     this.known = vector;
     checkDisk();
+    self.core().overlay().watchNotes(this::beginNote);
+  }
+
+  /** The overlay writes by itself, in the middle of an input. */
+  private WriteCallback beginNote(OverlayKey key, Value.@Nullable Dictionary note) {
+    afterInput();
+    known = vector;
+    Pending pending = new Pending();
+    pending.add(key, note);
+    return pending;
   }
 
   String node() {

@@ -184,6 +184,9 @@ public final class WriteLog {
     if (value.entries().get(NUMBER) instanceof Value.Int number) {
       return number.value().longValueExact();
     }
+    if (value.entries().get(Value.of("awaited")) instanceof Value.Sequence gaps) {
+      return (long) gaps.toString().hashCode();
+    }
     throw new AssertionError("no node wrote " + value);
   }
 

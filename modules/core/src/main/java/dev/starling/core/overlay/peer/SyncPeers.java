@@ -63,6 +63,13 @@ public final class SyncPeers {
     return !tacit.contains(peer.node()) && members.mayWriteItself();
   }
 
+  /** Returns whether a member, and on a leaf each other base, has {@link Feature#GAPS}. */
+  public boolean notesGaps(SyncPeer peer) {
+    return members.isLeaf()
+        ? peers.keySet().stream().allMatch(base -> members.supports(base, Feature.GAPS))
+        : members.supports(peer.node(), Feature.GAPS);
+  }
+
   public @Nullable SyncPeer remove(String node) {
     tacit.remove(node);
     return peers.remove(node);

@@ -100,6 +100,10 @@ final class IncarnationRetirement {
   }
 
   private final OverlayMembers members;
+
+  /** Whether an absent node has more changes of an incarnation, or of an earlier one. */
+  private final Predicate<Replica> incomplete;
+
   private final long retentionNanos;
   private final long roundNanos;
 
@@ -115,7 +119,8 @@ final class IncarnationRetirement {
   /** The nodes that are still to be checked in this round, with their entries at its start. */
   private final Queue<Map.Entry<String, VersionVector>> round = new ArrayDeque<>();
 
-  IncarnationRetirement(Duration retention, OverlayMembers members) {
+  IncarnationRetirement(Duration retention, OverlayMembers members, Predicate<Replica> incomplete) {
+    this.incomplete = incomplete;
     this.members = members;
     this.retentionNanos = retention.toNanos();
     this.roundNanos = Math.min(MAX_ROUND_NANOS, Math.max(MIN_ROUND_NANOS, retentionNanos / ROUNDS));
@@ -151,7 +156,8 @@ final class IncarnationRetirement {
     }
     Map<String, Long> due = new TreeMap<>();
     boolean complete = members.areMembersComplete(now);
-    Predicate<Hold> confirmed = hold -> complete && isConfirmed(hold, vector, peers);
+    Predicate<Hold> confirmed =
+        hold -> complete && isConfirmed(hold, vector, peers) && !incomplete.test(hold.last);
     int most = Math.max(1, MAX_COMPARED / (1 + peers.size()));
     for (int checked = 0; checked < most && !round.isEmpty(); checked++) {
       Map.Entry<String, VersionVector> node = round.remove();
@@ -175,7 +181,9 @@ final class IncarnationRetirement {
       }
     }
     awaitsConfirmations =
-        holds.values().stream().flatMap(List::stream).anyMatch(hold -> !hold.begun || hold.ripe)
+        holds.values().stream()
+                .flatMap(List::stream)
+                .anyMatch(hold -> (!hold.begun || hold.ripe) && !incomplete.test(hold.last))
             && !members.isMemberDown(now);
     return due;
   }

@@ -25,6 +25,7 @@ public final class Incarnations {
   private final IncarnationRetirement retirement;
   private final OverlayMembers members;
   private final UnretiredStarts unretired;
+  private final Gaps gaps;
   private final long retentionNanos;
   private boolean ownChangesIgnored;
 
@@ -34,14 +35,24 @@ public final class Incarnations {
       SyncPeers peers,
       VectorSender vectors,
       OverlayOutput output,
-      OverlayMembers members) {
+      OverlayMembers members,
+      Gaps gaps) {
+    this.gaps = gaps;
     this.replica = replica;
     this.peers = peers;
     this.vectors = vectors;
     this.output = output;
     this.members = members;
     this.unretired = new UnretiredStarts(members);
-    this.retirement = new IncarnationRetirement(retention, members);
+    // A node that is present says itself which changes it has.
+    this.retirement =
+        new IncarnationRetirement(
+            retention,
+            members,
+            last ->
+                peers.get(last.node()) == null
+                    && !last.node().equals(replica.node())
+                    && gaps.existUpTo(last));
     this.retentionNanos = retention.toNanos();
   }
 
@@ -147,7 +158,12 @@ public final class Incarnations {
   }
 
   public void advance(Now now) {
-    retire(now, retirement.due(now, replica.vector(), replica.self(), peers.all()));
+    gaps.retry(now);
+    Map<String, Long> due = retirement.due(now, replica.vector(), replica.self(), peers.all());
+    if (!due.isEmpty()) {
+      due.keySet().forEach(node -> gaps.handleRetiring(now, node));
+      retire(now, due);
+    }
   }
 
   public long untilNextNanos(Now now) {

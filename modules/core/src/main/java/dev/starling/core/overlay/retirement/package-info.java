@@ -4,7 +4,8 @@
  * of members, and keeps this node above its retired incarnations.
  *
  * <p>Invariant: a node retires an incarnation on its own only after all members have twice reported
- * the same changes of it as this node has.
+ * the same changes of it as this node has, and while {@code Gaps} knows of no more on an absent
+ * node.
  */
 @NullMarked
 package dev.starling.core.overlay.retirement;

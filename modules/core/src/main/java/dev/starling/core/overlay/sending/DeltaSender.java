@@ -396,7 +396,10 @@ public final class DeltaSender {
           replica
               .records()
               .lacking(
-                  replica.store(), to.peer.expectedVector(), origin::equals, Recipient.FRESH_BYTES);
+                  replica.store(),
+                  to.peer.expectedVector(),
+                  overtaking(to, origin),
+                  Recipient.FRESH_BYTES);
       Delta<OverlayKey, Value.Dictionary> delta = batch.delta();
       if (batch.behind() || batch.more() || (delta != null && !to.peer.canApply(delta))) {
         to.keepInBacklog(origin);
@@ -406,6 +409,19 @@ public final class DeltaSender {
       }
     }
     return changes;
+  }
+
+  /**
+   * Selects the replicas that overtake together. A member could retire the earlier incarnations of
+   * this node too soon, unless it notes that changes of them are missing. For those of this process
+   * it cannot, since the last state may not show them.
+   */
+  private Predicate<Replica> overtaking(Recipient to, Replica origin) {
+    boolean alone =
+        to.peer.isLeaf()
+            || !origin.node().equals(replica.node())
+            || (peers.notesGaps(to.peer) && replica.lastOwnChanges().size() <= 1);
+    return alone ? origin::equals : writer -> writer.node().equals(origin.node());
   }
 
   /** A delta without changes, which only a member that has all earlier ones can apply. */

@@ -118,6 +118,25 @@ class IncarnationRetirementTest {
   }
 
   @Test
+  void anEarlierReleaseGetsTheStartsOfANodeInOrder() {
+    bench.setAlone("a");
+    for (int life = 101; life <= 102; life++) {
+      cutOff("c");
+      for (int i = 0; i < 500; i++) {
+        bench.put("c", life + " record " + i, "x".repeat(1_000));
+      }
+      bench.setIncarnation("c", life);
+      bench.start("c", store("c"));
+      bench.connect("a", "c");
+      for (int i = 0; i < 1_000 && bench.text("a", "position " + life) == null; i++) {
+        bench.put("c", "position " + life, "at " + i);
+        bench.advance(Duration.ofMillis(1));
+      }
+      assertTrue(vector("a").isSameUpTo(vector("c"), "c", life - 1));
+    }
+  }
+
+  @Test
   void aLiveNodeIsNeverRetired() {
     bench.put("c", "x", "1");
     bench.advance(RETENTION.multipliedBy(3));
