@@ -13,6 +13,9 @@ defmodule Starling.Runner do
   @pause_ms 1_000
   @slow_start_ms 15_000
 
+  # Timers stand still in a standby, so the clock is read this often.
+  @look_ms 1_000
+
   # For processes that outlive the child, as for a worker under a supervisor.
   @leftover_ms 5_000
 
@@ -131,7 +134,8 @@ defmodule Starling.Runner do
       receive do
         message -> state |> handle(message) |> wait(until, over?)
       after
-        Wire.left(until.(state)) -> state
+        min(Wire.left(until.(state)), @look_ms) ->
+          if Wire.left(until.(state)) == 0, do: state, else: wait(state, until, over?)
       end
     end
   end

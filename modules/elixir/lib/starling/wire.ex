@@ -56,9 +56,9 @@ defmodule Starling.Wire do
   @spec full?(node()) :: boolean()
   def full?(node), do: courier(node) != nil
 
-  @doc "Returns the monotonic time in milliseconds, in which all deadlines are given."
+  @doc "Returns the time in milliseconds in which all deadlines are given. It counts a standby."
   @spec now() :: integer()
-  def now, do: System.monotonic_time(:millisecond)
+  def now, do: Starling.Clock.now()
 
   @doc "Returns the milliseconds until a deadline, or 0."
   @spec left(integer()) :: non_neg_integer()

@@ -118,7 +118,8 @@ final class EventHubs {
               writes,
               this::advanceUntilDone);
       this.shards = new ShardGroups(locks, tasks, line -> {});
-      Handlers handlers = inbox.takeStored(() -> process.now().nanos(), due::add, this::concluded);
+      Handlers handlers =
+          inbox.takeStored(() -> process.now().elapsedNanos(), due::add, this::concluded);
       this.outbox =
           new OutboxView(
               new ProcessAccess(process, hubs),

@@ -115,7 +115,7 @@ final class ClockScenario {
   }
 
   private void act(Vehicle vehicle) {
-    switch (random.nextInt(12)) {
+    switch (random.nextInt(14)) {
       case 0, 1, 2, 3 -> send(vehicle);
       case 4 -> write(vehicle);
       case 5, 6 -> visit(vehicle);
@@ -131,6 +131,17 @@ final class ClockScenario {
         stop(vehicle);
         fleet.pass(random.nextInt(30));
         start(vehicle);
+      }
+      case 11 -> {
+        log(vehicle, "is in standby");
+        fleet.cutOff(vehicle.name);
+        fleet.world.requireProcess(vehicle.name).standBy(() -> fleet.pass(random.nextInt(900)));
+      }
+      case 12 -> {
+        log(vehicle, "has a short contact");
+        bases.forEach(base -> fleet.swarm.heal(base, vehicle.name));
+        fleet.pass(random.nextInt(20));
+        fleet.cutOff(vehicle.name);
       }
       default -> {
         vehicles.forEach(this::stop);

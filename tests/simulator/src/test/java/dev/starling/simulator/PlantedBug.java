@@ -151,7 +151,7 @@ enum PlantedBug implements LongFunction<@Nullable String> {
       new Patch(
           "overlay/store/Expiry",
           "deadline.dueNanos = announcement.dueNanos();",
-          "deadline.dueNanos = now.nanos() + ttlMillis * 1_000_000;"));
+          "deadline.dueNanos = now.elapsedNanos() + ttlMillis * 1_000_000;"));
 
   final List<Patch> patches;
 

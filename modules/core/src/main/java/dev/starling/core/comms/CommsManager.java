@@ -281,9 +281,9 @@ public final class CommsManager implements Protocol {
     peer.gauge.disconnected();
     peer.plain.sendAgain();
     if (peer.via == null && peer.closing && !peer.isIdle()) {
-      peer.awaitDial(now.nanos());
+      peer.awaitDial(now.elapsedNanos());
     } else if (peer.via == null) {
-      peer.unreachable(now.nanos(), config.highPriorityWait().toNanos());
+      peer.unreachable(now.elapsedNanos(), config.highPriorityWait().toNanos());
     }
     peer.closing = false;
     emitQuality(now, peer, before);
@@ -495,7 +495,7 @@ public final class CommsManager implements Protocol {
       CommsPeer peer = peers.get(from);
       if (peer != null) {
         peers.changed();
-        peer.handleAck(now.nanos(), peer.critical, ack);
+        peer.handleAck(now.elapsedNanos(), peer.critical, ack);
         outbound.pump(now, peer);
       }
     }
@@ -611,12 +611,12 @@ public final class CommsManager implements Protocol {
     outbound.endGathering();
     for (CommsPeer peer : outbound.busy()) {
       int queued = peer.queuedMessages();
-      if (peer.untilDialEndsNanos(now.nanos()) <= 0) {
+      if (peer.untilDialEndsNanos(now.elapsedNanos()) <= 0) {
         peer.dialing = false;
-        peer.unreachable(now.nanos(), config.highPriorityWait().toNanos());
+        peer.unreachable(now.elapsedNanos(), config.highPriorityWait().toNanos());
         handleRoutesChanged(now);
       }
-      peer.advance(now.nanos());
+      peer.advance(now.elapsedNanos());
       if (peer.queuedMessages() != queued) {
         peers.changed();
       }
@@ -654,7 +654,7 @@ public final class CommsManager implements Protocol {
     peer.via = via;
     handleQuality(now, peer, before);
     if (via == null && !peer.connected) {
-      peer.unreachable(now.nanos(), config.highPriorityWait().toNanos());
+      peer.unreachable(now.elapsedNanos(), config.highPriorityWait().toNanos());
     } else {
       peer.kind = PeerKind.STARLING;
       peer.reachable();

@@ -32,7 +32,7 @@ final class Forwarding {
     long leftMillis(Now now) {
       return message.lifetimeMillis() == Relayed.FOREVER
           ? Long.MAX_VALUE
-          : message.lifetimeMillis() - (now.nanos() - arrivedNanos) / 1_000_000;
+          : message.lifetimeMillis() - (now.elapsedNanos() - arrivedNanos) / 1_000_000;
     }
   }
 
@@ -82,7 +82,7 @@ final class Forwarding {
     }
     long bytes = MESSAGE_BYTES + bodyBytes(message.payload());
     Backlog backlog = waiting.origins.computeIfAbsent(message.origin(), none -> new Backlog());
-    backlog.entries.add(new Entry(message, bytes, now.nanos()));
+    backlog.entries.add(new Entry(message, bytes, now.elapsedNanos()));
     backlog.bytes += bytes;
     waiting.bytes += bytes;
     links.wake(hop, message.lane());

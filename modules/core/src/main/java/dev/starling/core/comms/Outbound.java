@@ -158,7 +158,7 @@ final class Outbound implements Source {
   long untilNextNanos(Now now) {
     long until = gathering ? 0 : Long.MAX_VALUE;
     for (CommsPeer peer : busy) {
-      until = Math.min(until, peer.untilNextNanos(now.nanos()));
+      until = Math.min(until, peer.untilNextNanos(now.elapsedNanos()));
     }
     return until;
   }
@@ -198,7 +198,7 @@ final class Outbound implements Source {
     peer.dropWithdrawn();
     if (peer.kind == PeerKind.BEAM) {
       QueuedMessage message =
-          peer.plain.poll(now.nanos(), check -> links.checkListener(peer.node, check));
+          peer.plain.poll(now.elapsedNanos(), check -> links.checkListener(peer.node, check));
       peer.sent += message == null ? 0 : 1;
       return message == null ? null : new CommsMessage.Ordinary(Priority.CRITICAL, message.body);
     }
@@ -216,7 +216,7 @@ final class Outbound implements Source {
       Now now, CommsPeer peer, CriticalSender sender, int maxBytes) {
     boolean inBatches =
         sender == peer.topical || (peer.via == null && readsBatches.test(peer.node));
-    CommsMessage.Relayable message = sender.poll(now.nanos(), inBatches ? maxBytes : 0);
+    CommsMessage.Relayable message = sender.poll(now.elapsedNanos(), inBatches ? maxBytes : 0);
     if (message == null) {
       return null;
     }
@@ -224,14 +224,14 @@ final class Outbound implements Source {
         peer,
         incarnation,
         sender == peer.topical ? new CommsMessage.Topical(message) : message,
-        sender.untilAllExpiredNanos(now.nanos()));
+        sender.untilAllExpiredNanos(now.elapsedNanos()));
   }
 
   private @Nullable Message pollOrdinary(Now now, CommsPeer peer, Priority priority) {
     for (QueuedMessage next = peer.queue(priority).poll();
         next != null;
         next = peer.queue(priority).poll()) {
-      long leftNanos = next.untilStaleNanos(now.nanos());
+      long leftNanos = next.untilStaleNanos(now.elapsedNanos());
       if (leftNanos <= 0) {
         peer.dropOutlived(next, priority);
       } else if (next.topical && peer.kind == PeerKind.BEAM) {

@@ -73,13 +73,13 @@ public final class OutboxChannel implements Source {
     /** Lets its deadline begin anew, unless others wait: critical messages expire in order. */
     public void prolong(Now now) {
       if (isAlone()) {
-        message.deadlineNanos = now.nanos() + config.criticalDeadline().toNanos();
+        message.deadlineNanos = now.elapsedNanos() + config.criticalDeadline().toNanos();
       }
     }
 
     /** It does not leave any more, and expires at once if no other is affected. */
     public void withdraw(Now now) {
-      message.deadlineNanos = isAlone() ? now.nanos() : message.deadlineNanos;
+      message.deadlineNanos = isAlone() ? now.elapsedNanos() : message.deadlineNanos;
       peer.withdrawn = message;
       peer.dropWithdrawn();
       peers.changed();
@@ -175,7 +175,7 @@ public final class OutboxChannel implements Source {
 
   private Attempt enqueue(Now now, String node, QueuedMessage message) {
     CommsPeer peer = Objects.requireNonNull(peers.get(node));
-    peer.enqueue(now.nanos(), message, Priority.CRITICAL, config);
+    peer.enqueue(now.elapsedNanos(), message, Priority.CRITICAL, config);
     outbound.handleQueued(now, peer, Priority.CRITICAL);
     return new Attempt(peer, message);
   }

@@ -21,7 +21,7 @@ final class QueuedMessage {
   Priority priority = Priority.CRITICAL;
 
   /** When it expires, on the clock of {@code Now.nanos}. Ignored while {@link #patient} is true. */
-  long deadlineNanos;
+  long deadlineNanos; // All times of queued messages are those of Now.elapsedNanos.
 
   /** Whether the deadline is suspended. */
   boolean patient;

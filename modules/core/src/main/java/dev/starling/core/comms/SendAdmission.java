@@ -103,7 +103,7 @@ final class SendAdmission {
         && peer.via == null
         && !peer.dialing
         && relays.distant().routeTo(node) != null) {
-      peer.awaitDial(now.nanos());
+      peer.awaitDial(now.elapsedNanos());
     }
     if (priority.compareTo(Priority.HIGH) > 0
         && !peer.dialing
@@ -117,7 +117,7 @@ final class SendAdmission {
             body, count, bytes, topical, topical ? counted(peer, priority, count, last) : last);
     message.lifetimeNanos = lifetimeNanos;
     message.awaitsReturn = awaitsReturn;
-    peer.enqueue(now.nanos(), message, priority, config);
+    peer.enqueue(now.elapsedNanos(), message, priority, config);
     outbound.handleQueued(now, peer, priority);
     return message.wasSent ? SendOutcome.SENT : SendOutcome.QUEUED;
   }

@@ -141,7 +141,7 @@ public final class TopicChannel {
       CommsPeer peer = peers.get(from);
       if (peer != null) {
         peers.changed();
-        peer.handleAck(now.nanos(), peer.topical, ack);
+        peer.handleAck(now.elapsedNanos(), peer.topical, ack);
         outbound.pump(now, peer);
       }
     }

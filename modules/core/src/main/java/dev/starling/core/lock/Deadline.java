@@ -6,17 +6,21 @@ import dev.starling.core.port.Now;
 
 /**
  * The end of a lease on both clocks of its holder. The wall clock counts too, because many systems
- * stop the monotonic one while the machine is suspended.
+ * stop the monotonic one while the machine is suspended, and not all tell for how long.
  */
-public record Deadline(long nanos, long epochMillis) {
+public record Deadline(long nanos, long epochMillis, long elapsedNanos) {
   static Deadline after(Now start, long millis) {
-    return new Deadline(start.nanos() + millis * NANOS_PER_MILLI, start.epochMillis() + millis + 1);
+    long length = millis * NANOS_PER_MILLI;
+    return new Deadline(
+        start.nanos() + length, start.epochMillis() + millis + 1, start.elapsedNanos() + length);
   }
 
   /** Returns the nanoseconds until the first of the two clocks reaches it; 0 if one has. */
   public long leftNanos(Now now) {
     long millis = Math.min(epochMillis - now.epochMillis(), Long.MAX_VALUE / NANOS_PER_MILLI);
-    return millis <= 0 ? 0 : Math.max(0, Math.min(nanos - now.nanos(), millis * NANOS_PER_MILLI));
+    return millis <= 0
+        ? 0
+        : Math.max(0, Math.min(elapsedNanos - now.elapsedNanos(), millis * NANOS_PER_MILLI));
   }
 
   /** Returns whether it is over by the wall clock, and not even nearly by the monotonic one. */

@@ -147,7 +147,7 @@ final class GrantData {
     Stamps given =
         LeaseStamps.accept(
             answer, copies.swarmStamp(now), now.nanos() - sent.nanos(), mandate.leaseNanos());
-    return new Allowance(given.floor(), given.ceiling(), given.floor(), sent.nanos());
+    return new Allowance(given.floor(), given.ceiling(), given.floor(), sent.elapsedNanos());
   }
 
   /**

@@ -108,7 +108,7 @@ public final class Succession {
         data.beginTenure(
             now,
             "the command",
-            new Allowance(first, first, first, now.nanos()),
+            new Allowance(first, first, first, now.elapsedNanos()),
             then -> stamps(then, first));
     Objects.requireNonNull(heir).begin(term, tenure);
   }
@@ -126,7 +126,7 @@ public final class Succession {
                 Math.min(mandate.commandLeftNanos(now) - leaseNanos / 2, leaseNanos / 10));
     boolean corrected = HybridClock.millisOf(first - time) > HybridClock.DEFAULT_BOUND_MILLIS;
     long floor = Math.max(corrected ? 0 : first, time - LeaseStamps.span(leaseNanos));
-    return new Allowance(floor, Math.max(floor, ceiling), time, now.nanos());
+    return new Allowance(floor, Math.max(floor, ceiling), time, now.elapsedNanos());
   }
 
   /** See {@link dev.starling.core.topology.LockKeeper#mayPassCommand}. */

@@ -39,7 +39,7 @@ final class Dates {
   }
 
   void handleReceiverTime(Now now, long epochMillis) {
-    told = new Now(now.nanos(), epochMillis);
+    told = new Now(now.nanos(), epochMillis, now.elapsedNanos());
   }
 
   boolean hasContact() {
@@ -49,7 +49,8 @@ final class Dates {
   private OptionalLong receiverMillis(Now now) {
     return told == null || !SwarmTime.isDate(told.epochMillis())
         ? OptionalLong.empty()
-        : OptionalLong.of(told.epochMillis() + (now.nanos() - told.nanos()) / 1_000_000);
+        : OptionalLong.of(
+            told.epochMillis() + (now.elapsedNanos() - told.elapsedNanos()) / 1_000_000);
   }
 
   /** Returns this node's clock, or the date of others if it has none. */

@@ -17,7 +17,7 @@ public interface Handlers {
   /**
    * Queues a message. Its verdict is a later input, {@link OutboxManager#handleVerdict}.
    *
-   * @param deadlineNanos from when on no handler may start
+   * @param deadlineNanos from when on no handler may start, by {@code Now.elapsedNanos}
    */
   void offer(SwarmEvent.MessageReceived message, long deadlineNanos);
 

@@ -40,7 +40,7 @@ final class Reception {
     this.from = from;
     this.session = session;
     this.token = token;
-    this.startNanos = now.nanos();
+    this.startNanos = now.elapsedNanos();
   }
 
   void handleAsk(long number) {
@@ -86,7 +86,7 @@ final class Reception {
   }
 
   StoredMessage.Answer answer(Now now, long clockMillis) {
-    long ageMillis = (now.nanos() - startNanos) / 1_000_000;
+    long ageMillis = (now.elapsedNanos() - startNanos) / 1_000_000;
     return new StoredMessage.Answer(
         session, token, ask, concluded + open.size(), concluded, verdicts, ageMillis, clockMillis);
   }

@@ -208,7 +208,7 @@ final class Receptions {
   void withdrawExpired(Now now) {
     offers.forEach(
         (number, offer) -> {
-          if (now.nanos() - offer.deadlineNanos() >= 0) {
+          if (now.elapsedNanos() - offer.deadlineNanos() >= 0) {
             handlers.withdraw(number);
           }
         });

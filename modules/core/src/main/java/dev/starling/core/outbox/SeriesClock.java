@@ -10,8 +10,9 @@ import java.time.Duration;
 import java.util.OptionalLong;
 
 /**
- * The age of a series, in which its lifetimes are measured. It follows the monotonic clock, and
- * only rises. Dates tell for how long the node was off, by comparison with the last stored mark.
+ * The age of a series, in which its lifetimes are measured. It follows {@link Now#elapsedNanos},
+ * and only rises. Dates tell for how long the node was off, by comparison with the last stored
+ * mark.
  */
 final class SeriesClock {
   private static final long MARK_INTERVAL_MILLIS = 600_000;
@@ -63,7 +64,7 @@ final class SeriesClock {
   private SeriesClock(Now now, Dates dates, ClockMark mark) {
     this.series = mark.series();
     this.dates = dates;
-    this.startNanos = now.nanos();
+    this.startNanos = now.elapsedNanos();
     this.startAgeMillis = mark.ageMillis();
     this.startClockMillis = dates.clockMillis(now);
     this.originMillis = mark.originMillis();
@@ -138,7 +139,7 @@ final class SeriesClock {
   }
 
   private long runningMillis(Now now) {
-    return (now.nanos() - startNanos) / 1_000_000;
+    return (now.elapsedNanos() - startNanos) / 1_000_000;
   }
 
   /** Learns from the present dates. Returns whether a new mark should be stored. */

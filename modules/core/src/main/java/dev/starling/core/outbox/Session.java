@@ -59,7 +59,7 @@ final class Session implements Carrier {
     this.to = to;
     this.window = window;
     this.wake = wake;
-    this.askNanos = now.nanos();
+    this.askNanos = now.elapsedNanos();
   }
 
   /** Returns whether the receiver has ignored its first ask, as an earlier release does. */
@@ -69,7 +69,7 @@ final class Session implements Carrier {
 
   @Override
   public boolean pump(Now now, OutboxChannel.Path path) {
-    if (phase == Phase.SENDING && now.nanos() - answeredNanos > STALE_NANOS) {
+    if (phase == Phase.SENDING && now.elapsedNanos() - answeredNanos > STALE_NANOS) {
       handlePathChanged(now);
     }
     if (phase == Phase.SENDING) {
@@ -84,7 +84,7 @@ final class Session implements Carrier {
 
   private boolean isAskDue(Now now) {
     boolean waits = phase == Phase.ASKING || window.awaitsVerdicts();
-    return withdrawing || (waits && now.nanos() - askNanos >= 0);
+    return withdrawing || (waits && now.elapsedNanos() - askNanos >= 0);
   }
 
   @Override
@@ -96,7 +96,7 @@ final class Session implements Carrier {
       return null;
     }
     if (!window.awaitsVerdicts()) {
-      askNanos = now.nanos() + pauseNanos;
+      askNanos = now.elapsedNanos() + pauseNanos;
     }
     return window.nextBatch(now, token, ageNanos(now) / 1_000_000 - ROUNDING_MILLIS, maxBytes);
   }
@@ -105,13 +105,13 @@ final class Session implements Carrier {
     asks++;
     question = question == null ? new Question(asks, window.sentUpTo()) : question;
     withdrawing = false;
-    askNanos = now.nanos() + pauseNanos;
+    askNanos = now.elapsedNanos() + pauseNanos;
     pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
     return new StoredMessage.Ask(id, token, asks, token == 0 ? List.of() : window.withdrawn());
   }
 
   private long ageNanos(Now now) {
-    long sinceNanos = now.nanos() - answeredNanos;
+    long sinceNanos = now.elapsedNanos() - answeredNanos;
     return token == 0 ? 0 : answeredAgeNanos + sinceNanos - sinceNanos / DRIFT;
   }
 
@@ -124,7 +124,7 @@ final class Session implements Carrier {
       return false;
     }
     answeredAgeNanos = Math.max(ageNanos(now), answer.ageMillis() * 1_000_000);
-    answeredNanos = now.nanos();
+    answeredNanos = now.elapsedNanos();
     token = answer.token();
     boolean progress = window.conclude(answer) || answer.accepted() > accepted;
     accepted = Math.max(accepted, answer.accepted());
@@ -142,7 +142,7 @@ final class Session implements Carrier {
     }
     if (progress && phase == Phase.SENDING) {
       pauseNanos = FIRST_PAUSE_NANOS;
-      askNanos = now.nanos() + pauseNanos;
+      askNanos = now.elapsedNanos() + pauseNanos;
     }
     return true;
   }
@@ -152,7 +152,7 @@ final class Session implements Carrier {
     phase = Phase.ASKING;
     question = null;
     pauseNanos = FIRST_PAUSE_NANOS;
-    askNanos = now.nanos();
+    askNanos = now.elapsedNanos();
   }
 
   @Override

@@ -50,6 +50,15 @@ final class PeerClocks {
     return byNode.values().stream().anyMatch(clock -> test.test(clock.millis()));
   }
 
+  boolean anyAfter(long millis) {
+    for (Clock clock : byNode.values()) {
+      if (clock.millis() > millis) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   Clocks addTo(Clocks clocks, LongPredicate counts) {
     for (Clock clock : byNode.values()) {
       if (counts.test(clock.millis())) {

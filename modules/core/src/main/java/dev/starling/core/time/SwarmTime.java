@@ -86,14 +86,16 @@ public final class SwarmTime {
   }
 
   /**
-   * The same without a lead that is certain. It would pass from each write to those that replace
-   * it, and decide between them.
+   * The same without a lead or lag that is certain, since it would decide between writes. Any lag
+   * is certain: the delay of a message only makes another clock look earlier.
    */
   public long millisForWrites(Now now) {
-    long millis = millis(now);
-    boolean leads =
-        millis == now.epochMillis() && leadMillis > CERTAIN_LEAD_MILLIS && agree(leadMillis, 0);
-    return leads ? millis - leadMillis : millis;
+    long offset = offsetMillis(now);
+    if (offset > ROUNDING_MILLIS || !agree(offset, 0)) {
+      return now.epochMillis() + offset;
+    }
+    boolean leads = leadMillis > CERTAIN_LEAD_MILLIS && agree(leadMillis, 0);
+    return now.epochMillis() - (leads ? leadMillis : 0);
   }
 
   /** Returns how far the swarm's time is ahead of this node's clock, even if they agree. */
@@ -130,7 +132,9 @@ public final class SwarmTime {
    * node's own clock, so that no clock is counted twice.
    */
   public long millisFor(Now now, boolean toLeaf) {
-    return toLeaf && certainty(now) == Certainty.CONFIRMED ? millis(now) : now.epochMillis();
+    return toLeaf && certainty(now) == Certainty.CONFIRMED
+        ? millisForWrites(now)
+        : now.epochMillis();
   }
 
   /**
@@ -191,7 +195,7 @@ public final class SwarmTime {
   }
 
   private long sinceMillis(Now now) {
-    return (now.nanos() - first(now).nanos()) / 1_000_000;
+    return (now.elapsedNanos() - first(now).elapsedNanos()) / 1_000_000;
   }
 
   private LongPredicate dated(Now now) {
@@ -208,9 +212,6 @@ public final class SwarmTime {
   private void choose(Now now) {
     ownMillis = now.epochMillis() - sinceMillis(now);
     LongPredicate dated = dated(now);
-    Clocks highest = ordinary.highest(dated);
-    highest.add(ownMillis);
-    leadMillis = ownMillis - highest.median(ownMillis);
     boolean hasDate =
         dated.test(ownMillis)
             || (agreed != null && dated.test(agreed.millis()))
@@ -229,6 +230,13 @@ public final class SwarmTime {
       Clocks asked = leaves.addTo(new Clocks(), counts);
       chosenMillis = asked.size() == 0 ? ownMillis : asked.median(asked.latest());
     }
+    boolean firm = !leaf && agreed != null && agreed.firm();
+    Clocks highest = ordinary.highest(dated);
+    highest.add(ownMillis);
+    leadMillis = ownMillis - highest.median(firm ? chosenMillis : ownMillis);
+    if (!leaf && agreed != null && !agreed.firm() && voters.size() > 0) {
+      catchUp(voters, counts);
+    }
     boolean confirmed = agreed != null || restsOnLeaves;
     certainty = !hasDate ? Certainty.UNKNOWN : confirmed ? Certainty.CONFIRMED : Certainty.ASSUMED;
   }
@@ -246,6 +254,33 @@ public final class SwarmTime {
     } else if (!agree(agreed.millis(), ownMillis)) {
       agreed = null;
     }
+  }
+
+  /**
+   * One or two ordinary nodes have no median of their own, but must order their writes by one time.
+   * So they catch up with most clocks including the leaves, or else with the later of the two.
+   */
+  private void catchUp(Clocks voters, LongPredicate counts) {
+    long limit = chosenMillis + ROUNDING_MILLIS;
+    if (voters.latest() <= limit && !leaves.anyAfter(limit) && !leavesOutOfRange.anyAfter(limit)) {
+      return;
+    }
+    long median = allClocks(counts).median(voters.latest());
+    long later = voters.size() > 1 ? voters.nearest(median) : median;
+    if (later > limit && agree(later, ownMillis)) {
+      chosenMillis = later;
+    }
+  }
+
+  private Clocks allClocks(LongPredicate counts) {
+    Clocks all = new Clocks();
+    ordinary.addTo(all, counts);
+    leaves.addTo(all, counts);
+    leavesOutOfRange.addTo(all, counts);
+    if (counts.test(ownMillis)) {
+      all.add(ownMillis);
+    }
+    return all;
   }
 
   private void vote(Clocks voters, LongPredicate counts, boolean hasDate) {
@@ -272,11 +307,7 @@ public final class SwarmTime {
    * remembered, so it ends with their majority.
    */
   private boolean askLeaves(Clocks voters, LongPredicate counts) {
-    Clocks all = new Clocks();
-    List.of(ordinary, leaves, leavesOutOfRange).forEach(peers -> peers.addTo(all, counts));
-    if (counts.test(ownMillis)) {
-      all.add(ownMillis);
-    }
+    Clocks all = allClocks(counts);
     long median = all.median(chosenMillis);
     long nearest = voters.nearest(median);
     boolean settles = all.confirm(median) && (agree(nearest, median) || median > voters.latest());

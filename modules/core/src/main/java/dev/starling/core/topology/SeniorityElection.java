@@ -118,7 +118,7 @@ final class SeniorityElection implements Election {
 
   @Override
   public long commandEndNanos(Now now) {
-    return lastRunNanos + limitNanos;
+    return now.nanos() + (lastRunNanos + limitNanos - now.elapsedNanos());
   }
 
   /**
@@ -127,7 +127,7 @@ final class SeniorityElection implements Election {
    */
   @Override
   public boolean detectPause(Now now) {
-    boolean paused = ran && commands && now.nanos() - lastRunNanos >= limitNanos;
+    boolean paused = ran && commands && now.elapsedNanos() - lastRunNanos >= limitNanos;
     if (paused) {
       commands = false;
       doubtUntilNanos = now.nanos() + hearNanos;
@@ -140,7 +140,7 @@ final class SeniorityElection implements Election {
       }
     }
     ran = true;
-    lastRunNanos = now.nanos();
+    lastRunNanos = now.elapsedNanos();
     return paused;
   }
 
@@ -371,7 +371,7 @@ final class SeniorityElection implements Election {
       until = waitingSinceNanos + claimNanos - now.nanos();
     }
     if (commands) {
-      until = Math.min(until, lastRunNanos + intervalNanos - now.nanos());
+      until = Math.min(until, lastRunNanos + intervalNanos - now.elapsedNanos());
     }
     return unheard.isEmpty() ? until : Math.min(until, doubtUntilNanos - now.nanos());
   }

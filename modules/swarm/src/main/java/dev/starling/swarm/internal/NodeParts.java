@@ -191,7 +191,8 @@ final class NodeParts {
   }
 
   private OutboxView startOutbox(@Nullable OutboxDisk store) {
-    Handlers handlers = inbox.takeStored(System::nanoTime, Runnable::run, this::concluded);
+    Handlers handlers =
+        inbox.takeStored(() -> CoreLoop.now().elapsedNanos(), Runnable::run, this::concluded);
     if (store == null) {
       loop.outbox().start(CoreLoop.now(), null, OutboxStore.Kept.NOTHING, handlers);
     } else {

@@ -85,6 +85,7 @@ public final class SimulatedProcess implements Transport {
 
   private double clockRate = 1;
   private BiPredicate<String, Message> lost = (target, message) -> false;
+  private long standbyNanos;
   private long pings;
   private boolean timerMissed;
   private boolean dead;
@@ -267,7 +268,17 @@ public final class SimulatedProcess implements Transport {
 
   public Now now() {
     long nowNanos = world.nowNanos();
-    return new Now(originNanos + nowNanos + (long) (nowNanos * (clockRate - 1)), clock.millis());
+    long elapsedNanos = originNanos + nowNanos + (long) (nowNanos * (clockRate - 1));
+    return new Now(elapsedNanos - standbyNanos, clock.millis(), elapsedNanos);
+  }
+
+  /** Lets time pass in which this process and its monotonic clock stand still. */
+  public void standBy(Runnable meanwhile) {
+    long beforeNanos = now().nanos();
+    world.stop(host());
+    meanwhile.run();
+    standbyNanos += now().nanos() - beforeNanos;
+    world.resume(host());
   }
 
   /** Sets which messages of this process, by receiver, are lost from now on. */

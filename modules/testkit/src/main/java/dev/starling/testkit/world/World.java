@@ -379,7 +379,7 @@ public final class World {
 
   /**
    * Moves all wall clocks forward without simulating the time between. To a running process this
-   * looks as if its machine had been in standby.
+   * looks as if its machine had been in a standby that the system does not report.
    */
   public void skip(Duration calendarTime) {
     log("skip", calendarTime.toString());

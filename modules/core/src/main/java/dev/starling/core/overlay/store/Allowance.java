@@ -7,10 +7,11 @@ import dev.starling.crdt.HybridClock;
  * The timestamps that a lease allows since its last renewal.
  *
  * @param floor see {@link dev.starling.core.message.Stamps}, also for the ceiling
- * @param time the time of the grantor at {@code nanos} of the monotonic clock, or a little more
+ * @param time the time of the grantor at {@code nanos} of {@link Now#elapsedNanos}, or a little
+ *     more
  */
 public record Allowance(long floor, long ceiling, long time, long nanos) {
   long timeAt(Now now) {
-    return time + HybridClock.stamp((now.nanos() - nanos) / 1_000_000, 0);
+    return time + HybridClock.stamp((now.elapsedNanos() - nanos) / 1_000_000, 0);
   }
 }

@@ -67,7 +67,7 @@ public final class Expiry {
 
   /**
    * An entry that expires. It is identified by its timestamp, which remains if the entry is written
-   * again under another incarnation. Times are on the clock of {@link Now#nanos}.
+   * again under another incarnation. Times are on the clock of {@link Now#elapsedNanos}.
    */
   private static final class Deadline {
     final OverlayKey key;
@@ -99,7 +99,7 @@ public final class Expiry {
 
     /** Returns whether another node wrote the entry, and only wall clocks can tell its end. */
     boolean mayLiveAtItsWriter(Now now) {
-      return delayNanos > 0 && latestNanos - now.nanos() > 0;
+      return delayNanos > 0 && latestNanos - now.elapsedNanos() > 0;
     }
   }
 
@@ -170,8 +170,8 @@ public final class Expiry {
       return;
     }
     Deadline deadline = new Deadline(key, write.stamp());
-    deadline.keptUntilNanos = now.nanos();
-    deadline.latestNanos = now.nanos() + ttlMillis * 1_000_000;
+    deadline.keptUntilNanos = now.elapsedNanos();
+    deadline.latestNanos = now.elapsedNanos() + ttlMillis * 1_000_000;
     Announcement announcement = announced.remove(key);
     if (announcement != null && announcement.stamp() == write.stamp()) {
       deadline.dueNanos = announcement.dueNanos();
@@ -191,7 +191,8 @@ public final class Expiry {
       Now now, Deadline deadline, Write<OverlayKey, Value.Dictionary> write, long wallMillis) {
     long ageMillis = Math.max(wallMillis - HybridClock.millisOf(write.stamp()), 0);
     long leftMillis = Math.max(SharedEntry.ttlMillis(write.value()) - ageMillis, 0);
-    return now.nanos() + Math.min(leftMillis * 1_000_000, deadline.latestNanos - now.nanos());
+    return now.elapsedNanos()
+        + Math.min(leftMillis * 1_000_000, deadline.latestNanos - now.elapsedNanos());
   }
 
   private long delayNanos() {
@@ -203,13 +204,13 @@ public final class Expiry {
   /** Sets the time of the removal. The deadline must not be in {@link #byRemoval}. */
   private void schedule(Now now, Deadline deadline) {
     if (!deadline.estimated) {
-      deadline.keptUntilNanos = now.nanos();
-    } else if (deadline.keptUntilNanos - now.nanos() <= 0) {
-      deadline.keptUntilNanos = now.nanos() + CORRECTION_NANOS;
+      deadline.keptUntilNanos = now.elapsedNanos();
+    } else if (deadline.keptUntilNanos - now.elapsedNanos() <= 0) {
+      deadline.keptUntilNanos = now.elapsedNanos() + CORRECTION_NANOS;
     }
     long earliestNanos = deadline.keptUntilNanos;
     deadline.removalNanos = deadline.dueNanos + deadline.delayNanos;
-    setHidden(deadline, deadline.estimated && deadline.dueNanos - now.nanos() <= 0);
+    setHidden(deadline, deadline.estimated && deadline.dueNanos - now.elapsedNanos() <= 0);
     if (deadline.removalNanos - earliestNanos < 0) {
       deadline.removalNanos =
           deadline.estimated && !deadline.hidden ? deadline.dueNanos : earliestNanos;
@@ -253,7 +254,7 @@ public final class Expiry {
   /** A member has sent how long entries live that it sends next, or that this node may have. */
   public void handleLives(Now now, List<RemainingLife> lives) {
     for (RemainingLife life : lives) {
-      long dueNanos = now.nanos() + life.millis() * 1_000_000;
+      long dueNanos = now.elapsedNanos() + life.millis() * 1_000_000;
       Deadline known = deadlines.get(life.key());
       if (known == null || known.stamp != life.stamp()) {
         announced.remove(life.key());
@@ -322,7 +323,7 @@ public final class Expiry {
 
   private static RemainingLife life(Now now, Deadline deadline) {
     // Rounds up. Otherwise each node on the way could shorten the life by a millisecond.
-    long millis = Math.max((deadline.dueNanos - now.nanos() + 999_999) / 1_000_000, 0);
+    long millis = Math.max((deadline.dueNanos - now.elapsedNanos() + 999_999) / 1_000_000, 0);
     return new RemainingLife(deadline.key, deadline.stamp, millis);
   }
 
@@ -349,17 +350,17 @@ public final class Expiry {
           deadline.dueNanos = estimatedDueNanos(now, deadline, write, time.millis(now));
           if (time.awaitsBase(now) && deadline.mayLiveAtItsWriter(now)) {
             // A removal would reach the whole swarm, on the word of this leaf's clock alone.
-            deadline.keptUntilNanos = now.nanos() + CORRECTION_NANOS;
+            deadline.keptUntilNanos = now.elapsedNanos() + CORRECTION_NANOS;
           }
         }
-        if (deadline.dueNanos - now.nanos() > 0) {
+        if (deadline.dueNanos - now.elapsedNanos() > 0) {
           schedule(now, deadline);
           continue;
         }
         if (lagNanos > 0 && deadline.delayNanos > 0 && !deadline.estimated) {
           deadline.keptUntilNanos = deadline.dueNanos + deadline.delayNanos + lagNanos;
         }
-        if (deadline.keptUntilNanos - now.nanos() > 0) {
+        if (deadline.keptUntilNanos - now.elapsedNanos() > 0) {
           setHidden(deadline, deadline.estimated);
           deadline.removalNanos = deadline.keptUntilNanos;
           byRemoval.add(deadline);
@@ -367,7 +368,7 @@ public final class Expiry {
         }
         due.add(deadline.key);
       }
-      deadline.removalNanos = now.nanos() + RETRY_NANOS;
+      deadline.removalNanos = now.elapsedNanos() + RETRY_NANOS;
       byRemoval.add(deadline);
     }
     return due;
@@ -375,6 +376,8 @@ public final class Expiry {
 
   /** Returns the nanoseconds until something is {@link #due}; {@link Long#MAX_VALUE} if never. */
   public long untilNextNanos(Now now) {
-    return byRemoval.isEmpty() ? Long.MAX_VALUE : byRemoval.first().removalNanos - now.nanos();
+    return byRemoval.isEmpty()
+        ? Long.MAX_VALUE
+        : byRemoval.first().removalNanos - now.elapsedNanos();
   }
 }

@@ -174,7 +174,8 @@ public final class CoreLoop implements CoreAccess {
 
   @Override
   public TopologySnapshot topology() {
-    return snapshots.topology;
+    PublishedTopology latest = snapshots.topology;
+    return latest.commands() ? latest.at(now()) : latest.snapshot();
   }
 
   /** Returns the readiness after the latest input. */
@@ -485,6 +486,6 @@ public final class CoreLoop implements CoreAccess {
 
   /** Reads the clocks of the core. */
   public static Now now() {
-    return new Now(System.nanoTime(), System.currentTimeMillis());
+    return StandbyClock.SYSTEM.now();
   }
 }

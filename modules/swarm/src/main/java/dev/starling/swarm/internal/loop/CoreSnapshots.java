@@ -42,7 +42,7 @@ final class CoreSnapshots {
   private static final long MIN_VALID_NANOS = 3 * LoopHealth.INTERVAL_NANOS;
 
   volatile OverlaySnapshot overlay;
-  volatile TopologySnapshot topology;
+  volatile PublishedTopology topology;
   volatile Readiness readiness;
   volatile boolean keepsServing;
   private boolean wasReady;
@@ -57,6 +57,7 @@ final class CoreSnapshots {
   volatile List<Problem> problems = List.of();
   volatile List<StrategyStatus> strategies = List.of();
 
+  private final String self;
   private final SwarmCore core;
   private final ProblemLog problemLog;
   private @Nullable Commander commander;
@@ -67,7 +68,8 @@ final class CoreSnapshots {
     this.problemLog = new ProblemLog(self, System::nanoTime);
     this.core = core;
     this.overlay = core.overlay().snapshot();
-    this.topology = core.topology().snapshot(now);
+    this.self = self;
+    this.topology = topologyOf(self, core, now);
     this.readiness = core.lifecycle().readiness(now);
     this.leaves = core.rosters().leaves();
     this.incarnation = core.incarnation();
@@ -75,14 +77,19 @@ final class CoreSnapshots {
     this.allowedNanos = now.nanos() - BURST_NANOS;
   }
 
+  private static PublishedTopology topologyOf(String self, SwarmCore core, Now now) {
+    TopologySnapshot snapshot = core.topology().snapshot(now);
+    return new PublishedTopology(self, core.topology().commands(), snapshot, now);
+  }
+
   /** Updates what readers must see after each input. */
   void updateUrgent(Now now) {
     overlay = core.overlay().snapshot();
     if (!Objects.equals(commander, core.topology().commander())
-        || !topology.voters().equals(core.topology().voters())) {
+        || !topology.snapshot().voters().equals(core.topology().voters())) {
       // Another node may take command as soon as this one yields.
       commander = core.topology().commander();
-      topology = core.topology().snapshot(now);
+      topology = topologyOf(self, core, now);
     }
     Readiness latest = core.lifecycle().readiness(now);
     wasReady |= latest.isReady();
@@ -104,7 +111,8 @@ final class CoreSnapshots {
     return nodes.size() >= MANY_MEMBERS
         && now.nanos() - updatedNanos < FIGURES_GAP_NANOS
         && !core.topology().commands()
-        && (commander == null || topology.commander(now.nanos() + MIN_VALID_NANOS) != null);
+        && (commander == null
+            || topology.snapshot().commander(now.nanos() + MIN_VALID_NANOS) != null);
   }
 
   /** Updates all other views. */
@@ -116,7 +124,7 @@ final class CoreSnapshots {
     links = core.comms().links();
     traffic = core.links().traffic(now);
     messageCounts = core.comms().counts();
-    topology = core.topology().snapshot(now);
+    topology = topologyOf(self, core, now);
     incarnation = core.incarnation();
     metrics = new CoreMetrics(core, readiness);
     strategies = core.discovery().strategies();
