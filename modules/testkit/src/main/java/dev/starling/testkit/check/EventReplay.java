@@ -62,7 +62,7 @@ final class EventReplay {
   void checkAll(OverlaySnapshot now) {
     now.forEach(this::check);
     int[] notes = {0};
-    now.store().forEachKey(key -> notes[0] += SharedKey.isShared(key) ? 1 : 0);
+    now.store().forEach(write -> notes[0] += SharedKey.isShared(write.key()) ? 1 : 0);
     if (now.size() - notes[0] != values.size()) {
       throw violation.apply(
           "the snapshot has " + now.size() + " ids, but the events lead to " + values);
