@@ -92,6 +92,14 @@ final class PlaceHeap<M extends PlaceHeap.Member> {
     return left == null || (right != null && right.isBefore(left)) ? right : left;
   }
 
+  M top() {
+    return members.get(0);
+  }
+
+  int size() {
+    return members.size();
+  }
+
   void clear() {
     members.clear();
   }

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * keeps its own order. The owner bounds it. Not thread-safe.
  *
  * <p>Each sender has a line of items, which normally stands at the place of its first item. The
- * line of a sender that <em>yields</em> goes behind all waiting items after each turn instead. So
- * it does not starve, the others keep their order, and if all yield, they take turns. A sender
- * yields until the items that waited during an overload are gone, since their rest would hold up
- * the others again.
+ * line of a sender that <em>yields</em> waits for a round after each turn instead: one item may
+ * pass for each other sender. So it keeps its share, the others keep their order, and if all yield,
+ * they take turns. A sender yields until the items that waited during an overload are gone, since
+ * their rest would hold up the others again.
  *
  * @param <T> the type of the items
  */
@@ -59,8 +59,23 @@ public final class Turns<T extends Turns.Item> {
     /** The place of the newest item in the queue when this sender last flooded it. */
     long floodedUpTo = -1;
 
+    /** The count of turns at which its round is over; 0 if it waits for none. */
+    long dueAt;
+
     boolean floods() {
       return items.getFirst().place() <= floodedUpTo;
+    }
+
+    boolean isReady(Predicate<? super T> test) {
+      return test.test(items.getFirst());
+    }
+
+    boolean passes(@Nullable Line other) {
+      return other == null || dueAt <= turns || isBefore(other);
+    }
+
+    PlaceHeap<Line> heap() {
+      return dueAt == 0 ? order : round;
     }
 
     boolean yields() {
@@ -77,13 +92,16 @@ public final class Turns<T extends Turns.Item> {
 
   private final Map<String, Line> lines = new LinkedHashMap<>();
 
-  /** The lines that are not paused. */
+  /** The lines that wait for their place, and those that wait at most a round. None is paused. */
   private final PlaceHeap<Line> order = new PlaceHeap<>();
+
+  private final PlaceHeap<Line> round = new PlaceHeap<>();
 
   private int messages;
   private long bytes;
   private long newestPlace;
-  private long turns;
+  private long moves;
+  private long turns = 1;
 
   /** The place of the newest item when the queue was last overloaded although nobody flooded. */
   private long overloadedUpTo = -1;
@@ -102,9 +120,9 @@ public final class Turns<T extends Turns.Item> {
     line.items.addFirst(item);
     line.floodedUpTo = Math.max(line.floodedUpTo, takenFloodedUpTo);
     if (line.yields()) {
-      moveToEnd(line);
+      waitRound(line);
     } else {
-      order.put(line, item.place(), 0);
+      move(line, item.place(), 0, 0);
     }
   }
 
@@ -124,7 +142,11 @@ public final class Turns<T extends Turns.Item> {
     if (lines.isEmpty()) {
       return null;
     }
-    Line line = order.first((each, ready) -> ready.test(each.items.getFirst()), isReady);
+    Line line = order.first(Line::isReady, isReady);
+    if (round.size() > 0 && round.top().passes(line)) {
+      Line waited = round.first(Line::isReady, isReady);
+      line = waited != null && waited.passes(line) ? waited : line;
+    }
     return line == null ? null : line.items.getFirst();
   }
 
@@ -153,17 +175,18 @@ public final class Turns<T extends Turns.Item> {
     }
     line.count(item, -1);
     if (hadTurn) {
+      turns++;
       takenFloodedUpTo = line.floodedUpTo;
     }
     if (line.items.isEmpty()) {
       lines.remove(item.from());
-      order.remove(line);
+      line.heap().remove(line);
     } else if (line.yields()) {
       if (hadTurn || (wasFirst && !line.isPlaced())) {
-        moveToEnd(line);
+        waitRound(line);
       }
     } else if (wasFirst) {
-      order.put(line, line.items.getFirst().place(), 0);
+      move(line, line.items.getFirst().place(), 0, 0);
     }
   }
 
@@ -175,35 +198,47 @@ public final class Turns<T extends Turns.Item> {
     Line line = Objects.requireNonNull(lines.get(item.from()));
     long place = line.place;
     long turn = line.turn;
+    long dueAt = line.dueAt;
+    long turnsBefore = turns;
     return () -> {
       lines.put(item.from(), line);
       line.items.addFirst(item);
       line.count(item, 1);
-      order.put(line, place, turn);
+      move(line, place, turn, dueAt);
+      turns = turnsBefore;
     };
   }
 
   /** Lets all items that wait now pass the first one of a sender. */
   public void postpone(String from) {
-    moveToEnd(Objects.requireNonNull(lines.get(from)));
+    turns++;
+    move(Objects.requireNonNull(lines.get(from)), newestPlace, ++moves, 0);
   }
 
-  private void moveToEnd(Line line) {
-    order.put(line, newestPlace, ++turns);
+  private void waitRound(Line line) {
+    int others = order.size() + round.size() - (line.isPlaced() ? 1 : 0);
+    move(line, newestPlace, ++moves, turns + others);
+  }
+
+  private void move(Line line, long place, long turn, long dueAt) {
+    if (line.dueAt != dueAt) {
+      line.heap().remove(line);
+      line.dueAt = dueAt;
+    }
+    line.heap().put(line, place, turn);
   }
 
   /** Hides a sender from {@link #peek}, until it resumes or its first item is removed. */
   public void pause(String from) {
-    order.remove(Objects.requireNonNull(lines.get(from)));
+    Line line = Objects.requireNonNull(lines.get(from));
+    line.heap().remove(line);
   }
 
-  /**
-   * Ends a pause, behind all waiting items. Items that keep failing would starve them otherwise.
-   */
+  /** Ends a pause after a round. Items that keep failing would starve the others otherwise. */
   public void resume(String from) {
     Line line = lines.get(from);
     if (line != null && !line.isPlaced()) {
-      moveToEnd(line);
+      waitRound(line);
     }
   }
 
@@ -221,6 +256,15 @@ public final class Turns<T extends Turns.Item> {
     }
   }
 
+  /** Lets all take turns if a sender that does not flood is about to lose its first item. */
+  public void checkExpiry(Predicate<? super T> expiresSoon) {
+    if (lines.size() > 1
+        && lines.values().stream()
+            .anyMatch(line -> !line.floods() && expiresSoon.test(line.items.getFirst()))) {
+      overloadedUpTo = newestPlace;
+    }
+  }
+
   private boolean waitsLong(Line line, long nowNanos) {
     return nowNanos - line.items.getFirst().atNanos() >= FLOOD_NANOS;
   }
@@ -235,7 +279,7 @@ public final class Turns<T extends Turns.Item> {
 
   private void markFlood(Line line) {
     if (!line.yields()) {
-      moveToEnd(line);
+      waitRound(line);
     }
     line.floodedUpTo = newestPlace;
   }
@@ -316,6 +360,7 @@ public final class Turns<T extends Turns.Item> {
   public void clear() {
     lines.clear();
     order.clear();
+    round.clear();
     messages = 0;
     bytes = 0;
   }

@@ -345,7 +345,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
       stall = "critical messages wait for a handler; register one with comms().onMessage";
     }
     host.problems().stalled(stall);
-    messages.checkOverload(nowNanos, mayStart);
+    messages.checkOverload(nowNanos, maxWaitNanos, mayStart);
     Set<String> flooders = messages.findFlooders(nowNanos);
     if (hasReceiver() && stall == null) {
       host.problems().flooded(flooders, "messages");

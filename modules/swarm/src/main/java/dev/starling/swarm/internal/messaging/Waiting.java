@@ -37,6 +37,12 @@ final class Waiting implements Turns.Item {
     this.sinceNanos = atNanos;
   }
 
+  /** Returns whether it has waited for half of its lifetime, or of the deadline if it is fresh. */
+  boolean isHalfOver(long nowNanos, long deadlineNanos) {
+    return nowNanos - atNanos
+        >= (stored == null ? deadlineNanos / 2 : stored.remaining().toNanos());
+  }
+
   /** Stored messages are critical, too. */
   boolean isCritical() {
     return message.priority() == Priority.CRITICAL;

@@ -201,8 +201,12 @@ final class WaitingMessages {
   }
 
   /** Decides which senders yield. Call this periodically. */
-  void checkOverload(long nowNanos, Predicate<Waiting> isReady) {
+  void checkOverload(long nowNanos, long deadlineNanos, Predicate<Waiting> isReady) {
     ranks.forEach(rank -> rank.checkOverload(nowNanos, isReady));
+    Predicate<Waiting> expiresSoon =
+        each -> isReady.test(each) && each.isHalfOver(nowNanos, deadlineNanos);
+    critical.checkExpiry(expiresSoon);
+    stored.checkExpiry(expiresSoon);
   }
 
   /**

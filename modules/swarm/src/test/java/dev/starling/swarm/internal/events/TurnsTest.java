@@ -72,8 +72,8 @@ class TurnsTest {
       addEach("f".repeat(100));
       turns.checkOverload(LATE_NANOS, any -> true);
       for (int i = 0; i < 99; i++) {
-        addEach("aab");
-        assertEquals("faab", take(4));
+        addEach("ab");
+        assertEquals("fab", take(3));
       }
       addEach("fffa");
       assertEquals("ffffa", take(5));
@@ -81,14 +81,24 @@ class TurnsTest {
   }
 
   @Test
-  void aPausedSenderCostsNothingCausesNoOverloadAndResumesAtTheEnd() {
+  void aFlooderKeepsItsShareBesideTheBacklogsOfOthers() {
     for (int round = 0; round < 2; round++) {
-      addEach("p".repeat(99) + "aab");
+      addEach("f".repeat(100) + "aabb".repeat(20));
+      turns.checkOverload(LATE_NANOS, any -> true);
+      assertEquals("aafbbf".repeat(19), take(114));
+      take(turns.messages());
+    }
+  }
+
+  @Test
+  void aPausedSenderCostsNothingCausesNoOverloadAndResumesWithinARound() {
+    for (int round = 0; round < 2; round++) {
+      addEach("p".repeat(99) + "aabb");
       turns.pause("p");
       turns.checkOverload(LATE_NANOS, item -> !item.from().equals("p"));
       assertEquals("a", take(1));
       turns.resume("p");
-      assertEquals("ab" + "p".repeat(99), take(101));
+      assertEquals("ab" + "p".repeat(99) + "b", take(102));
     }
   }
 

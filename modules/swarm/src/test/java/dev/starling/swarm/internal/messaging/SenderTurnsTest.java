@@ -72,7 +72,7 @@ class SenderTurnsTest implements MessageInbox.Outcomes {
     for (int i = 0; i < count; i++) {
       var message = new MessageReceived(0, ++numbers, from, priority, false, Value.of(from + i));
       if (kind.equals("stored")) {
-        stored.offer(message, 1);
+        stored.offer(message, TimeUnit.HOURS.toNanos(12));
       } else {
         inbox.add(message);
       }
@@ -103,11 +103,24 @@ class SenderTurnsTest implements MessageInbox.Outcomes {
       receive("a", kind, 100);
       receive("b", kind, 2);
       receive("c", kind, 2);
-      assertEquals(List.of("b0", "b1", "c0", "c1", "a0"), after(5, program).subList(0, 5));
+      assertEquals(List.of("b0", "b1", "a0", "c0", "a1", "c1"), after(5, program).subList(0, 6));
 
       receive("a", kind, 99);
       receive("b", kind, 2);
       assertEquals(List.of("a0", "b0", "a1", "b1", "a2"), after(5, program).subList(0, 5));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,critical", "false,stored", "true,critical", "true,stored"})
+  void aMessageDoesNotExpireBehindTheShortBacklogOfAnotherSender(boolean isClient, String kind) {
+    Runnable program = program(isClient);
+    for (int round = 0; round < 4; round++) {
+      boolean halfIsOver = round % 2 == 1;
+      receive("a", kind, 90);
+      receive("b", kind, 1);
+      int seconds = (halfIsOver ? 12 : 11) * 3_600;
+      assertEquals(halfIsOver ? 1 : 90, after(seconds, program).indexOf("b0"));
     }
   }
 
