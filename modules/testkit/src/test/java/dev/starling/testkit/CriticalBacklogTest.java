@@ -112,6 +112,21 @@ class CriticalBacklogTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"64000, 1500", "1000000, 12000"})
+  void aNoteThatFollowsAShortBurstArrivesAfterIt(int rate, int pieceBytes) {
+    start("ship", "base", rate);
+    for (int round = 0; round < 2; round++) {
+      arrivals.clear();
+      for (int i = 0; i < 20; i++) {
+        var unused = send("piece", pieceBytes, CRITICAL);
+      }
+      var unused = send("done", 20, HIGH);
+      swarm.advance(ofSeconds(20));
+      assertEquals(20, arrivals.stream().map(Arrival::kind).toList().indexOf("done"));
+    }
+  }
+
+  @ParameterizedTest
   @CsvSource({"64000", "1000000"})
   void aFloodOfReadingsGetsAnEighthAndDelaysNoLaterAlarm(int rate) {
     start("ship", "base", rate);

@@ -18,6 +18,11 @@ final class Turns {
   /** A critical backlog is lasting once its lane has waited this much longer than it was empty. */
   private static final long LASTING_NANOS = 1_000_000_000;
 
+  /** Until it exceeds this size or this time, it is a burst, which nothing overtakes. */
+  private static final long BURST_BYTES = 256 << 10;
+
+  private static final long BURST_NANOS = 5_000_000_000L;
+
   private int waiting;
   private boolean bulk;
 
@@ -30,6 +35,10 @@ final class Turns {
   /** Rises while critical messages wait, and falls while none do. A short gap does not reset it. */
   private long backlogNanos;
 
+  /** How long critical messages have waited in this backlog, and what they have written. */
+  private long burstNanos;
+
+  private long burstBytes;
   private long notedNanos;
   private boolean criticalWaited;
 
@@ -72,14 +81,22 @@ final class Turns {
     if (criticalWaited || backlogNanos > 0) {
       long change = criticalWaited ? nowNanos - notedNanos : notedNanos - nowNanos;
       backlogNanos = Math.max(0, Math.min(backlogNanos + change, 2 * LASTING_NANOS));
-      criticalQueued &= criticalWaited || backlogNanos > 0;
+      if (criticalWaited) {
+        burstNanos += change;
+      } else if (backlogNanos == 0) {
+        criticalQueued = false;
+        burstNanos = 0;
+        burstBytes = 0;
+      }
     }
     criticalWaited = (waiting & CRITICAL) != 0;
     notedNanos = nowNanos;
   }
 
   private boolean isBacklogLasting() {
-    return criticalQueued && backlogNanos >= LASTING_NANOS;
+    return criticalQueued
+        && backlogNanos >= LASTING_NANOS
+        && (burstBytes >= BURST_BYTES || burstNanos >= BURST_NANOS);
   }
 
   /** Returns the lane that may use the room in the window; null if none waits. */
@@ -111,6 +128,9 @@ final class Turns {
       owedToHigh = contains(Lane.HIGH) ? owed : Math.min(owed, 0);
     } else {
       owedToHigh = 0;
+      if (criticalWaited && lane == Lane.CRITICAL) {
+        burstBytes += bytes;
+      }
     }
     if (lane == Lane.STATE) {
       owedToState = Math.max(owedToState, 0) - bytes;
