@@ -46,6 +46,10 @@ final class PeerClocks {
     }
   }
 
+  boolean isEmpty() {
+    return byNode.isEmpty();
+  }
+
   boolean any(LongPredicate test) {
     return byNode.values().stream().anyMatch(clock -> test.test(clock.millis()));
   }

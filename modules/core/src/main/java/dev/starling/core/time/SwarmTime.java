@@ -58,6 +58,9 @@ public final class SwarmTime {
   /** How far this node's clock is ahead of most clocks of ordinary nodes. */
   private long leadMillis;
 
+  /** How far it is behind. That cannot grow without peers: its clock may have been corrected. */
+  private long lagMillis;
+
   private boolean restsOnLeaves;
   private Certainty certainty = Certainty.UNKNOWN;
 
@@ -91,8 +94,11 @@ public final class SwarmTime {
    */
   public long millisForWrites(Now now) {
     long offset = offsetMillis(now);
-    if (offset > ROUNDING_MILLIS || !agree(offset, 0)) {
+    if (!agree(offset, 0)) {
       return now.epochMillis() + offset;
+    }
+    if (lagMillis > ROUNDING_MILLIS) {
+      return now.epochMillis() + lagMillis;
     }
     boolean leads = leadMillis > CERTAIN_LEAD_MILLIS && agree(leadMillis, 0);
     return now.epochMillis() - (leads ? leadMillis : 0);
@@ -235,8 +241,10 @@ public final class SwarmTime {
     highest.add(ownMillis);
     leadMillis = ownMillis - highest.median(firm ? chosenMillis : ownMillis);
     if (!leaf && agreed != null && !agreed.firm() && voters.size() > 0) {
-      catchUp(voters, counts);
+      catchUp(voters, counts, first(now).epochMillis());
     }
+    boolean alone = ordinary.isEmpty() && leaves.isEmpty();
+    lagMillis = Math.min(chosenMillis - ownMillis, alone ? lagMillis : Long.MAX_VALUE);
     boolean confirmed = agreed != null || restsOnLeaves;
     certainty = !hasDate ? Certainty.UNKNOWN : confirmed ? Certainty.CONFIRMED : Certainty.ASSUMED;
   }
@@ -258,14 +266,15 @@ public final class SwarmTime {
 
   /**
    * One or two ordinary nodes have no median of their own, but must order their writes by one time.
-   * So they catch up with most clocks including the leaves, or else with the later of the two.
+   * So they catch up with most clocks including the leaves. In a tie, the later clock may be the
+   * wrong one, unless this node's was nearer to it at the start.
    */
-  private void catchUp(Clocks voters, LongPredicate counts) {
+  private void catchUp(Clocks voters, LongPredicate counts, long startMillis) {
     long limit = chosenMillis + ROUNDING_MILLIS;
     if (voters.latest() <= limit && !leaves.anyAfter(limit) && !leavesOutOfRange.anyAfter(limit)) {
       return;
     }
-    long median = allClocks(counts).median(voters.latest());
+    long median = allClocks(counts).median(startMillis);
     long later = voters.size() > 1 ? voters.nearest(median) : median;
     if (later > limit && agree(later, ownMillis)) {
       chosenMillis = later;
