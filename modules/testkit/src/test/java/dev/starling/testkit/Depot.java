@@ -95,6 +95,9 @@ final class Depot {
     swarm.advanceUntil(
         () -> bases.stream().allMatch(base -> records(base).size() == records), ofMinutes(20));
     swarm.nodes().forEach(node -> assertEquals(records, records(node).size(), node));
+    for (String node : swarm.nodes()) {
+      assertEquals(records + fleet.map(node).size(), swarm.node(node).overlay().snapshot().size());
+    }
   }
 
   void assertRetiredWithoutTheTruck() {

@@ -35,12 +35,12 @@ public final class OverlaySnapshot {
   /**
    * Creates a snapshot that reads entities, waypoints and annotations from an index.
    *
-   * @param index returns the immutable entries of a kind, by id
+   * @param index returns the immutable entries of a kind, by id; null to read the store
    * @param size see {@link #size}
    */
   public OverlaySnapshot(
       CausalStore<OverlayKey, Value.Dictionary> store,
-      Function<OverlayKind, Map<String, Value.Dictionary>> index,
+      @Nullable Function<OverlayKind, Map<String, Value.Dictionary>> index,
       int size) {
     this.store = store;
     this.index = index;

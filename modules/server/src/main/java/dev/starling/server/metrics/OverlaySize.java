@@ -63,8 +63,11 @@ final class OverlaySize {
                 OverlayKey key = write.key();
                 SharedKey place = SharedKey.of(key);
                 long bytes = key.heapBytes() + write.value().heapBytes();
+                boolean internal = place == null && SharedKey.isShared(key);
                 measured.merge(
-                    place == null ? key.kind() : place.kind(), new Size(1, bytes), Size::plus);
+                    place == null ? key.kind() : place.kind(),
+                    new Size(internal ? 0 : 1, bytes),
+                    Size::plus);
               });
       sizes = measured;
       measuredAt = snapshot.vector();

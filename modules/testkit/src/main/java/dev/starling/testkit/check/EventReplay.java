@@ -2,7 +2,6 @@ package dev.starling.testkit.check;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlaySnapshot;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import java.util.Comparator;
@@ -61,9 +60,7 @@ final class EventReplay {
 
   void checkAll(OverlaySnapshot now) {
     now.forEach(this::check);
-    int[] notes = {0};
-    now.store().forEach(write -> notes[0] += SharedKey.isShared(write.key()) ? 1 : 0);
-    if (now.size() - notes[0] != values.size()) {
+    if (now.size() != values.size()) {
       throw violation.apply(
           "the snapshot has " + now.size() + " ids, but the events lead to " + values);
     }

@@ -6,6 +6,7 @@ import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.overlay.peer.SyncPeer;
+import dev.starling.core.overlay.store.GapNotes;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Delta;
@@ -29,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class Gaps {
   /** A note names the oldest incarnations with missing changes, and the latest. */
   private static final int MAX_INCARNATIONS = 64;
-
-  /** A kind of collection that {@link SharedKey} does not know, so that no interface lists it. */
-  private static final String PREFIX = "\u001fg\u001f";
 
   private static final Value AWAITED = Value.of("awaited");
 
@@ -170,6 +168,6 @@ public final class Gaps {
     byte[] name = node.getBytes(StandardCharsets.UTF_8);
     boolean fits = name.length <= SharedKey.MAX_KEY_BYTES;
     return new OverlayKey(
-        OverlayKind.ANNOTATION, PREFIX + (fits ? node : UUID.nameUUIDFromBytes(name)));
+        OverlayKind.ANNOTATION, GapNotes.PREFIX + (fits ? node : UUID.nameUUIDFromBytes(name)));
   }
 }

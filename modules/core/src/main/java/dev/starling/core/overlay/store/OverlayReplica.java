@@ -78,6 +78,7 @@ public final class OverlayReplica {
   /** Local writes that were staged and not committed yet. */
   private final Queue<Staged> waiting = new ArrayDeque<>();
 
+  private final GapNotes notes = new GapNotes();
   private OverlaySnapshot snapshot;
 
   private BiConsumer<OverlayKey, Value.@Nullable Dictionary> watcher = (key, value) -> {};
@@ -130,7 +131,8 @@ public final class OverlayReplica {
     this.disk = disk;
     this.store = store;
     this.staged = store;
-    this.snapshot = new OverlaySnapshot(store);
+    store.forEachKey(key -> notes.update(key, true));
+    this.snapshot = notes.snapshotOf(store);
     this.shares = shares;
   }
 
@@ -601,7 +603,7 @@ public final class OverlayReplica {
 
   private void setStore(CausalStore<OverlayKey, Value.Dictionary> after) {
     store = after;
-    snapshot = new OverlaySnapshot(after);
+    snapshot = notes.snapshotOf(after);
   }
 
   /** A member has sent its wall clock. */
@@ -630,6 +632,9 @@ public final class OverlayReplica {
     }
     if (event != null) {
       events.emit(event);
+    } else {
+      notes.update(key, shown != null);
+      snapshot = notes.snapshotOf(store);
     }
   }
 }
