@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.swarm.Fsync;
+import dev.starling.swarm.SetAside;
 import dev.starling.swarm.internal.disk.DiskJournal;
 import dev.starling.testkit.VirtualSwarm;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -18,6 +20,14 @@ import org.junit.jupiter.api.io.TempDir;
  * position of its second, but lacks 50 further records of the first.
  */
 class StoredGapTest {
+  @Test
+  void aNoteThatWasSetAsideIsNoValueToRestore(@TempDir Path folder) throws IOException {
+    Files.move(
+        StoredBuilds.copy("gap-1", "base/snapshot-2", folder),
+        folder.resolve("snapshot-2.superseded-1"));
+    assertEquals(2, SetAside.in(folder).get(0).values().size());
+  }
+
   @Test
   void aStoredNoteIsHiddenAndPreventsTheRetirement(@TempDir Path folder) throws IOException {
     VirtualSwarm swarm = new VirtualSwarm(1);

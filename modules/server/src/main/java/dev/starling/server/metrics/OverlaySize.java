@@ -5,6 +5,7 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
+import dev.starling.core.overlay.store.GapNotes;
 import dev.starling.crdt.VersionVector;
 import dev.starling.swarm.Swarm;
 import java.util.ArrayList;
@@ -63,10 +64,9 @@ final class OverlaySize {
                 OverlayKey key = write.key();
                 SharedKey place = SharedKey.of(key);
                 long bytes = key.heapBytes() + write.value().heapBytes();
-                boolean internal = place == null && SharedKey.isShared(key);
                 measured.merge(
                     place == null ? key.kind() : place.kind(),
-                    new Size(internal ? 0 : 1, bytes),
+                    new Size(GapNotes.isNote(key) ? 0 : 1, bytes),
                     Size::plus);
               });
       sizes = measured;

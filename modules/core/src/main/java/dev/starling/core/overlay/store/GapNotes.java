@@ -17,9 +17,13 @@ public final class GapNotes {
 
   GapNotes() {}
 
+  public static boolean isNote(OverlayKey key) {
+    return key.kind() == OverlayKind.ANNOTATION && key.id().startsWith(PREFIX);
+  }
+
   /** Ignores a key that is no note. */
   void update(OverlayKey key, boolean present) {
-    if (key.kind() == OverlayKind.ANNOTATION && key.id().startsWith(PREFIX)) {
+    if (isNote(key)) {
       if (present) {
         keys.add(key);
       } else {

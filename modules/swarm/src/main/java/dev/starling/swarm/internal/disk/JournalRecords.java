@@ -8,6 +8,7 @@ import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.Vote;
 import dev.starling.core.overlay.catchup.SnapshotRanges;
+import dev.starling.core.overlay.store.GapNotes;
 import dev.starling.core.port.Home;
 import dev.starling.core.port.StateJournal;
 import dev.starling.crdt.CausalStore;
@@ -259,6 +260,12 @@ public final class JournalRecords {
    *     returned
    */
   public Map<OverlayKey, Value.Dictionary> values(List<byte[]> all, boolean isComplete) {
+    Map<OverlayKey, Value.Dictionary> values = entries(all, isComplete);
+    values.keySet().removeIf(GapNotes::isNote);
+    return values;
+  }
+
+  private Map<OverlayKey, Value.Dictionary> entries(List<byte[]> all, boolean isComplete) {
     Map<OverlayKey, Value.Dictionary> values = new LinkedHashMap<>();
     if (isComplete) {
       try {
