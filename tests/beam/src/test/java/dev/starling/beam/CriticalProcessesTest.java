@@ -20,8 +20,8 @@ class CriticalProcessesTest {
   private static final Duration BOUND = Duration.ofSeconds(150);
   private static final int BUFFER_BYTES = 64 * 1024;
 
-  /** Maximum number of unacknowledged messages; see {@code docs/protocols/comms.md}. */
-  private static final int MAX_IN_FLIGHT = 1_024;
+  /** The enlarged window of unacknowledged messages; see {@code docs/protocols/comms.md}. */
+  private static final int MAX_IN_FLIGHT = 8_192;
 
   @Test
   void cutLinkLosesAndDuplicatesNoMessage() throws Exception {
@@ -76,6 +76,9 @@ class CriticalProcessesTest {
       assertTrue(marked <= MAX_IN_FLIGHT, marked + " are marked");
       assertTrue(
           known + marked >= killedAt, "received twice without a mark, from " + (known + marked));
+      pair.a.act("stream " + LinkedPair.B + " " + COUNT + " 1");
+      awaitArrivals(pair, second.size() + 1);
+      assertFalse(pair.b().arrivals().get(COUNT - known).redelivered(), "a new message is marked");
       Results.record(
           String.format("%d critical messages, the receiver killed and restarted", COUNT),
           String.format(
