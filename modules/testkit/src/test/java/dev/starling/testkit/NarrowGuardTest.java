@@ -154,11 +154,13 @@ class NarrowGuardTest extends ThreeVoters {
       each.asLock().unlock();
       assertTrue(guards("m", "n"));
     }
-    try (Lease passed =
-        await(
-            CompletableFuture.supplyAsync(
-                    () -> later.acquireAsync(WAIT), task -> new Thread(task).start())
-                .join())) {
+    CompletableFuture<Lease> passedOn = new CompletableFuture<>();
+    Runnable request =
+        () -> {
+          var unused = later.acquireAsync(WAIT).thenAccept(passedOn::complete);
+        };
+    CompletableFuture.runAsync(request, task -> new Thread(task).start()).join();
+    try (Lease passed = await(passedOn)) {
       assertTrue(guards("m", "n"));
       assertFalse(isRefused(map("c").guardedBy(passed).put("n", 1)));
     }
