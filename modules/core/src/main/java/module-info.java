@@ -19,6 +19,9 @@ module dev.starling.core {
   exports dev.starling.core.dial to
       dev.starling.swarm,
       dev.starling.testkit;
+  exports dev.starling.core.grant to
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.core.label to
       dev.starling.swarm,
       dev.starling.testkit;
@@ -67,6 +70,9 @@ module dev.starling.core {
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.problem to
+      dev.starling.swarm,
+      dev.starling.testkit;
+  exports dev.starling.core.restricted to
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.session to

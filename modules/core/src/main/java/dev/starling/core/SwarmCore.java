@@ -18,6 +18,7 @@ import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.lock.LockManager;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.LabelMessage;
 import dev.starling.core.message.Lane;
 import dev.starling.core.message.LinkMessage;
@@ -404,6 +405,7 @@ public final class SwarmCore implements Timed {
         .add(majority)
         .add(move, OverlayMessage.class, move::handleMessage)
         .add(overlay)
+        .add(new Protocol() {}, FeedMessage.class, (now, from, message) -> {})
         .add(comms, CommsMessage.class, comms::handleMessage)
         .add(topics)
         .add(outbox)
@@ -442,6 +444,10 @@ public final class SwarmCore implements Timed {
     all.addAll(Feature.wireNames());
     if (!config.view().isEnabled()) {
       all.remove(Feature.VIEWS.wireName());
+    }
+    if (config.rights().isRestricted(config.node())) {
+      all.remove(Feature.OVERLAY.wireName());
+      all.add(Feature.RESTRICTED.wireName());
     }
     return all;
   }

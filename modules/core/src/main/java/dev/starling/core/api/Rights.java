@@ -1,15 +1,18 @@
 package dev.starling.core.api;
 
+import dev.starling.core.grant.Grants;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rights of nodes, by patterns for their names. A node has the rights of all patterns that
@@ -24,7 +27,7 @@ import java.util.stream.Collectors;
  */
 public final class Rights {
   /** No node has any right. */
-  public static final Rights NONE = new Rights(List.of());
+  public static final Rights NONE = new Rights(List.of(), false);
 
   /** All nodes have all rights. */
   public static final Rights ALL = NONE.grant("*@*", Right.values());
@@ -40,10 +43,21 @@ public final class Rights {
 
   private static final Pattern WORD = Pattern.compile("[^\\s\\h,=\\[\\]\"']+");
 
-  private final List<Grant> grants;
+  private static final String RESTRICTED = "restricted";
+  private static final Pattern UNLISTED = Pattern.compile("(?i)unlisted[:=]?");
 
-  private Rights(List<Grant> grants) {
+  /** Keys and topics may contain what separates rights, so only blanks and commas end a grant. */
+  private static final Pattern GRANT =
+      Pattern.compile("[^\\s\\h,=\\[\\]\"'](?:[^\\s\\h,]*[^\\s\\h,\\]\"'])?");
+
+  private final List<Grant> grants;
+  private final List<Grant> restrictions;
+  private final boolean refusesUnlisted;
+
+  private Rights(List<Grant> grants, boolean refusesUnlisted) {
     this.grants = grants;
+    this.restrictions = grants.stream().filter(grant -> grant.words != null).toList();
+    this.refusesUnlisted = refusesUnlisted;
   }
 
   /**
@@ -69,10 +83,30 @@ public final class Rights {
     return with(Grant.of(nodes, EnumSet.of(Right.SEND), false));
   }
 
+  /**
+   * Makes nodes restricted leaves, and adds grants to them. They lose all rights that other
+   * patterns give them. In a file, it is {@code restricted}, followed by the grants.
+   *
+   * @param grants as in a file, one in each argument, such as {@code "to:base@*"} or {@code
+   *     "write:entities/{name}"}
+   * @throws IllegalArgumentException if {@code nodes} is no pattern, or a grant has another form
+   */
+  public Rights restrict(String nodes, String... grants) {
+    return with(Grant.restricting(nodes, List.of(grants)));
+  }
+
+  /**
+   * Refuses the nodes that no pattern matches, which otherwise read all shared data. In a file, it
+   * is the line {@code unlisted refuse}.
+   */
+  public Rights refuseUnlisted() {
+    return new Rights(grants, true);
+  }
+
   private Rights with(Grant grant) {
     List<Grant> more = new ArrayList<>(grants);
     more.add(grant);
-    return new Rights(List.copyOf(more));
+    return new Rights(List.copyOf(more), refusesUnlisted);
   }
 
   /**
@@ -85,6 +119,7 @@ public final class Rights {
    */
   public static Rights parse(String text) {
     List<Grant> grants = new ArrayList<>();
+    boolean refusesUnlisted = false;
     int number = 0;
     for (String line : text.replace("\uFEFF", "").lines().toList()) {
       number++;
@@ -99,12 +134,25 @@ public final class Rights {
               "too much text; accepted: %s grants of %s characters"
                   .formatted(MAX_GRANTS, MAX_LINE_CHARACTERS));
         }
-        grants.add(read(pattern(nodes.group()), content.substring(nodes.end())));
+        String rest = content.substring(nodes.end());
+        if (!UNLISTED.matcher(nodes.group()).matches()) {
+          grants.add(read(pattern(nodes.group()), rest));
+        } else if (String.join(" ", words(WORD, rest)).equalsIgnoreCase("refuse")) {
+          refusesUnlisted = true;
+        } else {
+          throw new IllegalArgumentException("accepted after \"unlisted\": refuse");
+        }
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException("line " + number + ": " + e.getMessage(), e);
       }
     }
-    return grants.isEmpty() ? NONE : new Rights(List.copyOf(grants));
+    return grants.isEmpty() && !refusesUnlisted
+        ? NONE
+        : new Rights(List.copyOf(grants), refusesUnlisted);
+  }
+
+  private static List<String> words(Pattern word, String text) {
+    return word.matcher(text).results().map(MatchResult::group).toList();
   }
 
   /** Removes quotes and a colon at the end, which would keep a pattern from matching any host. */
@@ -113,9 +161,13 @@ public final class Rights {
   }
 
   private static Grant read(String nodes, String list) {
+    List<String> scoped = new ArrayList<>(words(GRANT, list));
+    if (scoped.removeIf(RESTRICTED::equalsIgnoreCase)) {
+      return Grant.restricting(nodes, scoped);
+    }
     boolean relays = false;
     Set<Right> rights = EnumSet.noneOf(Right.class);
-    for (String word : WORD.matcher(list).results().map(MatchResult::group).toList()) {
+    for (String word : words(WORD, list)) {
       if (word.equalsIgnoreCase(SEND_OWN)) {
         rights.add(Right.SEND);
         continue;
@@ -134,7 +186,8 @@ public final class Rights {
                 + ", "
                 + names()
                 + ", "
-                + SEND_OWN);
+                + SEND_OWN
+                + (word.contains(":") ? "; grants need the word restricted in their line" : ""));
       }
       rights.addAll(named);
       relays |= named.contains(Right.SEND);
@@ -146,10 +199,12 @@ public final class Rights {
     return Arrays.stream(Right.values()).map(Right::text).collect(Collectors.joining(", "));
   }
 
-  /** Returns the rights of a node. */
+  /** Returns the rights of a node. A restricted leaf has none. */
   public Set<Right> of(String node) {
     if (this == ALL) {
       return grants.get(0).rights;
+    } else if (isRestricted(node)) {
+      return Set.of();
     }
     Set<Right> rights = EnumSet.noneOf(Right.class);
     for (Grant grant : grants) {
@@ -167,11 +222,55 @@ public final class Rights {
 
   /** Returns whether a node may pass on the messages, links and tags of other nodes. */
   public boolean mayRelay(String node) {
-    return this == ALL || grants.stream().anyMatch(grant -> grant.relays && grant.matches(node));
+    return this == ALL
+        || (!isRestricted(node)
+            && grants.stream().anyMatch(grant -> grant.relays && grant.matches(node)));
   }
 
-  /** The rights of the nodes with matching names. */
-  private record Grant(Pattern name, Pattern host, Set<Right> rights, boolean relays) {
+  /** Returns whether a node is {@linkplain #restrict restricted}. */
+  public boolean isRestricted(String node) {
+    return hasRestricted() && restrictions.stream().anyMatch(grant -> grant.matches(node));
+  }
+
+  /** Returns whether any pattern is {@linkplain #restrict restricted}. */
+  public boolean hasRestricted() {
+    return !restrictions.isEmpty();
+  }
+
+  /** Returns the grants of a restricted leaf as they were written; empty for other nodes. */
+  public List<String> grantsOf(String node) {
+    return restrictions.stream()
+        .filter(grant -> grant.matches(node))
+        .flatMap(grant -> Objects.requireNonNull(grant.words).stream())
+        .distinct()
+        .toList();
+  }
+
+  /** Returns whether {@link #refuseUnlisted} applies. */
+  public boolean refusesUnlisted() {
+    return refusesUnlisted;
+  }
+
+  /** Returns whether a node is refused because no pattern matches it. */
+  public boolean refuses(String node) {
+    return refusesUnlisted && grants.stream().noneMatch(grant -> grant.matches(node));
+  }
+
+  /** The rights of the nodes with matching names. Only a restricting one has words. */
+  private record Grant(
+      Pattern name, Pattern host, Set<Right> rights, boolean relays, @Nullable List<String> words) {
+    static Grant restricting(String nodes, List<String> words) {
+      Grant names = of(nodes, Set.of(), false);
+      if (nodes.lastIndexOf('*') > nodes.indexOf('@')
+          && words.stream().anyMatch(word -> word.contains(Grants.NAME))) {
+        throw new IllegalArgumentException(
+            "{name} needs a pattern with one literal host, such as truck*@fleet; with \""
+                + nodes
+                + "\", nodes on different hosts would share a name");
+      }
+      return new Grant(names.name, names.host, Set.of(), false, Grants.of("", words).words());
+    }
+
     static Grant of(String nodes, Set<Right> rights, boolean relays) {
       int at = nodes.indexOf('@');
       if (at <= 0 || at == nodes.length() - 1 || at != nodes.lastIndexOf('@')) {
@@ -186,7 +285,8 @@ public final class Rights {
           Pattern.compile(regex(nodes.substring(0, at))),
           Pattern.compile(regex(nodes.substring(at + 1)), Pattern.CASE_INSENSITIVE),
           Collections.unmodifiableSet(rights),
-          relays);
+          relays,
+          null);
     }
 
     private static String regex(String pattern) {

@@ -72,6 +72,12 @@ public enum Feature {
    * were confirmed, so these may be synced to the disk later.
    */
   LEAVES,
+
+  /** Knows restricted leaves, and exchanges {@linkplain FeedMessage grants and data} with them. */
+  GRANTS,
+
+  /** Is a restricted leaf. No other node announces this. */
+  RESTRICTED,
   /** Keeps to the pace of a leaf or of a crowded channel, and needs no ticks then. */
   PACE,
   /** Reads bundles of messages, and confirms their bytes. */
@@ -97,8 +103,11 @@ public enum Feature {
     return named;
   }
 
-  /** Returns the names of all features of this release. */
+  /** Returns the names of the features of an ordinary node of this release. */
   public static List<String> wireNames() {
-    return Arrays.stream(values()).map(Feature::wireName).toList();
+    return Arrays.stream(values())
+        .filter(each -> each != RESTRICTED)
+        .map(Feature::wireName)
+        .toList();
   }
 }

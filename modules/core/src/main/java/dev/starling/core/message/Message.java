@@ -18,6 +18,7 @@ public sealed interface Message
         ViewMessage,
         LabelMessage,
         RosterMessage,
+        FeedMessage,
         LockMessage,
         LinkMessage {
   /**

@@ -2,6 +2,7 @@ package dev.starling.core.port;
 
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
+import dev.starling.core.grant.Grants;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
 import java.util.Set;
@@ -45,6 +46,16 @@ public interface PeerView {
    * do not.
    */
   @Nullable String twinRefusal();
+
+  /** Returns what the rights of this node grant another one; null unless they restrict it. */
+  default @Nullable Grants grantsOf(String node) {
+    return null;
+  }
+
+  /** Returns what a base has last granted this node; null unless it is a restricted leaf. */
+  default @Nullable Grants ownGrants() {
+    return null;
+  }
 
   /** Returns whether this node is a leaf. */
   default boolean isLeaf() {

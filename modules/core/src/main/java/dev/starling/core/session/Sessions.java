@@ -2,6 +2,7 @@ package dev.starling.core.session;
 
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
+import dev.starling.core.grant.Grants;
 import dev.starling.core.leaf.KnownLeaves;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
@@ -9,8 +10,10 @@ import dev.starling.core.port.Pace;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Transport;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * BEAM nodes are tools such as remote shells.
  */
 public final class Sessions implements PeerView {
+  private static final int MAX_CACHED_GRANTS = 16_384;
+
   private final Map<String, Session> sessions = new LinkedHashMap<>();
 
   /** Visible peers that are not members yet, in the order of their connections. */
@@ -32,6 +37,8 @@ public final class Sessions implements PeerView {
   private final Transport transport;
   private final @Nullable LeafPace ownPace;
   private final KnownLeaves leaves;
+  private final Map<String, Optional<Grants>> grants = new HashMap<>();
+  private @Nullable Grants ownGrants;
   private Rights rights;
   private Set<Right> ownRights;
   private @Nullable String twinRefusal;
@@ -44,11 +51,40 @@ public final class Sessions implements PeerView {
     this.transport = transport;
     this.rights = rights;
     this.ownRights = rights.of(self);
+    this.ownGrants = rights.isRestricted(self) ? Grants.UNKNOWN : null;
   }
 
   void changeRights(Rights changed) {
     rights = changed;
-    ownRights = changed.of(self);
+    ownRights = ownGrants == null ? changed.of(self) : Set.of();
+    grants.clear();
+  }
+
+  /** A base has told this restricted leaf its grants, now or before a restart. */
+  public void setOwnGrants(Grants told) {
+    ownGrants = told;
+  }
+
+  @Override
+  public @Nullable Grants ownGrants() {
+    return ownGrants;
+  }
+
+  @Override
+  public @Nullable Grants grantsOf(String node) {
+    if (!rights.hasRestricted()) {
+      return null;
+    } else if (grants.size() >= MAX_CACHED_GRANTS) {
+      grants.clear();
+    }
+    return grants
+        .computeIfAbsent(
+            node,
+            name ->
+                rights.isRestricted(name)
+                    ? Optional.of(Grants.of(name, rights.grantsOf(name)))
+                    : Optional.empty())
+        .orElse(null);
   }
 
   void setTwinRefusal(@Nullable String why) {

@@ -23,6 +23,7 @@ final class CoreRules {
   /** The packages in the order of their dependencies. Each may use those before it. */
   private static final List<String> PACKAGES =
       List.of(
+          "dev.starling.core.grant",
           "dev.starling.core.api",
           "dev.starling.core.message",
           "dev.starling.core.port",
@@ -41,6 +42,7 @@ final class CoreRules {
           "dev.starling.core.overlay",
           "dev.starling.core.comms",
           "dev.starling.core.leaf",
+          "dev.starling.core.restricted",
           "dev.starling.core.outbox",
           "dev.starling.core.topology",
           "dev.starling.core.lock.table",

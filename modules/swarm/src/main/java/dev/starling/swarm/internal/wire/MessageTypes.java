@@ -24,6 +24,7 @@ public final class MessageTypes {
                   ViewCodec.TYPES,
                   LabelCodec.TYPES,
                   RosterCodec.TYPES,
+                  FeedCodec.TYPES,
                   LockCodec.TYPES,
                   LinkCodec.TYPES)
               .flatMap(List::stream)

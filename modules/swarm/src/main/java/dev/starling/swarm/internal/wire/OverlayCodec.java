@@ -303,7 +303,7 @@ final class OverlayCodec {
   }
 
   /** Returns null if the id is invalid. */
-  private static @Nullable OverlayKey readKey(TupleTerm entry, WriteValidation refusals)
+  static @Nullable OverlayKey readKey(TupleTerm entry, WriteValidation refusals)
       throws FieldException {
     OverlayKind kind = entry.get(0) instanceof Atom name ? KINDS_BY_NAME.get(name) : null;
     if (kind == null) {

@@ -1,0 +1,46 @@
+package dev.starling.core.grant;
+
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * A pattern in which {@code *} stands for any characters. Matching never backtracks.
+ *
+ * @param parts the literal text before, between and after the stars
+ */
+public record Glob(List<String> parts) {
+  /** Reads a pattern. A star in {@code name} is an ordinary character. */
+  static Glob of(String pattern, String name) {
+    return new Glob(
+        Arrays.stream(pattern.split("\\*", -1))
+            .map(part -> part.replace(Grants.NAME, name))
+            .toList());
+  }
+
+  /** Returns the text with which all matches begin. */
+  public String prefix() {
+    return parts.get(0);
+  }
+
+  /** Returns whether only {@link #prefix} itself matches. */
+  public boolean isLiteral() {
+    return parts.size() == 1;
+  }
+
+  /** Returns whether the whole text matches. */
+  public boolean matches(String text) {
+    if (isLiteral() || !text.startsWith(prefix())) {
+      return isLiteral() && text.equals(prefix());
+    }
+    int at = prefix().length();
+    for (String part : parts.subList(1, parts.size() - 1)) {
+      int found = text.indexOf(part, at);
+      if (found < 0) {
+        return false;
+      }
+      at = found + part.length();
+    }
+    String last = parts.get(parts.size() - 1);
+    return text.length() - last.length() >= at && text.endsWith(last);
+  }
+}

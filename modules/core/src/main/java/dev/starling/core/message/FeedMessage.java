@@ -1,0 +1,232 @@
+package dev.starling.core.message;
+
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Right;
+import dev.starling.core.api.SharedEntry;
+import dev.starling.core.api.Value;
+import dev.starling.crdt.Dot;
+import dev.starling.crdt.HybridClock;
+import dev.starling.crdt.VersionVector;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The grants and shared data between a restricted leaf and its base. See {@code
+ * docs/protocols/restricted-leaves.md}.
+ */
+public sealed interface FeedMessage extends Message {
+  int MAX_ITEMS = 256;
+  int MAX_MARKS = 16;
+  int MAX_BUCKETS = 256;
+  int MAX_HASHES = 1_024;
+
+  @Override
+  default Feature feature() {
+    return Feature.GRANTS;
+  }
+
+  @Override
+  default Lane lane() {
+    return Lane.STATE;
+  }
+
+  /** A message of the leaf. The base checks each key against the grants. */
+  sealed interface Up extends FeedMessage {
+    @Override
+    default @Nullable Right right() {
+      return null;
+    }
+  }
+
+  /** A message of the base. */
+  sealed interface Down extends FeedMessage {
+    @Override
+    default @Nullable Right right() {
+      return Right.WRITE;
+    }
+  }
+
+  /** Names the data that one process of a base had in one of its rounds. */
+  record Mark(String node, long creation, long round) {}
+
+  /** Whether a base has all data that have fed a leaf, best first. */
+  enum Standing {
+    COVERS,
+    /** It lacks some, which another node may still have. */
+    BEHIND,
+    /** It lacks some, and no longer expects them. */
+    GONE
+  }
+
+  /**
+   * A value or a removal.
+   *
+   * @param stamp for a removal, that of the removed value
+   * @param value null for a removal
+   * @param lifeMillis what is left of its time to live; 0 if it has none
+   * @param origin for a leaf that was a replica: the dot of the value, with a hash for its node
+   */
+  record Item(
+      OverlayKey key,
+      long stamp,
+      Value.@Nullable Dictionary value,
+      long lifeMillis,
+      @Nullable Dot origin) {
+    void check(MessageCheck check) {
+      check.range("stamp", stamp, 0, HybridClock.MAX_STAMP);
+      check.range("life", lifeMillis, 0, SharedEntry.MAX_TTL.toMillis());
+    }
+  }
+
+  /**
+   * Tells the grants, and ends the feed if there is one.
+   *
+   * @param refusal why the base cannot feed the leaf now; empty if it can
+   */
+  record Offer(List<String> grants, String refusal, long clockMillis) implements Down {
+    @Override
+    public @Nullable Right right() {
+      return null;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.clock("clock", clockMillis);
+    }
+  }
+
+  /**
+   * Begins a feed.
+   *
+   * @param feed repeated in all answers
+   * @param offers how many offers the leaf has read on this connection
+   * @param digests of the leaf's entries, by the hash of their keys
+   * @param past null unless the leaf was a replica: the last changes that it has of ordinary nodes
+   */
+  record Open(
+      long feed, long offers, List<Mark> marks, LongList digests, @Nullable VersionVector past)
+      implements Up {
+    @Override
+    public void check(MessageCheck check) {
+      check.range("the number of marks", marks.size(), 0, MAX_MARKS);
+      check.range("the number of digests", digests.size(), 1, MAX_BUCKETS);
+      check.range("the length of vector", past == null ? 0 : past.size(), 0, MAX_MARKS);
+    }
+  }
+
+  /**
+   * Answers {@link Open}.
+   *
+   * @param related whether the base has any part of the leaf's history
+   * @param differing the indexes of the digests that differ
+   * @param own for a leaf that was a replica: those of its own changes that the base has
+   */
+  record Opened(
+      long feed,
+      Standing standing,
+      boolean related,
+      LongList differing,
+      VersionVector own,
+      long clockMillis,
+      long roomBytes)
+      implements Down {
+    @Override
+    public void check(MessageCheck check) {
+      check.range("the length of differing", differing.size(), 0, MAX_BUCKETS);
+      check.vector(own);
+      check.clock("clock", clockMillis);
+      check.count("room", roomBytes);
+    }
+  }
+
+  /**
+   * Lists the next entries of the leaf whose digests differ, in the order of their keys.
+   *
+   * @param last the last key of this page; null if it reaches to the end
+   */
+  record Page(@Nullable OverlayKey last, LongList hashes) implements Up {
+    @Override
+    public void check(MessageCheck check) {
+      check.range("the number of hashes", hashes.size(), 0, MAX_HASHES);
+    }
+  }
+
+  /**
+   * Carries the newest values of keys.
+   *
+   * @param lacked null unless this ends a {@link Page}: its hashes that the base does not have
+   * @param roomBytes by how much the leaf's writable keys may grow
+   */
+  record Values(
+      long feed,
+      long round,
+      List<Item> items,
+      @Nullable LongList lacked,
+      long clockMillis,
+      long roomBytes)
+      implements Down {
+    @Override
+    public void check(MessageCheck check) {
+      check.count("round", round);
+      items.forEach(item -> item.check(check));
+      check.clock("clock", clockMillis);
+      check.count("room", roomBytes);
+    }
+  }
+
+  /**
+   * Asks the base to write. The next such message follows only after {@link Written}.
+   *
+   * @param series a random number of the process that has numbered the items
+   * @param numbers one for each item, ascending
+   * @param awaited whether a caller waits for the answer
+   */
+  record Writes(long series, LongList numbers, List<Item> items, boolean awaited) implements Up {
+    @Override
+    public void check(MessageCheck check) {
+      check.range("the number of items", items.size(), 1, MAX_ITEMS);
+      check.range("the length of numbers", numbers.size(), items.size(), items.size());
+      for (int i = 0; i < numbers.size(); i++) {
+        check.range(
+            "numbers", numbers.get(i), i == 0 ? 1 : numbers.get(i - 1) + 1, MessageCheck.MAX_COUNT);
+      }
+      items.forEach(item -> item.check(check));
+    }
+  }
+
+  /**
+   * Confirms that the last {@link Writes} are on the base's disk, or had lost to later values.
+   *
+   * @param delayed the exceptions: their numbers, and the room that each needs in bytes
+   */
+  record Written(long feed, long round, Map<Long, Long> delayed, long clockMillis, long roomBytes)
+      implements Down {
+    @Override
+    public void check(MessageCheck check) {
+      check.count("round", round);
+      delayed.values().forEach(bytes -> check.count("delayed", bytes));
+      check.clock("clock", clockMillis);
+      check.count("room", roomBytes);
+    }
+  }
+
+  /** Asks for {@link Kept} once enough nodes have all that the base has now. */
+  record Keep(Ack ack) implements Up {
+    @Override
+    public void check(MessageCheck check) {}
+  }
+
+  /** Answers {@link Keep}. */
+  record Kept(long feed, Ack ack) implements Down {
+    @Override
+    public void check(MessageCheck check) {}
+  }
+
+  /** Ends the feed, because the leaf turns to another base. */
+  record Close() implements Up {
+    @Override
+    public void check(MessageCheck check) {}
+  }
+}

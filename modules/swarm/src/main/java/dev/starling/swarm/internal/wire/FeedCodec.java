@@ -1,0 +1,286 @@
+package dev.starling.swarm.internal.wire;
+
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
+import dev.starling.core.grant.Grants;
+import dev.starling.core.message.FeedMessage;
+import dev.starling.core.message.FeedMessage.Item;
+import dev.starling.core.message.FeedMessage.Mark;
+import dev.starling.core.message.LongList;
+import dev.starling.crdt.Dot;
+import dev.starling.crdt.VersionVector;
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.internal.wire.FieldReader.FieldException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** The format of the messages that {@code docs/protocols/restricted-leaves.md} describes. */
+final class FeedCodec {
+  private static final Atom REMOVED = Atom.of("removed");
+
+  static final List<MessageType<?>> TYPES =
+      List.of(
+          MessageType.of(FeedMessage.Offer.class, "feed_offer", FeedCodec::put, FeedCodec::offer),
+          MessageType.of(FeedMessage.Open.class, "feed_open", FeedCodec::put, FeedCodec::open),
+          MessageType.of(
+              FeedMessage.Opened.class, "feed_opened", FeedCodec::put, FeedCodec::opened),
+          MessageType.of(FeedMessage.Page.class, "feed_page", FeedCodec::put, FeedCodec::page),
+          MessageType.of(
+              FeedMessage.Values.class, "feed_values", FeedCodec::put, FeedCodec::values),
+          MessageType.of(
+              FeedMessage.Writes.class, "feed_writes", FeedCodec::put, FeedCodec::writes),
+          MessageType.of(
+              FeedMessage.Written.class, "feed_written", FeedCodec::put, FeedCodec::written),
+          MessageType.of(
+              FeedMessage.Keep.class,
+              "feed_keep",
+              (keep, out) -> out.put("ack", keep.ack()),
+              in -> new FeedMessage.Keep(constant(Ack.class, in, "ack"))),
+          MessageType.of(
+              FeedMessage.Kept.class,
+              "feed_kept",
+              (kept, out) -> {
+                out.put("ack", kept.ack());
+                out.put("feed", kept.feed());
+              },
+              in -> new FeedMessage.Kept(in.integer("feed"), constant(Ack.class, in, "ack"))),
+          MessageType.of(
+              FeedMessage.Close.class,
+              "feed_close",
+              (close, out) -> {},
+              in -> new FeedMessage.Close()));
+
+  private FeedCodec() {}
+
+  private static void put(FeedMessage.Offer offer, FieldWriter out) {
+    out.put("clock", offer.clockMillis());
+    out.put("grants", offer.grants());
+    out.put("refusal", offer.refusal());
+  }
+
+  private static void put(FeedMessage.Open open, FieldWriter out) {
+    putLongs(out, "digests", open.digests());
+    out.put("feed", open.feed());
+    TermBuffer terms = out.field("marks");
+    terms.list(
+        open.marks(),
+        mark -> terms.tuple(3).text(mark.node()).integer(mark.creation()).integer(mark.round()));
+    out.put("offers", open.offers());
+    if (open.past() != null) {
+      OverlayCodec.putVector(out, open.past());
+    }
+  }
+
+  private static void put(FeedMessage.Opened opened, FieldWriter out) {
+    out.put("clock", opened.clockMillis());
+    putLongs(out, "differing", opened.differing());
+    out.put("feed", opened.feed());
+    out.put("related", opened.related());
+    out.put("room", opened.roomBytes());
+    out.put("standing", opened.standing());
+    if (!opened.own().isEmpty()) {
+      OverlayCodec.putVector(out, opened.own());
+    }
+  }
+
+  private static void put(FeedMessage.Page page, FieldWriter out) {
+    putLongs(out, "hashes", page.hashes());
+    if (page.last() != null) {
+      putKey(page.last(), out.field("last").tuple(2));
+    }
+  }
+
+  private static void put(FeedMessage.Values values, FieldWriter out) {
+    out.put("clock", values.clockMillis());
+    out.put("feed", values.feed());
+    putItems(out, values.items());
+    if (values.lacked() != null) {
+      putLongs(out, "lacked", values.lacked());
+    }
+    out.put("room", values.roomBytes());
+    out.put("round", values.round());
+  }
+
+  private static void put(FeedMessage.Writes writes, FieldWriter out) {
+    if (writes.awaited()) {
+      out.put("awaited", true);
+    }
+    putItems(out, writes.items());
+    putLongs(out, "numbers", writes.numbers());
+    out.put("series", writes.series());
+  }
+
+  private static void put(FeedMessage.Written written, FieldWriter out) {
+    out.put("clock", written.clockMillis());
+    if (!written.delayed().isEmpty()) {
+      TermBuffer terms = out.field("delayed");
+      terms.list(
+          written.delayed().entrySet(),
+          each -> terms.tuple(2).integer(each.getKey()).integer(each.getValue()));
+    }
+    out.put("feed", written.feed());
+    out.put("room", written.roomBytes());
+    out.put("round", written.round());
+  }
+
+  private static FeedMessage.Offer offer(FieldReader in) throws FieldException {
+    List<String> grants = new ArrayList<>();
+    for (Term word : in.list("grants")) {
+      grants.add(FieldReader.text("grants", word, 3 * Grants.MAX_WORD_CHARACTERS));
+    }
+    return new FeedMessage.Offer(grants, in.text("refusal"), in.integer("clock"));
+  }
+
+  private static FeedMessage.Open open(FieldReader in) throws FieldException {
+    List<Mark> marks = new ArrayList<>();
+    for (Term element : in.list("marks")) {
+      TupleTerm mark = FieldReader.tuple("marks", element, 3);
+      marks.add(
+          new Mark(
+              FieldReader.text("node", mark.get(0)),
+              FieldReader.integer("creation", mark.get(1)),
+              FieldReader.integer("round", mark.get(2))));
+    }
+    return new FeedMessage.Open(
+        in.integer("feed"),
+        in.integer("offers"),
+        marks,
+        longs(in, "digests"),
+        in.get("vector") == null ? null : OverlayCodec.readVector(in));
+  }
+
+  private static FeedMessage.Opened opened(FieldReader in) throws FieldException {
+    return new FeedMessage.Opened(
+        in.integer("feed"),
+        constant(FeedMessage.Standing.class, in, "standing"),
+        in.bool("related"),
+        longs(in, "differing"),
+        in.get("vector") == null ? VersionVector.EMPTY : OverlayCodec.readVector(in),
+        in.integer("clock"),
+        in.integer("room"));
+  }
+
+  private static FeedMessage.Page page(FieldReader in) throws FieldException {
+    Term last = in.get("last");
+    return new FeedMessage.Page(
+        last == null ? null : key(FieldReader.tuple("last", last, 2), in), longs(in, "hashes"));
+  }
+
+  private static FeedMessage.Values values(FieldReader in) throws FieldException {
+    return new FeedMessage.Values(
+        in.integer("feed"),
+        in.integer("round"),
+        items(in),
+        in.get("lacked") == null ? null : longs(in, "lacked"),
+        in.integer("clock"),
+        in.integer("room"));
+  }
+
+  private static FeedMessage.Writes writes(FieldReader in) throws FieldException {
+    return new FeedMessage.Writes(
+        in.integer("series"),
+        longs(in, "numbers"),
+        items(in),
+        in.get("awaited") != null && in.bool("awaited"));
+  }
+
+  private static FeedMessage.Written written(FieldReader in) throws FieldException {
+    Map<Long, Long> delayed = new TreeMap<>();
+    if (in.get("delayed") != null) {
+      for (Term element : in.list("delayed")) {
+        TupleTerm pair = FieldReader.tuple("delayed", element, 2);
+        delayed.put(
+            FieldReader.integer("number", pair.get(0)), FieldReader.integer("bytes", pair.get(1)));
+      }
+    }
+    return new FeedMessage.Written(
+        in.integer("feed"), in.integer("round"), delayed, in.integer("clock"), in.integer("room"));
+  }
+
+  private static void putItems(FieldWriter out, List<Item> items) {
+    TermBuffer terms = out.field("items");
+    terms.list(
+        items,
+        item -> {
+          putKey(item.key(), terms.tuple(6)).integer(item.stamp());
+          if (item.value() == null) {
+            terms.term(REMOVED);
+          } else {
+            ValueCodec.writeExact(item.value(), terms);
+          }
+          terms.integer(item.lifeMillis());
+          Dot dot = item.origin();
+          if (dot == null) {
+            terms.integer(0);
+          } else {
+            terms
+                .tuple(3)
+                .text(dot.replica().node())
+                .integer(dot.replica().incarnation())
+                .integer(dot.counter());
+          }
+        });
+  }
+
+  private static List<Item> items(FieldReader in) throws FieldException {
+    List<Item> items = new ArrayList<>();
+    for (Term element : in.list("items")) {
+      TupleTerm item = FieldReader.tuple("items", element, 6);
+      OverlayKey key = key(item, in);
+      long stamp = FieldReader.integer("stamp", item.get(2));
+      Value.Dictionary value =
+          item.get(3).equals(REMOVED) ? null : in.refusals.value(key.id(), stamp, item.get(3));
+      if (in.refusals.count() > 0) {
+        throw new FieldException(String.valueOf(in.refusals.first()));
+      }
+      Dot origin =
+          item.get(5) instanceof TupleTerm dot && dot.arity() == 3
+              ? new Dot(
+                  OverlayCodec.readReplica(dot, in), FieldReader.integer("origin", dot.get(2)))
+              : null;
+      items.add(new Item(key, stamp, value, FieldReader.integer("life", item.get(4)), origin));
+    }
+    return items;
+  }
+
+  private static TermBuffer putKey(OverlayKey key, TermBuffer terms) {
+    return terms.term(FieldWriter.atom(key.kind())).text(key.id());
+  }
+
+  private static OverlayKey key(TupleTerm tuple, FieldReader in) throws FieldException {
+    OverlayKey key = OverlayCodec.readKey(tuple, in.refusals);
+    if (key == null) {
+      throw new FieldException(String.valueOf(in.refusals.first()));
+    }
+    return key;
+  }
+
+  private static void putLongs(FieldWriter out, String key, LongList numbers) {
+    TermBuffer terms = out.field(key);
+    terms.list(IntStream.range(0, numbers.size()).mapToObj(numbers::get).toList(), terms::integer);
+  }
+
+  private static LongList longs(FieldReader in, String key) throws FieldException {
+    List<Term> terms = in.list(key);
+    long[] numbers = new long[terms.size()];
+    for (int i = 0; i < numbers.length; i++) {
+      numbers[i] = FieldReader.integer(key, terms.get(i));
+    }
+    return LongList.wrap(numbers);
+  }
+
+  private static <E extends Enum<E>> E constant(Class<E> type, FieldReader in, String key)
+      throws FieldException {
+    E constant = TopologyCodec.known(type, in.get(key));
+    if (constant == null) {
+      throw new FieldException(key + " has an unknown value");
+    }
+    return constant;
+  }
+}
