@@ -9,6 +9,7 @@ import dev.starling.core.comms.Monitoring;
 import dev.starling.core.dial.Connector;
 import dev.starling.core.dial.DialReports;
 import dev.starling.core.dial.PathProblems;
+import dev.starling.core.grant.Grants;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.leaf.Rosters;
 import dev.starling.core.lifecycle.JournalStatus;
@@ -23,6 +24,7 @@ import dev.starling.core.message.LabelMessage;
 import dev.starling.core.message.Lane;
 import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.LockMessage;
+import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.RosterMessage;
@@ -42,6 +44,7 @@ import dev.starling.core.overlay.NodeOutput;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.WriteMajority;
 import dev.starling.core.port.EventSink;
+import dev.starling.core.port.Home;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
@@ -51,6 +54,10 @@ import dev.starling.core.port.Timed;
 import dev.starling.core.port.Transport;
 import dev.starling.core.problem.DiscoveryStatus;
 import dev.starling.core.problem.Problems;
+import dev.starling.core.restricted.Conversion;
+import dev.starling.core.restricted.FeedClient;
+import dev.starling.core.restricted.FeedParts;
+import dev.starling.core.restricted.FeedServer;
 import dev.starling.core.session.LinkSampler;
 import dev.starling.core.session.OwnIncarnation;
 import dev.starling.core.session.ProtocolList;
@@ -117,6 +124,11 @@ public final class SwarmCore implements Timed {
   private final PartialView view;
   private final SessionManager sessions;
   private final SwarmMove move;
+  private final FeedServer feeds;
+
+  /** Null unless this node is a restricted leaf. */
+  private final @Nullable FeedClient feed;
+
   private final JournalStatus storage;
   private final Lifecycle lifecycle;
   private final ProtocolList protocols = new ProtocolList();
@@ -208,7 +220,8 @@ public final class SwarmCore implements Timed {
         new TacticalOverlay(
             config.overlay(),
             Replica.of(self, incarnation),
-            kept.store(),
+            Conversion.atStart(
+                kept, Replica.of(self, incarnation), peers.ownGrants() != null, problems),
             durability,
             random,
             time,
@@ -219,7 +232,14 @@ public final class SwarmCore implements Timed {
                 () -> view().isActive(),
                 now -> locks().completeness(now)),
             majority);
-    links.pullFrom(Lane.STATE, (now, node, lane, maxBytes) -> overlay.poll(now, node, maxBytes));
+    FeedParts parts =
+        new FeedParts(self, peers, monitor.members(), links, overlay, durability, problems);
+    this.feeds =
+        new FeedServer(
+            parts, config.creation(), () -> !lifecycle().lacksData() && !lifecycle().isLeaving());
+    this.feed =
+        peers.ownGrants() == null ? null : startFeed(parts, config.swarm(), kept.home(), random);
+    links.pullFrom(Lane.STATE, this::pollState);
     this.comms =
         new CommsManager(
             self,
@@ -371,6 +391,40 @@ public final class SwarmCore implements Timed {
             journal != null);
     this.storage = new JournalStatus(durability, this.incarnation, sessions, problems);
     listProtocols();
+    if (Conversion.needsSnapshot(kept.store(), overlay.staged())) {
+      durability.storeEverything();
+    }
+  }
+
+  private FeedClient startFeed(FeedParts parts, String swarm, Home home, RandomGenerator random) {
+    boolean isAtHome = swarm.isEmpty() || home.swarm().isEmpty() || swarm.equals(home.swarm());
+    FeedClient client = new FeedClient(parts, new FeedHost(), random.nextLong(), isAtHome);
+    overlay.writeThrough(client);
+    peers.setOwnGrants(client.grants());
+    return client;
+  }
+
+  private final class FeedHost implements FeedClient.Host {
+    @Override
+    public boolean isHolding() {
+      return move.isHolding();
+    }
+
+    @Override
+    public void decideMove(String base, boolean related) {
+      move.decide(base, related);
+    }
+
+    @Override
+    public void handleGrants(Grants grants) {
+      peers.setOwnGrants(grants);
+      protocols.handleRightsChanged();
+    }
+  }
+
+  private @Nullable Message pollState(Now now, String node, Lane lane, int maxBytes) {
+    Message message = overlay.poll(now, node, maxBytes);
+    return message == null ? feeds.poll(now, node, maxBytes) : message;
   }
 
   /** A strict observer counts on the voters of others, so it is no majority by itself. */
@@ -405,7 +459,10 @@ public final class SwarmCore implements Timed {
         .add(majority)
         .add(move, OverlayMessage.class, move::handleMessage)
         .add(overlay)
-        .add(new Protocol() {}, FeedMessage.class, (now, from, message) -> {})
+        .add(
+            feed == null ? feeds : feed,
+            FeedMessage.class,
+            feed == null ? feeds::handleMessage : feed::handleMessage)
         .add(comms, CommsMessage.class, comms::handleMessage)
         .add(topics)
         .add(outbox)

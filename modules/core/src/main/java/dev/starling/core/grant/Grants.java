@@ -75,6 +75,20 @@ public final class Grants {
     return grants;
   }
 
+  /** Reads the grants that a base has told, without those that only a later release knows. */
+  public static Grants readable(String node, List<String> words) {
+    return of(node, words.stream().filter(Grants::isGrant).toList());
+  }
+
+  private static boolean isGrant(String word) {
+    try {
+      of("", List.of(word));
+      return true;
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+
   private void add(String word, String name) {
     int colon = word.indexOf(':');
     String pattern = word.substring(colon + 1);

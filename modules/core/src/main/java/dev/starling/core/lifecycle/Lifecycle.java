@@ -12,6 +12,7 @@ import dev.starling.core.lock.LockManager;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Profile.Stage;
 import dev.starling.core.overlay.TacticalOverlay;
+import dev.starling.core.overlay.Upstream;
 import dev.starling.core.port.Ending;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.MemberGap;
@@ -425,6 +426,13 @@ public final class Lifecycle implements Protocol {
 
   /** One member that stays is enough, since the members exchange their data. */
   private @Nullable Unfinished unfinishedData(Participation own) {
+    Upstream upstream = overlay.upstream();
+    if (upstream != null) {
+      return upstream.isSending() || (!durable && upstream.hasUnconfirmed())
+          ? new Unfinished(
+              "its last writes, because no base has confirmed them", upstream.isSending())
+          : null;
+    }
     boolean hasHeir = !durable && own.isAnyoneAway();
     for (Session session : sessions.all()) {
       Stage stage = own.stageOf(session.node());

@@ -5,6 +5,7 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.Value;
+import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.VersionVector;
@@ -49,7 +50,11 @@ public sealed interface FeedMessage extends Message {
   }
 
   /** Names the data that one process of a base had in one of its rounds. */
-  record Mark(String node, long creation, long round) {}
+  record Mark(String node, long creation, long round) {
+    public boolean isOfSameProcess(Mark that) {
+      return creation == that.creation && node.equals(that.node);
+    }
+  }
 
   /** Whether a base has all data that have fed a leaf, best first. */
   enum Standing {
@@ -74,6 +79,16 @@ public sealed interface FeedMessage extends Message {
       Value.@Nullable Dictionary value,
       long lifeMillis,
       @Nullable Dot origin) {
+    public static Item removal(OverlayKey key, long stamp) {
+      return new Item(key, stamp, null, 0, null);
+    }
+
+    /** Returns whether a store shows exactly this value, or lacks the key of this removal. */
+    public boolean isIn(CausalStore<OverlayKey, Value.Dictionary> store) {
+      var write = store.write(key);
+      return write == null ? value == null : write.stamp() == stamp && write.value().equals(value);
+    }
+
     void check(MessageCheck check) {
       check.range("stamp", stamp, 0, HybridClock.MAX_STAMP);
       check.range("life", lifeMillis, 0, SharedEntry.MAX_TTL.toMillis());
@@ -125,6 +140,7 @@ public sealed interface FeedMessage extends Message {
    */
   record Opened(
       long feed,
+      long round,
       Standing standing,
       boolean related,
       LongList differing,
@@ -135,6 +151,7 @@ public sealed interface FeedMessage extends Message {
     @Override
     public void check(MessageCheck check) {
       check.range("the length of differing", differing.size(), 0, MAX_BUCKETS);
+      check.count("round", round);
       check.vector(own);
       check.clock("clock", clockMillis);
       check.count("room", roomBytes);

@@ -102,14 +102,14 @@ final class AwaitedAcks {
     return order != 0 ? order : Long.compare(a.number, b.number);
   }
 
-  void add(Now now, Ack ack, Duration timeout, AckCallback callback) {
+  void add(Now now, Ack ack, Duration timeout, List<Dot> changes, AckCallback callback) {
     if (left) {
       callback.unknown(unknown("this node has left the swarm"));
     } else if (byDeadline.size() >= MAX_WAITING) {
       callback.unknown(unknown(MAX_WAITING + " other writes already wait for acknowledgements"));
     } else {
       Duration bounded = timeout.compareTo(LONGEST) > 0 ? LONGEST : timeout;
-      Waiter waiter = new Waiter(calls++, now, ack, bounded, replica.lastOwnChanges(), callback);
+      Waiter waiter = new Waiter(calls++, now, ack, bounded, changes, callback);
       byAck.computeIfAbsent(ack, none -> new LinkedHashSet<>()).add(waiter);
       byDeadline.add(waiter);
     }

@@ -107,14 +107,19 @@ public final class Durability implements Disk, Timed {
 
   /** Stores an entry, and calls {@code waiter} with the result. */
   public void store(Now now, StateJournal.Entry entry, Callback waiter) {
+    String why = journal == null ? null : refusal(now);
+    if (why == null) {
+      enqueue(now, entry, waiter);
+    } else {
+      waiter.refused(now, why);
+    }
+  }
+
+  /** The same for a journal that has not failed, however slow its disk is. */
+  void enqueue(Now now, StateJournal.Entry entry, Callback waiter) {
     StateJournal target = journal;
     if (target == null) {
       waiter.stored(now);
-      return;
-    }
-    String why = refusal(now);
-    if (why != null) {
-      waiter.refused(now, why);
       return;
     }
     waiting.add(new Waiting(nextSynced(), now.nanos(), waiter));

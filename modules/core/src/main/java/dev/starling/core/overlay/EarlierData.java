@@ -3,6 +3,7 @@ package dev.starling.core.overlay;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.counter.ShareIndex;
+import dev.starling.core.overlay.store.GapNotes;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.CausalStore;
@@ -74,7 +75,10 @@ public final class EarlierData {
 
   /** Returns the writes that {@link #drop} would remove. */
   public CausalStore<OverlayKey, Value.Dictionary> writes() {
-    return select(replica.store(), replica.vector(), write -> !isKept(write));
+    return select(
+        replica.store(),
+        replica.vector(),
+        write -> !isKept(write) && !GapNotes.isNote(write.key()));
   }
 
   /** Removes these data from memory, with the usual events. No member may be connected. */

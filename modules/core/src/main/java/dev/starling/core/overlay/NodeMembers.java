@@ -1,5 +1,6 @@
 package dev.starling.core.overlay;
 
+import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Right;
@@ -46,16 +47,17 @@ public final class NodeMembers implements OverlayMembers {
         && peers.twinRefusal() == null
         && members.snapshot(now).stream()
             .allMatch(
-                member ->
-                    member.kind() != PeerKind.STARLING
-                        || peers.supports(member.node(), Feature.OVERLAY));
+                member -> !isReplica(member) || peers.supports(member.node(), Feature.OVERLAY));
   }
 
   @Override
   public boolean isMemberDown(Now now) {
     return members.snapshot(now).stream()
-        .anyMatch(
-            member -> member.kind() == PeerKind.STARLING && member.status() == NodeStatus.DOWN);
+        .anyMatch(member -> isReplica(member) && member.status() == NodeStatus.DOWN);
+  }
+
+  private boolean isReplica(NodeHealth member) {
+    return member.kind() == PeerKind.STARLING && peers.grantsOf(member.node()) == null;
   }
 
   @Override

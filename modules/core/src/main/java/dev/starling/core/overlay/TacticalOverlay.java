@@ -71,6 +71,7 @@ public final class TacticalOverlay implements Protocol {
   private final Counters counters;
   private final AwaitedAcks acks;
   private final Copies copies;
+  private final StampedWrites stamped;
   private final ShareIndex shares;
   private final OverlayMembers members;
   private final Majority majority;
@@ -88,6 +89,9 @@ public final class TacticalOverlay implements Protocol {
   private BiFunction<OverlayKey, Value.@Nullable Dictionary, WriteCallback> noteWatcher =
       (key, note) -> WriteCallback.IGNORED;
   private boolean wasHeld;
+
+  /** Null unless this node is a restricted leaf, whose store is no replica. */
+  private @Nullable Upstream upstream;
 
   /** Whether the expiry of stored entries is known. */
   private boolean started;
@@ -164,6 +168,7 @@ public final class TacticalOverlay implements Protocol {
     this.acks = new AwaitedAcks(replica, peers, synchronizer, members, majority);
     this.copies =
         new Copies(replica, peers, synchronizer, members, majority, new WriteGuards(this::restamp));
+    this.stamped = new StampedWrites(replica, durability, synchronizer, acks);
     this.members = members;
     this.majority = majority;
   }
@@ -253,6 +258,7 @@ public final class TacticalOverlay implements Protocol {
    * @throws OverlayException if the change is not accepted; nothing is changed then
    */
   public void count(Now now, String counter, long amount, WriteCallback outcome) {
+    checkReplica("change counters");
     checkAdmitted();
     Map<OverlayKey, Value.Dictionary> share = counters.add(counter, amount);
     boolean counted =
@@ -271,6 +277,7 @@ public final class TacticalOverlay implements Protocol {
    * @throws OverlayException if the removal cannot be stored; nothing is changed then
    */
   public boolean removeCounter(Now now, String counter, WriteCallback outcome) {
+    checkReplica("change counters");
     checkAdmitted();
     boolean existed = counters.exists(counter);
     accept(now, counters.remove(counter), true, outcome);
@@ -282,7 +289,11 @@ public final class TacticalOverlay implements Protocol {
    * are not on its disk yet. These writes are sent without the usual pause.
    */
   public void awaitAck(Now now, Ack ack, Duration timeout, AckCallback outcome) {
-    acks.add(now, ack, timeout, outcome);
+    if (upstream == null) {
+      acks.add(now, ack, timeout, replica.lastOwnChanges(), outcome);
+    } else {
+      upstream.awaitAck(now, ack, timeout, outcome);
+    }
   }
 
   /**
@@ -301,6 +312,7 @@ public final class TacticalOverlay implements Protocol {
    */
   public void merge(
       Now now, CausalStore<OverlayKey, Value.Dictionary> saved, WriteCallback outcome) {
+    checkReplica("restore a backup");
     checkAdmitted();
     String refusal = durability.refusal(now);
     if (refusal != null) {
@@ -316,7 +328,7 @@ public final class TacticalOverlay implements Protocol {
    * result stays true until the connection ends.
    */
   public boolean hasDataOf(String member) {
-    return peers.hasDataOf(member);
+    return upstream == null ? peers.hasDataOf(member) : upstream.hasData();
   }
 
   /** Returns when the transfer of a state that takes several messages last advanced; 0 before. */
@@ -330,6 +342,10 @@ public final class TacticalOverlay implements Protocol {
    * mark.
    */
   public void markForHandover(Now now) {
+    if (upstream != null) {
+      upstream.handleLastWrite(now);
+      return;
+    }
     counters.bequeath(now, true);
     handover = replica.staged().vector();
     settle(now);
@@ -441,6 +457,9 @@ public final class TacticalOverlay implements Protocol {
       Map<OverlayKey, ? extends Value.@Nullable Dictionary> values,
       boolean unlimited,
       WriteCallback outcome) {
+    if (upstream != null) {
+      return upstream.write(now, values, outcome);
+    }
     boolean changed = write(now, values, unlimited, outcome);
     if (changed) {
       accepted = replica.staged().vector();
@@ -508,7 +527,16 @@ public final class TacticalOverlay implements Protocol {
     }
   }
 
-  private static OverlayException notKept(String why) {
+  private void checkReplica(String what) {
+    if (upstream != null) {
+      throw new OverlayException(
+          OverlayException.Reason.NOT_ALLOWED,
+          "a restricted leaf cannot " + what + ", because it is no replica; do that on a base");
+    }
+  }
+
+  /** Returns the failure of a write that this node cannot store. */
+  public static OverlayException notKept(String why) {
     return new OverlayException(
         OverlayException.Reason.NOT_KEPT, "the write cannot be kept: " + why);
   }
@@ -554,6 +582,21 @@ public final class TacticalOverlay implements Protocol {
     return copies;
   }
 
+  /** Returns the way to write values that have their timestamps already. */
+  public StampedWrites stamped() {
+    return stamped;
+  }
+
+  /** From now on, the store is shared with no member. Call this before the first input. */
+  public void writeThrough(Upstream base) {
+    upstream = base;
+  }
+
+  /** Returns what takes the writes of this node; null if it is a replica. */
+  public @Nullable Upstream upstream() {
+    return upstream;
+  }
+
   /** Returns the current state. */
   public OverlaySnapshot snapshot() {
     return replica.snapshot();
@@ -588,7 +631,7 @@ public final class TacticalOverlay implements Protocol {
   public void handleGreeted(Now now, Greeting greeting) {
     if (held.getAsBoolean()) {
       wasHeld = true;
-    } else if (greeting.introduces(Feature.OVERLAY)) {
+    } else if (upstream == null && greeting.introduces(Feature.OVERLAY)) {
       handleConnected(now, greeting.node());
     }
   }
@@ -721,7 +764,7 @@ public final class TacticalOverlay implements Protocol {
 
   /** Returns whether there is a connected member that replicates the shared data. */
   public boolean hasMembers() {
-    return peers.size() > 0;
+    return upstream == null ? peers.size() > 0 : upstream.isConnected();
   }
 
   /**

@@ -133,7 +133,7 @@ public final class SwarmMove implements Protocol {
     compareNames(now);
     if (!holding) {
       shareWith(greeting.node());
-    } else if (greeting.introduces(Feature.OVERLAY)) {
+    } else if (greeting.introduces(Feature.OVERLAY) && overlay.upstream() == null) {
       waiting.put(greeting.node(), new WaitingBase(greeting, links));
     }
   }
@@ -183,6 +183,21 @@ public final class SwarmMove implements Protocol {
       } else if (!hasNoData || !base.askLater(now)) {
         settingAside = new SettingAside(data, messages, durability, () -> changeHome(from));
       }
+    }
+  }
+
+  /** Decides for a restricted leaf, whose base has said whether it has a part of its history. */
+  public void decide(String base, boolean related) {
+    if (related) {
+      release();
+      shareWith(base);
+    } else {
+      settingAside =
+          new SettingAside(
+              overlay.before(home.awaySince()),
+              outbox.messagesOf(home.series()),
+              durability,
+              () -> changeHome(base));
     }
   }
 

@@ -129,6 +129,11 @@ public final class Disks {
     return directory(node).outbox;
   }
 
+  /** Returns the folder of a node's journal. */
+  public VirtualDisk journalFolder(String node) {
+    return directory(node).disk;
+  }
+
   /** Saves a copy of the current state of a node, as if its disk were copied. */
   public void save(String node) {
     SimulatedProcess process = world.process(node);

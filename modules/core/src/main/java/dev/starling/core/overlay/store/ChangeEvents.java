@@ -14,7 +14,11 @@ final class ChangeEvents {
   /** The events of a large transfer wait in memory together, and share this name. */
   private String recentCollection = "";
 
+  /** Whether a write of the very same object is no change. */
+  boolean quiet;
+
   /** Returns the event for a key that may have changed; null if its visible value is the same. */
+  @SuppressWarnings("ReferenceEquality") // An equal value of another writer is a change.
   @Nullable SwarmEvent of(
       Now now,
       OverlayKey key,
@@ -22,7 +26,7 @@ final class ChangeEvents {
       @Nullable Write<OverlayKey, Value.Dictionary> shown) {
     SharedKey shared = SharedKey.of(key);
     boolean changed = old == null ? shown != null : shown == null || !shown.dot().equals(old.dot());
-    if (!changed) {
+    if (!changed || (quiet && old != null && shown != null && old.value() == shown.value())) {
       return null;
     } else if (shared != null) {
       if (!shared.collection().equals(recentCollection)) {

@@ -47,6 +47,11 @@ final class LocalChanges {
 
   /** Adds a write, or a removal if the value is null. Ignores the removal of an absent key. */
   void add(OverlayKey key, Value.@Nullable Dictionary value) {
+    add(key, value, stamps);
+  }
+
+  /** The same with another source for its timestamp. */
+  void add(OverlayKey key, Value.@Nullable Dictionary value, LongUnaryOperator source) {
     List<Write<OverlayKey, Value.Dictionary>> existing = store.writes(key);
     if (value == null && existing.isEmpty()) {
       return;
@@ -57,7 +62,7 @@ final class LocalChanges {
       replaced[i] = existing.get(i).dot();
       newestStamp = Math.max(newestStamp, existing.get(i).stamp());
     }
-    long stamp = stamps.applyAsLong(newestStamp);
+    long stamp = source.applyAsLong(newestStamp);
     Dot dot = new Dot(self, counter + entries.size() + 1);
     append(
         new Delta.Entry<>(

@@ -7,6 +7,7 @@ import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.FeedMessage;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
@@ -20,6 +21,7 @@ import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -365,6 +367,15 @@ public final class OverlayReplica {
     return stage(changes, true);
   }
 
+  /** Same as {@link #stage} for changes that have their timestamps already. */
+  public List<Delta<OverlayKey, Value.Dictionary>> stageStamped(
+      Now now, Collection<FeedMessage.Item> items, boolean unlimited) {
+    clock.read(now, store);
+    LocalChanges changes = new LocalChanges(staged, self, LongUnaryOperator.identity());
+    items.forEach(item -> changes.add(item.key(), item.value(), replaced -> item.stamp()));
+    return stage(changes, unlimited);
+  }
+
   Removals removals() {
     return removals;
   }
@@ -393,6 +404,16 @@ public final class OverlayReplica {
       changes += delta.entries().size();
     }
     return changes;
+  }
+
+  /** The same. If {@code quiet}, a value that only gets another timestamp causes no event. */
+  public int commit(Now now, boolean quiet) {
+    changeEvents.quiet = quiet;
+    try {
+      return commit(now);
+    } finally {
+      changeEvents.quiet = false;
+    }
   }
 
   /** Keeps only a part of the store and of the staged writes. The caller stores the result. */

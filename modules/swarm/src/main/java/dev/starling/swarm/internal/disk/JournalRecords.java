@@ -11,6 +11,7 @@ import dev.starling.core.overlay.catchup.SnapshotRanges;
 import dev.starling.core.overlay.store.GapNotes;
 import dev.starling.core.port.Home;
 import dev.starling.core.port.StateJournal;
+import dev.starling.core.restricted.Conversion;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;
@@ -60,6 +61,10 @@ public final class JournalRecords {
   private static final Atom CHANGES = Atom.of("changes");
   private static final Atom PART = Atom.of("part");
   private static final Atom RANGE = Atom.of("range");
+
+  /** Makes earlier releases refuse the store of a restricted leaf, which they would replicate. */
+  private static final Term RESTRICTED = TupleTerm.of(Atom.of("restricted"), IntegerTerm.of(1));
+
   private static final byte[] CHANGES_HEAD = head(CHANGES);
   private static final byte[] PART_HEAD = head(PART);
   private static final byte[] RANGE_HEAD = head(RANGE);
@@ -135,6 +140,9 @@ public final class JournalRecords {
           private final Iterator<byte[]> first =
               Stream.of(
                       List.of(incarnation(image.incarnation())),
+                      Conversion.isRestricted(image.store())
+                          ? List.of(bytes(RESTRICTED))
+                          : List.<byte[]>of(),
                       MoveRecords.encode(image.home()),
                       promise(image.vote()),
                       locks(image.locks()))
@@ -361,7 +369,7 @@ public final class JournalRecords {
       TupleTerm tuple = pair(record);
       Term content = tuple.get(1);
       home = MoveRecords.apply(home, tuple);
-      if (locks.add(tuple)) {
+      if (locks.add(tuple) || tuple.equals(RESTRICTED)) {
         records++;
         return;
       }

@@ -255,7 +255,7 @@ final class OverlayWrites {
 
     /** Returns why this node does not allow the write; null if it does. */
     @Nullable String refusal(SwarmCore core, Now now) {
-      if (!core.peers().ownRights().contains(Right.WRITE)) {
+      if (!core.peers().ownRights().contains(Right.WRITE) && core.peers().ownGrants() == null) {
         return "this node may not write: its own rights do not grant it \"write\"";
       }
       return ack == Ack.MAJORITY ? core.topology().mandate(now).strictRefusal() : null;

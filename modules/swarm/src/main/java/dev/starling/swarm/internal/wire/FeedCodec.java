@@ -83,6 +83,7 @@ final class FeedCodec {
     out.put("feed", opened.feed());
     out.put("related", opened.related());
     out.put("room", opened.roomBytes());
+    out.put("round", opened.round());
     out.put("standing", opened.standing());
     if (!opened.own().isEmpty()) {
       OverlayCodec.putVector(out, opened.own());
@@ -158,6 +159,7 @@ final class FeedCodec {
   private static FeedMessage.Opened opened(FieldReader in) throws FieldException {
     return new FeedMessage.Opened(
         in.integer("feed"),
+        in.integer("round"),
         constant(FeedMessage.Standing.class, in, "standing"),
         in.bool("related"),
         longs(in, "differing"),

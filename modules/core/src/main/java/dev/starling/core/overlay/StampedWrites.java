@@ -1,0 +1,165 @@
+package dev.starling.core.overlay;
+
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.SharedEntry;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.FeedMessage.Item;
+import dev.starling.core.message.OverlayMessage.RemainingLife;
+import dev.starling.core.overlay.store.OverlayReplica;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.StateJournal;
+import dev.starling.crdt.Delta;
+import dev.starling.crdt.Dot;
+import dev.starling.crdt.HybridClock;
+import dev.starling.crdt.Replica;
+import dev.starling.crdt.Write;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Writes values that bring their timestamp and remaining life with them. To other replicas, they
+ * are ordinary writes of this node.
+ */
+public final class StampedWrites {
+  private final OverlayReplica replica;
+  private final Durability durability;
+  private final Synchronizer synchronizer;
+  private final AwaitedAcks acks;
+  private final List<Delta<OverlayKey, Value.Dictionary>> deltas = new ArrayList<>();
+  private int stages;
+
+  StampedWrites(
+      OverlayReplica replica, Durability durability, Synchronizer synchronizer, AwaitedAcks acks) {
+    this.replica = replica;
+    this.durability = durability;
+    this.synchronizer = synchronizer;
+    this.acks = acks;
+  }
+
+  /** Returns the replica under which this node writes. */
+  public Replica self() {
+    return replica.self();
+  }
+
+  /**
+   * Prepares changes of different keys. The same input must {@link #store} them.
+   *
+   * @throws OverlayException if they are {@code limited}, and the store has no room for them
+   */
+  public void stage(Now now, Collection<Item> items, boolean limited) {
+    Map<OverlayKey, Value.Dictionary> values = new HashMap<>();
+    for (Item item : items) {
+      if (item.value() != null) {
+        values.put(item.key(), item.value());
+      }
+    }
+    if (limited) {
+      replica.limits().check(values, replica.staged());
+    }
+    stages += deltas.addAll(replica.stageStamped(now, items, !limited)) ? 1 : 0;
+    items.forEach(item -> announceLife(now, item));
+  }
+
+  /** Sets the remaining life of a value, unless that is already known without wall clocks. */
+  public void announceLife(Now now, Item item) {
+    if (item.lifeMillis() > 0) {
+      replica
+          .expiry()
+          .handleLives(
+              now, List.of(new RemainingLife(item.key(), item.stamp(), item.lifeMillis())));
+    }
+  }
+
+  /**
+   * Stores the prepared changes as one entry. While the journal fails, they take effect at once,
+   * like those of other nodes, so a caller that promises durability must ask for its refusal first.
+   *
+   * @param quiet whether a value that only gets another timestamp causes no event
+   */
+  public void store(Now now, boolean quiet, Durability.Callback then) {
+    int count = stages;
+    StateJournal.Changes entry = new StateJournal.Changes(deltas);
+    deltas.clear();
+    stages = 0;
+    Durability.Callback commit =
+        new Durability.Callback() {
+          @Override
+          public void stored(Now at) {
+            int changes = 0;
+            for (int i = 0; i < count; i++) {
+              changes += replica.commit(at, quiet);
+            }
+            synchronizer.handleWritten(at, changes);
+            then.stored(at);
+          }
+
+          @Override
+          public void refused(Now at, String why) {
+            replica.unstage();
+            acks.handleUnstaged();
+            then.refused(at, why);
+          }
+        };
+    if (count == 0) {
+      durability.afterAll(now, then);
+    } else if (durability.isFailing()) {
+      durability.store(entry);
+      commit.stored(now);
+    } else {
+      durability.enqueue(now, entry, commit);
+    }
+  }
+
+  /** Waits until enough nodes have the writes of this node, and these changes of others. */
+  public void awaitAck(Now now, Ack ack, Duration timeout, List<Dot> others, AckCallback outcome) {
+    List<Dot> changes = replica.lastOwnChanges();
+    changes.addAll(others);
+    acks.add(now, ack, timeout, changes, outcome);
+  }
+
+  /** Returns a write with its remaining life; a removal if that is over. */
+  public Item toItem(Now now, Write<OverlayKey, Value.Dictionary> write) {
+    return toItem(now, write, write.stamp());
+  }
+
+  /** The same for a write that turns out to have been made at another time. */
+  public Item toItem(Now now, Write<OverlayKey, Value.Dictionary> write, long stamp) {
+    long ttlMillis = ttlMillis(write);
+    if (ttlMillis == 0) {
+      return new Item(write.key(), stamp, write.value(), 0, null);
+    }
+    List<RemainingLife> known = replica.expiry().lives(now, List.of(write));
+    long ageMillis =
+        now.epochMillis() + replica.time().offsetMillis(now) - HybridClock.millisOf(stamp);
+    long lifeMillis =
+        Math.min(ttlMillis, known.isEmpty() ? ttlMillis - ageMillis : known.get(0).millis());
+    return lifeMillis > 0
+        ? new Item(write.key(), stamp, write.value(), lifeMillis, null)
+        : Item.removal(write.key(), stamp);
+  }
+
+  /** Returns whether a write expires, and only wall clocks tell when. */
+  public boolean isLifeEstimated(Now now, Write<OverlayKey, Value.Dictionary> write) {
+    return ttlMillis(write) > 0 && replica.expiry().lives(now, List.of(write)).isEmpty();
+  }
+
+  private static long ttlMillis(Write<OverlayKey, Value.Dictionary> write) {
+    return SharedKey.isShared(write.key()) ? SharedEntry.ttlMillis(write.value()) : 0;
+  }
+
+  /** Returns the time with which this node stamps its own writes. */
+  public long clockMillis(Now now) {
+    return Math.max(0, replica.time().millisForWrites(now));
+  }
+
+  /** An ordinary node has told its time. */
+  public void handleClock(Now now, String node, long clockMillis) {
+    replica.handleClock(now, node, false, clockMillis);
+  }
+}

@@ -1,0 +1,239 @@
+package dev.starling.core.restricted;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Problem;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.FeedMessage;
+import dev.starling.core.message.FeedMessage.Item;
+import dev.starling.core.overlay.store.GapNotes;
+import dev.starling.core.port.StateJournal;
+import dev.starling.core.problem.Plural;
+import dev.starling.core.problem.Problems;
+import dev.starling.crdt.CausalStore;
+import dev.starling.crdt.Dot;
+import dev.starling.crdt.Replica;
+import dev.starling.crdt.VersionVector;
+import dev.starling.crdt.Write;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the store of a replica into that of a restricted leaf, and back. */
+public final class Conversion {
+  private static final Problems.Cause LOST =
+      new Problems.Cause(Problem.Kind.STATE, "removals-lost");
+
+  /** The names are stored. */
+  private enum Phase {
+    /** The store is still a whole replica. No base has said which of its own changes it lacks. */
+    WHOLE,
+    /** The leaf compares, and a missing key whose value it had seen is its own removal. */
+    REMOVALS,
+    /** The leaf compares, and has no such removals. */
+    COMPARING,
+    DONE
+  }
+
+  private final FeedParts parts;
+  private final LeafStore store;
+  private final Map<String, String> nodesByHash = new HashMap<>();
+
+  Conversion(FeedParts parts, LeafStore store) {
+    this.parts = parts;
+    this.store = store;
+  }
+
+  /** Returns whether a store is that of a restricted leaf, and so must not be replicated. */
+  public static boolean isRestricted(CausalStore<OverlayKey, Value.Dictionary> store) {
+    return store.get(Notes.FORMAT.key()) != null;
+  }
+
+  /** Returns whether the log of a store cannot continue with the result of {@link #atStart}. */
+  public static boolean needsSnapshot(
+      CausalStore<OverlayKey, Value.Dictionary> kept,
+      CausalStore<OverlayKey, Value.Dictionary> started) {
+    return kept.digest() != started.digest();
+  }
+
+  /** Returns the store with which a process begins. */
+  public static CausalStore<OverlayKey, Value.Dictionary> atStart(
+      StateJournal.Image kept, Replica self, boolean restricted, Problems problems) {
+    var store = kept.store();
+    if (!isRestricted(store)) {
+      if (!restricted) {
+        return store;
+      }
+      Item note = note(store.vector().isEmpty() ? Phase.DONE : Phase.WHOLE, self.incarnation());
+      return store.apply(store.put(self, 0, note.key(), Objects.requireNonNull(note.value())));
+    }
+    // A move tells old from new by the incarnation, so copies must count as old.
+    Replica earlier =
+        Replica.of(
+            self.node(),
+            (kept.home().awaySince() == 0 ? self.incarnation() : kept.home().awaySince()) - 1);
+    if (!restricted) {
+      return phase(store) == Phase.WHOLE
+          ? withoutNotes(store, self)
+          : toReplica(store, earlier, problems);
+    } else if (phase(store) != Phase.DONE || kept.home().awaySince() != 0) {
+      return store;
+    }
+    return (store.vector().byNode().size() > 1 ? copy(store, earlier, key -> true) : store)
+        .withRetired(self.node(), earlier.incarnation());
+  }
+
+  private static CausalStore<OverlayKey, Value.Dictionary> withoutNotes(
+      CausalStore<OverlayKey, Value.Dictionary> store, Replica self) {
+    var result = store;
+    for (var write : store.range(0, Integer.MAX_VALUE)) {
+      var removal = Notes.isOfLeaf(write.key()) ? result.remove(self, 0, write.key()) : null;
+      result = removal == null ? result : result.apply(removal);
+    }
+    return result;
+  }
+
+  private static CausalStore<OverlayKey, Value.Dictionary> toReplica(
+      CausalStore<OverlayKey, Value.Dictionary> store, Replica writer, Problems problems) {
+    List<OverlayKey> keys = Unconfirmed.allIn(store).stream().map(Unconfirmed::key).toList();
+    List<OverlayKey> removed = keys.stream().filter(key -> store.get(key) == null).toList();
+    if (!removed.isEmpty()) {
+      problems.report(
+          writer.incarnation() / 1_000,
+          LOST,
+          "shared data",
+          "this node is no longer a restricted leaf, and no base had confirmed %s, such as that of %s; repeat them"
+              .formatted(Plural.of(removed.size(), "removal"), Scope.describe(removed.get(0))));
+    }
+    return copy(store, writer, Set.copyOf(keys)::contains);
+  }
+
+  /**
+   * Returns a store in which one replica has written some values, and nothing else has happened.
+   */
+  private static CausalStore<OverlayKey, Value.Dictionary> copy(
+      CausalStore<OverlayKey, Value.Dictionary> store,
+      Replica writer,
+      Predicate<OverlayKey> wanted) {
+    List<Write<OverlayKey, Value.Dictionary>> writes = new ArrayList<>();
+    store.forEach(
+        write -> {
+          if (wanted.test(write.key())) {
+            writes.add(
+                new Write<>(
+                    new Dot(writer, writes.size() + 1L),
+                    write.stamp(),
+                    write.key(),
+                    write.value()));
+          }
+        });
+    var copy =
+        new CausalStore.SnapshotBuilder<OverlayKey, Value.Dictionary>(
+            VersionVector.EMPTY.with(writer, writes.size()));
+    writes.forEach(copy::add);
+    return copy.toStore();
+  }
+
+  private static Item note(Phase phase, long firstIncarnation) {
+    return Notes.item(
+        Notes.FORMAT.key(), 0, List.of(Value.of(phase.name()), Value.of(firstIncarnation)));
+  }
+
+  private static Phase phase(CausalStore<OverlayKey, Value.Dictionary> store) {
+    return Phase.valueOf(Notes.text(Notes.fields(store.get(Notes.FORMAT.key())), 0));
+  }
+
+  private long firstIncarnation() {
+    return Notes.number(Notes.fields(parts.store().get(Notes.FORMAT.key())), 1);
+  }
+
+  private void enter(Phase next) {
+    store.change(note(next, firstIncarnation()));
+  }
+
+  /** Returns whether nothing may be erased yet, since it may be an unsent write. */
+  boolean isWhole() {
+    return phase(parts.store()) == Phase.WHOLE;
+  }
+
+  /** Returns {@link FeedMessage.Open#past}. */
+  @Nullable VersionVector past() {
+    if (phase(parts.store()) == Phase.DONE) {
+      return null;
+    }
+    VersionVector past = VersionVector.EMPTY;
+    VersionVector vector = parts.store().vector();
+    for (String node : vector.byNode().keySet()) {
+      nodesByHash.put(EntryHash.ofNode(node), node);
+      Replica last = Replica.of(node, vector.latestIncarnation(node).orElseThrow());
+      if (parts.members().isMember(node)
+          && vector.get(last) != VersionVector.ALL
+          && past.size() < FeedMessage.MAX_MARKS) {
+        past = past.with(last, vector.get(last));
+      }
+    }
+    return past;
+  }
+
+  /** Makes unconfirmed writes of the replica's own values that the base lacks. */
+  void adopt(VersionVector atBase) {
+    long first = firstIncarnation();
+    Predicate<Dot> unsent =
+        dot ->
+            dot.replica().node().equals(parts.self())
+                && dot.replica().incarnation() < first
+                && !atBase.contains(dot);
+    parts
+        .store()
+        .forEach(
+            write -> {
+              if (unsent.test(write.dot()) && !GapNotes.isNote(write.key())) {
+                store.send(write.key(), write.stamp());
+              }
+            });
+    boolean any =
+        parts.store().vector().toMap().entrySet().stream()
+            .anyMatch(last -> unsent.test(new Dot(last.getKey(), last.getValue())));
+    enter(any ? Phase.REMOVALS : Phase.COMPARING);
+  }
+
+  /**
+   * Returns whether the replica had seen a value of the base. If it lacks the key, it has removed
+   * it.
+   */
+  boolean hadSeen(Item item) {
+    Dot origin = item.origin();
+    if (origin == null || phase(parts.store()) != Phase.REMOVALS) {
+      return false;
+    }
+    String node = nodesByHash.get(origin.replica().node());
+    return node != null
+        && parts
+            .store()
+            .vector()
+            .contains(new Dot(Replica.of(node, origin.replica().incarnation()), origin.counter()));
+  }
+
+  /** Under other grants, a key may be missing only because the earlier ones have erased it. */
+  void handleGrantsChanged() {
+    if (phase(parts.store()) == Phase.REMOVALS) {
+      enter(Phase.COMPARING);
+    }
+  }
+
+  /** Writes the note again, because a move drops all that earlier processes have written. */
+  void renew() {
+    enter(phase(parts.store()));
+  }
+
+  void finish() {
+    if (phase(parts.store()) != Phase.DONE) {
+      nodesByHash.clear();
+      enter(Phase.DONE);
+    }
+  }
+}

@@ -1,0 +1,264 @@
+package dev.starling.core.restricted;
+
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Problem;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.FeedMessage;
+import dev.starling.core.message.FeedMessage.Item;
+import dev.starling.core.message.FeedMessage.Mark;
+import dev.starling.core.message.FeedMessage.Standing;
+import dev.starling.core.message.LongList;
+import dev.starling.core.port.ConnectedPeer;
+import dev.starling.core.port.Now;
+import dev.starling.core.problem.Plural;
+import dev.starling.core.problem.Problems;
+import dev.starling.crdt.Dot;
+import dev.starling.crdt.HybridClock;
+import dev.starling.crdt.Write;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The leaf's end of one feed, downward: compares its entries with the base's, and takes values. */
+final class Download {
+  private static final Problems.Cause LOST = new Problems.Cause(Problem.Kind.STATE, "history-lost");
+
+  private final FeedParts parts;
+  private final LeafStore store;
+  private final Conversion conversion;
+  private final BaseClock clock;
+  private final ConnectedPeer base;
+  private final Scope scope;
+  private final long[] digests;
+
+  /** The keys that are yet to be compared, ascending. */
+  private final Deque<OverlayKey> keys = new ArrayDeque<>();
+
+  /** The entries of the present page about which the base has said nothing yet. */
+  private final Map<OverlayKey, Listed> page = new LinkedHashMap<>();
+
+  private Standing standing = Standing.BEHIND;
+  private boolean comparing = true;
+  private @Nullable String lackOfMemory;
+  private int resent;
+  private int setAside;
+
+  private record Listed(Dot dot, long hash) {}
+
+  Download(
+      Now now,
+      FeedParts parts,
+      LeafStore store,
+      Conversion conversion,
+      BaseClock clock,
+      ConnectedPeer base,
+      Scope scope) {
+    this.parts = parts;
+    this.store = store;
+    this.conversion = conversion;
+    this.clock = clock;
+    this.base = base;
+    this.scope = scope;
+    List<Write<OverlayKey, Value.Dictionary>> readable = new ArrayList<>();
+    parts.store().forEach(readable::add);
+    readable.removeIf(write -> !scope.mayRead(write.key()));
+    this.digests =
+        new long[Math.min(FeedMessage.MAX_BUCKETS, 1 + (int) Math.sqrt(readable.size()))];
+    for (var write : readable) {
+      digests[EntryHash.bucket(write.key(), digests.length)] += hash(now, write);
+    }
+    readable.stream().map(Write::key).sorted().forEach(keys::add);
+  }
+
+  /** After a restart, the base must tell the remaining life of an entry again. */
+  private long hash(Now now, Write<OverlayKey, Value.Dictionary> write) {
+    return EntryHash.of(write) + (parts.writes().isLifeEstimated(now, write) ? 1 : 0);
+  }
+
+  LongList digests() {
+    return LongList.wrap(digests);
+  }
+
+  Standing standing() {
+    return standing;
+  }
+
+  boolean isComparing() {
+    return comparing;
+  }
+
+  /** Returns why values were dropped; null if none were. */
+  @Nullable String lackOfMemory() {
+    return lackOfMemory;
+  }
+
+  void handleOpened(Now now, FeedMessage.Opened opened) {
+    standing = opened.standing();
+    Set<Long> differing = new HashSet<>();
+    opened.differing().forEach(differing::add);
+    keys.removeIf(key -> !differing.contains((long) EntryHash.bucket(key, digests.length)));
+    if (differing.isEmpty()) {
+      finish(now, opened.round());
+      store.flush(now);
+    } else {
+      sendPage(now);
+    }
+  }
+
+  private void sendPage(Now now) {
+    page.clear();
+    List<Long> hashes = new ArrayList<>();
+    OverlayKey last = null;
+    while (!keys.isEmpty() && hashes.size() < FeedMessage.MAX_HASHES) {
+      last = keys.remove();
+      var write = parts.store().write(last);
+      if (write != null) {
+        long hash = hash(now, write);
+        hashes.add(hash);
+        if (store.unconfirmed(last) == null) {
+          page.put(last, new Listed(write.dot(), hash));
+        }
+      }
+    }
+    parts
+        .links()
+        .send(
+            base.node(),
+            new FeedMessage.Page(keys.isEmpty() ? null : last, LongList.copyOf(hashes)));
+  }
+
+  void handleValues(Now now, FeedMessage.Values values) {
+    Map<OverlayKey, Item> taken = new LinkedHashMap<>();
+    Set<OverlayKey> aside = new LinkedHashSet<>();
+    for (Item item : withRemovals(values)) {
+      if (scope.mayRead(item.key())
+          && store.unconfirmed(item.key()) == null
+          && takes(now, item, aside)) {
+        taken.put(item.key(), prolonged(item));
+      }
+    }
+    store.setAside(aside);
+    setAside += aside.size();
+    try {
+      parts.writes().stage(now, taken.values(), true);
+    } catch (OverlayException full) {
+      lackOfMemory = full.getMessage();
+      taken
+          .values()
+          .removeIf(
+              item ->
+                  Scope.bytes(item.key(), item.value())
+                      > Scope.bytes(item.key(), parts.store().get(item.key())));
+      parts.writes().stage(now, taken.values(), false);
+    }
+    if (!taken.isEmpty()) {
+      mark(now, values.round());
+    }
+    if (standing == Standing.GONE && resent + setAside > 0) {
+      parts
+          .problems()
+          .occurred(
+              now,
+              LOST,
+              "shared data",
+              1,
+              ("%s lacks data that this leaf had, as after the loss or restore of a disk; this leaf sends %s again, and has set aside %s, which \"starling recover\" shows")
+                  .formatted(
+                      base.node(), Plural.of(resent, "value"), Plural.of(setAside, "other")));
+    }
+    if (values.lacked() != null && keys.isEmpty()) {
+      finish(now, values.round());
+    } else if (values.lacked() != null) {
+      sendPage(now);
+    }
+    store.flush(now);
+  }
+
+  /** Adds the keys that the base lacks, as removals that are older than any value. */
+  private List<Item> withRemovals(FeedMessage.Values values) {
+    List<Item> items = new ArrayList<>(values.items());
+    items.forEach(item -> page.remove(item.key()));
+    if (values.lacked() != null) {
+      Set<Long> lacked = new HashSet<>();
+      values.lacked().forEach(lacked::add);
+      page.forEach(
+          (key, listed) -> {
+            var own = parts.store().write(key);
+            if (own != null && own.dot().equals(listed.dot()) && lacked.contains(listed.hash())) {
+              items.add(Item.removal(key, -1));
+            }
+          });
+    }
+    return items;
+  }
+
+  /**
+   * Returns whether an item replaces what this leaf has. If not, the leaf may send that instead.
+   */
+  private boolean takes(Now now, Item item, Set<OverlayKey> aside) {
+    var own = parts.store().write(item.key());
+    if (item.isIn(parts.store())) {
+      parts.writes().announceLife(now, prolonged(item));
+      return false;
+    } else if (own == null && conversion.hadSeen(item)) {
+      store.send(item.key(), item.stamp());
+      return false;
+    } else if (own == null) {
+      // The history that this base lacks may have removed an older value.
+      return standing != Standing.BEHIND
+          || HybridClock.millisOf(item.stamp())
+              > store.fedMillis(mark -> !mark.isOfSameProcess(markOf(0)));
+    } else if (standing == Standing.COVERS || item.stamp() >= own.stamp()) {
+      return true;
+    } else if (standing == Standing.BEHIND) {
+      return false;
+    } else if (scope.mayWrite(item.key())) {
+      store.send(item.key(), own.stamp());
+      resent++;
+      return false;
+    }
+    aside.add(item.key());
+    return true;
+  }
+
+  /** A renewal may wait for its turn at the base, and must not come too late. */
+  private Item prolonged(Item item) {
+    long lagMillis =
+        Objects.requireNonNull(parts.peers().leafPace(base.node())).syncInterval().toMillis()
+            + 1_000;
+    return item.lifeMillis() == 0
+        ? item
+        : new Item(item.key(), item.stamp(), item.value(), item.lifeMillis() + lagMillis, null);
+  }
+
+  private void finish(Now now, long round) {
+    comparing = false;
+    page.clear();
+    if (standing != Standing.BEHIND) {
+      boolean needsMark = standing == Standing.GONE || store.marks().isEmpty();
+      standing = Standing.COVERS;
+      conversion.finish();
+      if (needsMark) {
+        mark(now, round);
+      }
+    }
+  }
+
+  /** The store has come to depend on a round of the base. */
+  void mark(Now now, long round) {
+    store.mark(now, markOf(round), standing == Standing.COVERS, clock.millis(now));
+  }
+
+  private Mark markOf(long round) {
+    return new Mark(base.node(), base.creation(), round);
+  }
+}

@@ -1,0 +1,182 @@
+package dev.starling.core.restricted;
+
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayLimits;
+import dev.starling.core.api.Problem;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.FeedMessage.Item;
+import dev.starling.core.overlay.TacticalOverlay;
+import dev.starling.core.overlay.WriteCallback;
+import dev.starling.core.port.Now;
+import dev.starling.core.problem.Plural;
+import dev.starling.core.problem.Problems;
+import dev.starling.core.time.SwarmTime;
+import dev.starling.crdt.HybridClock;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Accepts the writes of a restricted leaf's program under its grants, and gives them their time.
+ */
+final class LeafWrites {
+  private static final Problems.Cause FORBIDDEN =
+      new Problems.Cause(Problem.Kind.RIGHTS, "write-forbidden");
+
+  private final FeedParts parts;
+  private final LeafStore store;
+  private final BaseClock clock;
+  private final AckWaits acks;
+
+  LeafWrites(FeedParts parts, LeafStore store, BaseClock clock, AckWaits acks) {
+    this.parts = parts;
+    this.store = store;
+    this.clock = clock;
+    this.acks = acks;
+  }
+
+  /** See {@link Upstream#write}. */
+  boolean write(
+      Now now,
+      Scope scope,
+      Map<OverlayKey, ? extends Value.@Nullable Dictionary> values,
+      WriteCallback outcome) {
+    List<Unconfirmed> made = new ArrayList<>();
+    List<Item> items = new ArrayList<>();
+    boolean limited = false;
+    for (OverlayKey key : values.keySet()) {
+      Value.Dictionary value = values.get(key);
+      if (!scope.mayWrite(key) || !ProxyWriter.isWellFormed(new Item(key, 0, value, 0, null))) {
+        throw new OverlayException(
+            OverlayException.Reason.NOT_ALLOWED,
+            "this restricted leaf may not write "
+                + Scope.describe(key)
+                + ": no \"write:\" in the rights of its base grants that");
+      }
+      var old = parts.store().write(key);
+      if (value != null || old != null) {
+        Unconfirmed write =
+            store.numbered(timed(now, key, value == null, old == null ? 0 : old.stamp()));
+        made.add(write);
+        items.add(new Item(key, write.stamp(), value, 0, null));
+        items.add(write.toNote());
+        limited |= value != null && (old == null || value.heapBytes() > old.value().heapBytes());
+      }
+    }
+    String refusal = parts.durability().refusal(now);
+    if (refusal != null) {
+      throw TacticalOverlay.notKept(refusal);
+    }
+    parts.writes().stage(now, items, limited);
+    made.forEach(store::index);
+    acks.handleWritten(
+        values.keySet().stream().map(store::unconfirmed).filter(Objects::nonNull).toList());
+    store.flush(now, false, outcome);
+    return !made.isEmpty();
+  }
+
+  private Unconfirmed timed(Now now, OverlayKey key, boolean removes, long oldStamp) {
+    Unconfirmed before = store.unconfirmed(key);
+    if (removes) {
+      return before != null
+          ? before
+          : new Unconfirmed(key, 0, 0, oldStamp, Unconfirmed.NONE, Unconfirmed.NONE, null);
+    }
+    long floor = before == null ? oldStamp : before.isDated() ? before.stamp() : before.floor();
+    // Expiry tells two values of a key apart by their timestamps.
+    long stamp =
+        HybridClock.stamp(Math.max(0, now.epochMillis()), (int) (store.lastNumber() & 0xffff));
+    Unconfirmed write =
+        new Unconfirmed(key, 0, 0, stamp, floor, Unconfirmed.NONE, now.elapsedNanos());
+    return clock.isKnown() ? write.dated(clock.millis(now)) : write;
+  }
+
+  /** Converts the times of the writes that were made without a base's time. */
+  void date(Now now) {
+    long baseMillis = clock.millis(now);
+    long offsetMillis = baseMillis - now.epochMillis() + parts.overlay().time().ownStepMillis(now);
+    boolean keptTime = SwarmTime.agree(offsetMillis, store.offsetMillis());
+    long fedMillis = store.fedMillis(mark -> true);
+    for (Unconfirmed write : store.allUnconfirmed()) {
+      if (write.isDated()) {
+        continue;
+      }
+      long millis = HybridClock.millisOf(write.stamp()) + offsetMillis;
+      if (write.madeNanos() != null) {
+        millis = clock.millisAt(write.madeNanos());
+      } else if (!keptTime
+          || !SwarmTime.isDate(millis)
+          || (millis < fedMillis && !SwarmTime.agree(millis, fedMillis))) {
+        millis = baseMillis;
+      }
+      Unconfirmed dated = write.dated(Math.min(millis, baseMillis));
+      store.put(dated);
+      var value = parts.store().write(write.key());
+      if (value != null) {
+        store.change(parts.writes().toItem(now, value, dated.stamp()));
+      }
+    }
+    store.flush(now);
+  }
+
+  /** Returns the grants that the store was last limited to; null if there are none. */
+  @Nullable List<String> storedGrants() {
+    Value.Dictionary note = parts.store().get(Notes.GRANTS.key());
+    List<Value> words = Notes.fields(note);
+    return note == null
+        ? null
+        : IntStream.range(0, words.size()).mapToObj(i -> Notes.text(words, i)).toList();
+  }
+
+  /**
+   * Stores grants, sets aside the writes that they forbid, and erases what they do not let it read.
+   */
+  void limitTo(Now now, Scope scope) {
+    Set<OverlayKey> erased = new LinkedHashSet<>();
+    for (Unconfirmed write : store.allUnconfirmed()) {
+      if (!scope.mayWrite(write.key())) {
+        erased.add(write.key());
+        store.remove(write);
+        acks.fail(write.key(), "the grants of this leaf no longer allow the write");
+      }
+    }
+    if (!erased.isEmpty()) {
+      store.setAside(erased);
+      parts
+          .problems()
+          .occurred(
+              now,
+              FORBIDDEN,
+              "shared data",
+              1,
+              ("the rights of its base forbid %s of this leaf, such as that of %s. The values are set aside; correct the grants,"
+                      + " then \"starling recover --restore\" writes them again. Removals must be repeated")
+                  .formatted(
+                      Plural.of(erased.size(), "unconfirmed write"),
+                      Scope.describe(erased.iterator().next())));
+    }
+    parts
+        .store()
+        .forEachKey(
+            key -> {
+              if (!scope.mayRead(key) && !Notes.isOfLeaf(key)) {
+                erased.add(key);
+              }
+            });
+    erased.forEach(key -> store.change(Item.removal(key, 0)));
+    Item note =
+        Notes.item(Notes.GRANTS.key(), 0, scope.grants.words().stream().map(Value::of).toList());
+    store.change(
+        Scope.weight(note) <= OverlayLimits.DEFAULT.maxValueBytes()
+            ? note
+            : Item.removal(note.key(), 0));
+    store.flush(now);
+    parts.durability().storeEverything(); // The log has earlier values, also of removed keys.
+  }
+}

@@ -1,0 +1,121 @@
+package dev.starling.core.restricted;
+
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Problem;
+import dev.starling.core.api.SharedEntry;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.message.FeedMessage;
+import dev.starling.core.message.FeedMessage.Item;
+import dev.starling.core.message.FeedMessage.Standing;
+import dev.starling.core.message.MessageCheck;
+import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
+import dev.starling.crdt.HybridClock;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Decides on the writes of restricted leaves, and stages them as writes of this base. */
+record ProxyWriter(FeedParts parts) {
+  private static final Problems.Cause FORBIDDEN =
+      new Problems.Cause(Problem.Kind.RIGHTS, "write-forbidden");
+
+  /** Returns the numbers of the writes that must wait, and the room that each needs. */
+  Map<Long, Long> stage(Now now, ServedFeed feed, FeedMessage.Writes batch) {
+    try {
+      return stage(now, feed, batch, feed.roomBytes());
+    } catch (OverlayException full) {
+      feed.handleStoreFull(now);
+      return stage(now, feed, batch, 0);
+    }
+  }
+
+  private Map<Long, Long> stage(
+      Now now, ServedFeed feed, FeedMessage.Writes batch, long roomBytes) {
+    long present = HybridClock.stamp(parts.writes().clockMillis(now), 0);
+    AppliedNumbers applied = new AppliedNumbers(feed.appliedKey, parts.store());
+    Map<OverlayKey, Item> changes = new LinkedHashMap<>();
+    Map<Long, Long> delayed = new TreeMap<>();
+    long grownBytes = 0;
+    for (int i = 0; i < batch.items().size(); i++) {
+      Item item = batch.items().get(i);
+      long number = batch.numbers().get(i);
+      if (!isAllowed(now, feed, item) || changes.containsKey(item.key())) {
+        delayed.put(number, MessageCheck.MAX_COUNT);
+        continue;
+      } else if (applied.contains(batch.series(), number)) {
+        parts.store().writes(feed.appliedKey).forEach(note -> feed.relyOn(note.dot()));
+        continue;
+      }
+      var old = parts.store().write(item.key());
+      if (item.value() == null && feed.standing == Standing.BEHIND) {
+        delayed.put(number, 0L); // The value that it removes may be yet to arrive.
+      }
+      long growth =
+          Scope.bytes(item.key(), item.value())
+              - Scope.bytes(item.key(), old == null ? null : old.value());
+      if (old != null
+          && (item.value() == null ? item.stamp() < old.stamp() : item.stamp() <= old.stamp())) {
+        continue;
+      } else if (growth > 0 && growth > roomBytes - Math.max(0, grownBytes)) {
+        delayed.put(number, growth);
+      } else {
+        grownBytes += growth;
+        changes.put(
+            item.key(),
+            plausible(item, old == null ? present : Math.max(present, old.stamp() + 1)));
+      }
+    }
+    changes.put(feed.appliedKey, applied.with(batch, delayed.keySet(), present));
+    parts.writes().stage(now, changes.values(), roomBytes > 0);
+    return delayed;
+  }
+
+  private static Item plausible(Item item, long latestStamp) {
+    long ttlMillis =
+        item.value() != null && SharedKey.isShared(item.key())
+            ? SharedEntry.ttlMillis(item.value())
+            : 0;
+    return new Item(
+        item.key(),
+        Math.min(item.stamp(), latestStamp),
+        item.value(),
+        Math.min(item.lifeMillis(), ttlMillis),
+        null);
+  }
+
+  /**
+   * The leaf has read its grants before it has opened the feed, so only a faulty one fails here.
+   */
+  private boolean isAllowed(Now now, ServedFeed feed, Item item) {
+    if (feed.scope.mayWrite(item.key()) && isWellFormed(item)) {
+      return true;
+    }
+    parts
+        .problems()
+        .occurred(
+            now,
+            FORBIDDEN,
+            feed.node,
+            1,
+            "its write of "
+                + Scope.describe(item.key())
+                + " is refused, because it is malformed or no grant allows it; check that leaf");
+    return false;
+  }
+
+  /** Returns whether the API for collections could have made a write, and so can read it. */
+  static boolean isWellFormed(Item item) {
+    SharedKey shared = SharedKey.of(item.key());
+    if (shared == null || item.value() == null) {
+      return true;
+    }
+    try {
+      SharedKey.checkName(shared.collection());
+      return shared.toOverlayKey().equals(item.key()) && SharedEntry.of(item.value()) != null;
+    } catch (OverlayException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,120 @@
+package dev.starling.core.restricted;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
+import dev.starling.core.api.OverlayLimits;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.SharedKind;
+import dev.starling.core.api.Value;
+import dev.starling.core.grant.Grants;
+import dev.starling.core.message.FeedMessage.Item;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** The keys of the store that some grants cover. Immutable. */
+final class Scope {
+  /** Counts for each entry, so that a quota bounds their number, too. */
+  private static final int ENTRY_BYTES = 64;
+
+  final Grants grants;
+
+  /** Each readable key begins with exactly one of these. Ascending. */
+  final List<OverlayKey> prefixes = new ArrayList<>();
+
+  private final List<Grants.Keys> patterns;
+
+  Scope(Grants grants) {
+    this.grants = grants;
+    this.patterns = grants.keys();
+    for (OverlayKey prefix : patterns.stream().map(Scope::prefix).sorted().toList()) {
+      if (prefixes.isEmpty() || !startsWith(prefix, prefixes.get(prefixes.size() - 1))) {
+        prefixes.add(prefix);
+      }
+    }
+  }
+
+  private static OverlayKey prefix(Grants.Keys keys) {
+    return switch (keys.kind()) {
+      case ENTITIES -> new OverlayKey(OverlayKind.ENTITY, keys.key().prefix());
+      case WAYPOINTS -> new OverlayKey(OverlayKind.WAYPOINT, keys.key().prefix());
+      case MAPS -> prefix(SharedKind.MAP, keys);
+      case SETS -> prefix(SharedKind.SET, keys);
+    };
+  }
+
+  private static OverlayKey prefix(SharedKind kind, Grants.Keys keys) {
+    String start = SharedKey.prefix(kind, keys.collection().prefix());
+    return new OverlayKey(
+        OverlayKind.ANNOTATION,
+        keys.collection().isLiteral()
+            ? start + keys.key().prefix()
+            : start.substring(0, start.length() - 1));
+  }
+
+  static boolean startsWith(OverlayKey key, OverlayKey prefix) {
+    return key.kind() == prefix.kind() && key.id().startsWith(prefix.id());
+  }
+
+  boolean mayRead(OverlayKey key) {
+    return covers(key, false);
+  }
+
+  boolean mayWrite(OverlayKey key) {
+    return covers(key, true);
+  }
+
+  private boolean covers(OverlayKey key, boolean toWrite) {
+    SharedKey shared = SharedKey.of(key);
+    Grants.Kind kind = kindOf(key, shared);
+    for (Grants.Keys keys : patterns) {
+      if (keys.kind() == kind
+          && (keys.writable() || !toWrite)
+          && (shared == null
+              ? keys.key().matches(key.id())
+              : keys.collection().matches(shared.collection())
+                  && keys.key().matches(shared.key()))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static Grants.@Nullable Kind kindOf(OverlayKey key, @Nullable SharedKey shared) {
+    if (shared != null) {
+      return switch (shared.kind()) {
+        case MAP -> Grants.Kind.MAPS;
+        case SET -> Grants.Kind.SETS;
+        case COUNTER -> null;
+      };
+    }
+    return switch (key.kind()) {
+      case ENTITY -> Grants.Kind.ENTITIES;
+      case WAYPOINT -> Grants.Kind.WAYPOINTS;
+      case ANNOTATION -> null;
+    };
+  }
+
+  /** Names a key as a grant would. */
+  static String describe(OverlayKey key) {
+    SharedKey shared = SharedKey.of(key);
+    Grants.Kind kind = kindOf(key, shared);
+    if (kind == null) {
+      return shared == null ? "an annotation" : "the counter " + shared.collection();
+    }
+    return kind.name().toLowerCase(Locale.ROOT)
+        + "/"
+        + (shared == null ? key.id() : shared.collection() + "/" + shared.key());
+  }
+
+  /** Returns what an entry takes of a quota. */
+  static long bytes(OverlayKey key, Value.@Nullable Dictionary value) {
+    return value == null ? 0 : ENTRY_BYTES + key.id().length() + OverlayLimits.size(value);
+  }
+
+  /** Returns about what an item takes of a message, also if it is a removal. */
+  static long weight(Item item) {
+    return Math.max(bytes(item.key(), item.value()), ENTRY_BYTES + (long) item.key().id().length());
+  }
+}

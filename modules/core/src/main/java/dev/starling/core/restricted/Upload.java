@@ -1,0 +1,164 @@
+package dev.starling.core.restricted;
+
+import dev.starling.core.message.FeedMessage;
+import dev.starling.core.message.FeedMessage.Item;
+import dev.starling.core.message.FeedMessage.Standing;
+import dev.starling.core.message.LongList;
+import dev.starling.core.overlay.Durability;
+import dev.starling.core.port.Now;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leaf's end of one feed, upward: sends the unconfirmed writes in order, one batch at a time.
+ */
+final class Upload {
+  /** With its note, a batch of small values becomes one delta at the base. */
+  private static final int BATCH_BYTES = 12_000;
+
+  private final FeedParts parts;
+  private final LeafStore store;
+  private final AckWaits acks;
+  private final Consumer<FeedMessage> base;
+  private final boolean isBehind;
+  private final List<Unconfirmed> sent = new ArrayList<>();
+  private long sentNanos;
+
+  /** The room that the base has last told; null once delayed writes have been tried against it. */
+  private @Nullable Long roomBytes;
+
+  /** The highest number that a delayed write has got. */
+  private long retried;
+
+  /**
+   * Begins with the answer of a base.
+   *
+   * @param base sends a message, unless the feed has ended
+   */
+  Upload(
+      FeedParts parts,
+      LeafStore store,
+      AckWaits acks,
+      FeedMessage.Opened opened,
+      Consumer<FeedMessage> base) {
+    this.parts = parts;
+    this.store = store;
+    this.acks = acks;
+    this.base = base;
+    this.isBehind = opened.standing() == Standing.BEHIND;
+    this.roomBytes = opened.roomBytes();
+    acks.handleOpened(opened.standing());
+  }
+
+  boolean awaitsAnswer() {
+    return !sent.isEmpty();
+  }
+
+  /** Returns when the last batch was made, on the clock of {@link Now#elapsedNanos}. */
+  long sentNanos() {
+    return sentNanos;
+  }
+
+  void handleRoom(long bytes) {
+    roomBytes = bytes;
+  }
+
+  void sendNext(Now now) {
+    acks.ask(base);
+    if (awaitsAnswer() || parts.durability().refusal(now) != null) {
+      return;
+    }
+    if (roomBytes != null && store.ready.floorKey(retried) == null) {
+      retryDelayed(now, roomBytes);
+      roomBytes = null;
+    }
+    if (store.ready.isEmpty()) {
+      return;
+    }
+    FeedMessage.Writes batch = nextBatch(now);
+    sentNanos = now.elapsedNanos();
+    // Its numbers and times must be on disk before a base acts on them.
+    parts
+        .durability()
+        .afterAll(
+            now,
+            new Durability.Callback() {
+              @Override
+              public void stored(Now at) {
+                base.accept(batch);
+              }
+
+              @Override
+              public void refused(Now at, String why) {
+                sent.clear();
+              }
+            });
+  }
+
+  private FeedMessage.Writes nextBatch(Now now) {
+    Batch batch = new Batch(BATCH_BYTES);
+    long series = store.ready.firstEntry().getValue().series();
+    for (Unconfirmed write : store.ready.values()) {
+      if (batch.isFull() || write.series() != series) {
+        break;
+      }
+      sent.add(write);
+      batch.add(toItem(now, write));
+    }
+    boolean awaited = !acks.isEmpty() || sent.size() < store.ready.size();
+    return new FeedMessage.Writes(
+        series,
+        LongList.copyOf(sent.stream().map(Unconfirmed::number).toList()),
+        batch.items,
+        awaited);
+  }
+
+  private Item toItem(Now now, Unconfirmed write) {
+    var value = parts.store().write(write.key());
+    return value == null
+        ? Item.removal(write.key(), write.stamp())
+        : parts.writes().toItem(now, value);
+  }
+
+  /** Gives new numbers to as many delayed writes as fit into the room, and into one batch. */
+  private void retryDelayed(Now now, long room) {
+    Batch batch = new Batch(BATCH_BYTES);
+    long leftBytes = room;
+    for (Unconfirmed write : List.copyOf(store.delayed.values())) {
+      boolean removes = parts.store().get(write.key()) == null || write.neededBytes() == 0;
+      if (!batch.isFull() && (removes ? !isBehind : write.neededBytes() <= leftBytes)) {
+        leftBytes -= removes ? 0 : write.neededBytes();
+        batch.add(toItem(now, write));
+        store.put(store.numbered(write));
+        retried = store.lastNumber();
+      }
+    }
+    if (!batch.items.isEmpty()) {
+      store.flush(now);
+    }
+  }
+
+  void handleWritten(Now now, FeedMessage.Written written) {
+    for (Unconfirmed write : sent) {
+      Long neededBytes = written.delayed().get(write.number());
+      boolean isNewest = store.ready.containsKey(write.number());
+      if (neededBytes == null) {
+        acks.handleConfirmed(write.key(), write.number());
+        if (isNewest) {
+          store.remove(write);
+        }
+      } else if (isNewest) {
+        store.put(write.delayed(neededBytes));
+      }
+    }
+    sent.clear();
+    roomBytes = written.roomBytes();
+    if (written.delayed().isEmpty()) {
+      store.flushLater(now);
+    } else {
+      store.flush(now); // After further batches, the base would take them for repeats.
+    }
+  }
+}

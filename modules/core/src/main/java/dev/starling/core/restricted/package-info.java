@@ -1,0 +1,13 @@
+/**
+ * The shared data of restricted leaves: {@code FeedServer} on a base, and {@code FeedClient} on the
+ * leaf. See {@code docs/protocols/restricted-leaves.md}.
+ *
+ * <p><b>Invariant: replication does not know of these leaves.</b> A base writes for them with its
+ * own dots, and the store of such a leaf never leaves it. What either side must remember is a
+ * hidden entry of its store, so it is stored, replicated and lost together with the values that it
+ * describes.
+ */
+@NullMarked
+package dev.starling.core.restricted;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,127 @@
+package dev.starling.testkit;
+
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.Rights;
+import dev.starling.core.api.SharedEntry;
+import dev.starling.journal.JournalException;
+import dev.starling.journal.SetAsideFile;
+import dev.starling.swarm.SharedMap;
+import dev.starling.swarm.SwarmBuilder;
+import dev.starling.swarm.internal.disk.JournalRecords;
+import dev.starling.testkit.world.CoreInput;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Two bases and a restricted truck, all with disks, for tests of its shared data. */
+abstract class RestrictedFleet {
+  static final String A = "base@a";
+  static final String B = "base@b";
+  static final String TRUCK = "truck1@fleet";
+  static final String GRANTS = "to:base@* write:maps/own/* read:maps/limits/*";
+
+  final VirtualSwarm swarm = new VirtualSwarm(1);
+  Rights rights = restricted(GRANTS);
+
+  static Rights restricted(String grants) {
+    return Rights.parse("base@* all\ntruck*@fleet restricted " + grants + "\nunlisted refuse");
+  }
+
+  void start(String node, String hosts, Consumer<SwarmBuilder> more) {
+    if (!swarm.nodes().contains(node)) {
+      swarm.add(node);
+    }
+    swarm.configure(
+        node,
+        it ->
+            more.accept(
+                it.leaf(node.startsWith("truck"))
+                    .rights(rights)
+                    .dataDirectory(Path.of("data"))
+                    .discovery("epmd", Map.of("hosts", hosts))));
+    swarm.start(node);
+  }
+
+  /** Starts nodes that know all bases among them. */
+  void start(String... nodes) {
+    String bases = List.of(nodes).contains(B) ? A + "," + B : A;
+    Stream.of(nodes).filter(node -> !swarm.nodes().contains(node)).forEach(swarm::add);
+    Stream.of(nodes).forEach(node -> start(node, bases, it -> {}));
+    settle();
+  }
+
+  void change(Rights next) {
+    rights = next;
+    for (String node : swarm.nodes()) {
+      var process = swarm.world().process(node);
+      if (process != null && node.startsWith("base")) {
+        process.input(
+            CoreInput.of(CoreInput.Kind.WRITE, node),
+            (core, now) -> core.sessions().handleRights(next));
+      }
+    }
+  }
+
+  void settle() {
+    swarm.advance(ofSeconds(40));
+  }
+
+  void restart(String node) {
+    swarm.cutPower(node);
+    swarm.start(node);
+  }
+
+  SharedMap<String, String> map(String node, String name) {
+    return swarm.node(node).map(name, String.class, String.class);
+  }
+
+  void put(String node, String name, String key, String value) {
+    join(map(node, name).put(key, value));
+  }
+
+  static <T> T join(CompletionStage<T> stage) {
+    return stage.toCompletableFuture().join();
+  }
+
+  void assertMap(Map<String, String> expected, String name, String... nodes) {
+    for (String node : nodes) {
+      assertEquals(expected, Map.copyOf(map(node, name).asMap()), node);
+    }
+  }
+
+  static void assertForbidden(CompletionStage<?> write) {
+    Throwable cause = assertThrows(CompletionException.class, () -> join(write)).getCause();
+    assertEquals(
+        OverlayException.Reason.NOT_ALLOWED,
+        assertInstanceOf(OverlayException.class, cause).reason());
+  }
+
+  boolean reports(String code) {
+    return swarm.node(TRUCK).problems().stream().anyMatch(problem -> problem.code().equals(code));
+  }
+
+  boolean isOnDisk(String text) {
+    return swarm.world().disks().journalFolder(TRUCK).files().values().stream()
+        .anyMatch(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains(text));
+  }
+
+  /** Returns the values that the truck has set aside, in order. */
+  List<String> setAside() throws JournalException {
+    return SetAsideFile.in(swarm.world().disks().journalFolder(TRUCK)).stream()
+        .filter(file -> file.files().get(0).contains("superseded"))
+        .flatMap(file -> new JournalRecords().values(file.records(), true).values().stream())
+        .map(stored -> SharedEntry.of(stored).value().as(String.class))
+        .sorted()
+        .toList();
+  }
+}
