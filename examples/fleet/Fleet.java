@@ -1,6 +1,7 @@
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Priority;
+import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.Swarm;
@@ -18,6 +19,20 @@ import java.util.stream.Stream;
 
 /** A base sends three vehicles to waypoints. One of them drives out of range, and comes back. */
 public class Fleet {
+  /** A vehicle reads the waypoints and writes its own position. It learns nothing of the others. */
+  static final Rights RIGHTS =
+      Rights.parse(
+          """
+          *@site    all
+          *@fleet   restricted write:entities/{name} read:waypoints/*
+          unlisted  refuse
+          """);
+
+  /** Returns the part of a node name that {@code {name}} stands for. */
+  static String idOf(String node) {
+    return node.substring(0, node.indexOf('@'));
+  }
+
   /** A place on a straight road, in kilometres from the base. */
   public record Waypoint(String name, double km) {}
 
@@ -57,7 +72,7 @@ public class Fleet {
           route.remove();
         }
       }
-      swarm.overlay().updateEntity(swarm.self().name(), new Position(km, nowMillis));
+      swarm.overlay().updateEntity(idOf(swarm.self().name()), new Position(km, nowMillis));
     }
   }
 
@@ -99,7 +114,7 @@ public class Fleet {
     }
 
     String positionOf(String vehicle, long nowMillis) {
-      Position last = swarm.overlay().snapshot().entities().get(vehicle).as(Position.class);
+      Position last = swarm.overlay().snapshot().entities().get(idOf(vehicle)).as(Position.class);
       double age = (nowMillis - last.millis()) / 1e3;
       return String.format(Locale.ROOT, "was at km %.1f, %.1f s ago", last.km(), age);
     }
@@ -110,7 +125,9 @@ public class Fleet {
   private static final Duration STEP = Duration.ofMillis(200);
   private static final double RANGE_KM = 1.5;
   private static final double RELAY_KM = 1.2;
-  private static final List<String> VEHICLES = List.of("jeep", "van", "truck");
+  private static final String BASE = "base@site";
+  private static final String RELAY = "relay@site";
+  private static final List<String> VEHICLES = List.of("jeep@fleet", "van@fleet", "truck@fleet");
 
   private final VirtualSwarm world = new VirtualSwarm(1);
   private final Map<String, Vehicle> vehicles = new HashMap<>();
@@ -118,19 +135,21 @@ public class Fleet {
   private final Base base;
 
   Fleet() {
-    world.add("base", "relay");
+    world.add(BASE, RELAY);
     world.add(VEHICLES.toArray(String[]::new));
-    world.setRole("relay", Role.RELAY);
+    world.setRole(RELAY, Role.RELAY);
     for (String vehicle : VEHICLES) {
       world.link(vehicle).rate(64_000).roundTrip(Duration.ofMillis(200)).loss(0.01);
+      world.configure(vehicle, node -> node.leaf(true));
     }
     for (String name : world.nodes()) {
-      world.configure(name, node -> node.strict().dataDirectory(Path.of("simulated")));
+      world.configure(
+          name, node -> node.strict().rights(RIGHTS).dataDirectory(Path.of("simulated")));
     }
     world.start(world.nodes().toArray(String[]::new));
-    world.advanceUntil(world::isFullyConnected, Duration.ofMinutes(1));
+    VEHICLES.forEach(name -> world.node(name).awaitData(Duration.ofMinutes(1)));
     VEHICLES.forEach(name -> vehicles.put(name, new Vehicle(world.node(name))));
-    base = new Base(world.node("base"), this::print);
+    base = new Base(world.node(BASE), this::print);
   }
 
   public static void main(String[] args) {
@@ -141,18 +160,18 @@ public class Fleet {
     base.mark("gate", 0.2);
     base.mark("depot", 0.4);
     base.mark("bridge", 2.2);
-    base.order("jeep", "gate");
-    base.order("van", "depot");
-    base.order("truck", "bridge");
+    base.order("jeep@fleet", "gate");
+    base.order("van@fleet", "depot");
+    base.order("truck@fleet", "bridge");
     pass(Duration.ofSeconds(115));
 
     // Only the relay reaches the bridge, and nobody reaches the quarry.
     base.mark("quarry", 3.1);
-    base.order("truck", "quarry", "bridge");
+    base.order("truck@fleet", "quarry", "bridge");
     pass(Duration.ofSeconds(45));
 
     // This order waits until the truck is back in the range of the relay.
-    base.order("truck", "depot");
+    base.order("truck@fleet", "depot");
     pass(Duration.ofSeconds(150));
   }
 
@@ -185,8 +204,8 @@ public class Fleet {
 
   private double kmOf(String node) {
     return switch (node) {
-      case "base" -> 0;
-      case "relay" -> RELAY_KM;
+      case BASE -> 0;
+      case RELAY -> RELAY_KM;
       default -> vehicles.get(node).km;
     };
   }

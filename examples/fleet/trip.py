@@ -22,7 +22,7 @@ from vehicle import Node
 HERE = Path(__file__).resolve().parent
 STARLING = sys.argv[1:] or [str(HERE.parents[1] / "starling")]
 BASE = "base@127.0.0.1"
-TRUCK = "truck@127.0.0.1"
+TRUCK = "truck@fleet"
 PLACES = {"gate": 0.2, "depot": 0.4, "bridge": 0.8, "quarry": 3.0}
 DAY_MS = 24 * 60 * 60 * 1000
 PATIENCE_SECONDS = 120
@@ -47,6 +47,7 @@ def node(name: str, disk: str, *options: str) -> Iterator[Node]:
         "--strict",
         f"--name={name}",
         f"--data-dir={disk}/{name}",
+        f"--rights-file={HERE}/rights",
         "--strategy=epmd",
         f"--hosts={BASE}",
         "--http=127.0.0.1:0",

@@ -65,6 +65,7 @@ class RestrictedDataTest extends RestrictedFleet {
     assertForbidden(truck.counter("km").add(1));
     assertForbidden(truck.counter("km").remove());
     assertForbidden(truck.overlay().raw().merge(OverlaySnapshot.EMPTY));
+    assertForbidden(swarm.node(A).overlay().raw().merge(truck.overlay().snapshot()));
   }
 
   @Test

@@ -5,10 +5,13 @@ import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
+import dev.starling.core.restricted.Conversion;
 import dev.starling.crdt.Write;
 import dev.starling.server.backup.BackupWriter;
+import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
+import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.http.transport.Query;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.JsonValueWriter;
@@ -49,7 +52,7 @@ record BackupEndpoint(NodeHandle node) implements Endpoint {
 
   @Override
   public void handle(Exchange exchange) throws IOException {
-    Swarm swarm = node.swarm();
+    Swarm swarm = replica(node);
     int format = new Query(exchange).number("format", BackupWriter.FORMAT, FORMAT);
     exchange.contentType(produces());
     if (format == FORMAT) {
@@ -57,6 +60,17 @@ record BackupEndpoint(NodeHandle node) implements Endpoint {
     } else {
       BackupWriter.write(swarm, exchange.output());
     }
+  }
+
+  /** A restricted leaf has only a part of the data, and none of their history. */
+  static Swarm replica(NodeHandle node) {
+    Swarm swarm = node.swarm();
+    if (Conversion.isRestricted(swarm.overlay().snapshot().store())) {
+      throw new ApiError(
+          HttpStatus.FORBIDDEN,
+          "This node is a restricted leaf, and has only a part of the data; make and restore backups on a base.");
+    }
+    return swarm;
   }
 
   private static void writeValues(Swarm swarm, Exchange exchange) throws IOException {

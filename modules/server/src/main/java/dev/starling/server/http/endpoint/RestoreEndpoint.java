@@ -66,7 +66,7 @@ final class RestoreEndpoint implements Endpoint {
     InputStream body = new TimedBody(exchange.body());
     try {
       Restore.Mode mode = new Query(exchange).choice("mode", Restore.Mode.FILL);
-      Swarm swarm = node.swarm();
+      Swarm swarm = BackupEndpoint.replica(node);
       if (!running.tryAcquire()) {
         throw new ApiError(HttpStatus.CONFLICT, "This node is restoring another backup.");
       }

@@ -1,9 +1,11 @@
 package dev.starling.swarm.internal.state;
 
+import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.counter.CounterShare;
+import dev.starling.core.restricted.Conversion;
 import dev.starling.swarm.RawStore;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,6 +24,11 @@ record RawStoreView(OverlayWrites writes) implements RawStore {
     return writes.write(
         0,
         (overlay, now, outcome) -> {
+          if (Conversion.isRestricted(saved.store())) {
+            throw new OverlayException(
+                OverlayException.Reason.NOT_ALLOWED,
+                "the snapshot is that of a restricted leaf, which is no replica; take one on a base");
+          }
           overlay.merge(now, saved.store(), outcome);
           return null;
         });
