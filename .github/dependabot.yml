@@ -18,6 +18,10 @@ updates:
     groups:
       linters:
         patterns: ["*"]
+  - package-ecosystem: npm
+    directory: /docs/site
+    schedule:
+      interval: monthly
   - package-ecosystem: github-actions
     directory: /
     schedule:

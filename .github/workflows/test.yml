@@ -22,13 +22,17 @@ jobs:
       options: --privileged --init
     steps:
       - name: Install what a bare Debian lacks
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git iproute2 procps
+        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git iproute2 procps
       - uses: actions/checkout@v7
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
+      # scripts/site.sh installs MkDocs with it.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - run: .ci/run
         env:
           LANG: C.UTF-8

@@ -1,0 +1,65 @@
+#!/usr/bin/env bash
+# Builds the manual as a site in target/site, and fails on a broken link or anchor. Installs MkDocs from conda-forge
+# and the site's scripts from npm, at the versions that docs/site names. Later calls reuse the installation.
+set -euo pipefail
+CDPATH='' cd -P "$(dirname "${BASH_SOURCE[0]}")/.."
+. scripts/toolchain.sh
+
+usage="usage: scripts/site.sh [--pages | --test]
+  --pages  keep the Javadoc of the last build
+  --test   also run the tests of docs/site"
+
+case "$#:${1:-}" in
+  0: | 1:--pages | 1:--test) ;;
+  1:--help) printf '%s\n' "$usage"; exit 0 ;;
+  *) say "$usage"; exit 2 ;;
+esac
+
+versions=$(cat docs/site/{environment.yml,package-lock.json} | cksum)
+tools=${XDG_CACHE_HOME:-$HOME/.cache}/starling/site/${versions%% *}
+javadoc=target/reports/apidocs
+sources=target/site-sources
+
+install_tools() {
+  if ! command -v micromamba >/dev/null; then
+    say "micromamba is missing, which installs MkDocs from conda-forge"
+    exit 1
+  fi
+  command -v npm >/dev/null || install_packages nodejs npm
+  say "installing MkDocs and Mermaid into $tools"
+  rm -rf "$tools/env"
+  micromamba create --yes --quiet --prefix "$tools/env" --override-channels --channel conda-forge --no-pyc \
+    --file docs/site/environment.yml >&2
+  cp docs/site/package{,-lock}.json "$tools"
+  npm ci --prefix "$tools" --include=dev --ignore-scripts --no-audit --no-fund --loglevel=error >/dev/null
+  touch "$tools/complete"
+}
+
+mkdir -p "$tools"
+{
+  # Only one process installs; others wait for it. macOS has no flock.
+  ! command -v flock >/dev/null || flock 9
+  [ -e "$tools/complete" ] || install_tools
+} 9>"$tools/lock"
+
+if [ "${1:-}" != --pages ] || [ ! -e $javadoc/index.html ]; then
+  need_java
+  need_maven
+  say "writing the Javadoc"
+  rm -rf $javadoc target/maven-javadoc-plugin-stale-data.txt
+  # The goal hangs in a parallel build.
+  mvn -B -q -b singlethreaded -pl '!lint' javadoc:aggregate
+fi
+
+rm -rf $sources
+mkdir -p $sources
+cp -R $javadoc $sources/javadoc
+cp -R docs/site/assets $sources/assets
+cp "$tools/node_modules/@mermaid-js/tiny/dist/mermaid.tiny.js" $sources/assets/mermaid.js
+cp "$tools/node_modules/iframe-worker/shim/index.js" $sources/assets/iframe-worker.js
+
+export NO_MKDOCS_2_WARNING=true
+[ "${1:-}" != --test ] || "$tools/env/bin/python" -m unittest discover --quiet --start-directory docs/site
+# With --quiet, MkDocs would not count its warnings.
+"$tools/env/bin/python" -m mkdocs build --config-file docs/site/mkdocs.yml
+say "open $PWD/target/site/index.html"
