@@ -1,7 +1,6 @@
 package dev.starling.benchmarks.runner;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,56 +22,38 @@ final class Page {
 
   private static final String README_HEAD = "| work | Starling | others |\n| --- | --- | --- |\n";
 
-  /** An item of the list of runs. All but the first name their lines of the table. */
-  private static final Pattern RUN = Pattern.compile("(?m)^- (Commit .*)\n((?:  - .*\n)*)");
+  /** A paragraph below the table: commits, and the machine and libraries that measured them. */
+  private static final Pattern SETUP = Pattern.compile("(?m)^Setup for (.*?): (.*)\n\n");
 
   private Page() {}
 
   /**
-   * Replaces each line that has the same first cell as one of {@code lines}. The list below the
-   * table then names each run once that still has a line.
+   * Replaces each line that has the same first cell as one of {@code lines}, and adds the commit as
+   * its last cell. Below the table, each setup that still has a line is named once.
    */
   static String update(String page, List<String> lines, String commit, String setup) {
-    List<MatchResult> runs = RUN.matcher(page).results().toList();
-    if (runs.isEmpty()) {
-      throw new IllegalArgumentException(FILE + " has no line that begins with - Commit");
+    List<MatchResult> setups = SETUP.matcher(page).results().toList();
+    if (setups.isEmpty()) {
+      throw new IllegalArgumentException(FILE + " has no paragraph that begins with Setup for");
     }
-    String table = page.substring(0, runs.get(0).start());
-    List<String> measured = lines.stream().map(Page::item).toList();
-    Map<String, List<String>> itemsByRun = new LinkedHashMap<>();
-    for (String line : table.lines().filter(each -> each.startsWith("|")).skip(2).toList()) {
-      String item = item(line);
-      String run = measured.contains(item) ? "Commit " + commit + ": " + setup : runOf(item, runs);
-      itemsByRun.computeIfAbsent(run, any -> new ArrayList<>()).add(item);
+    String table =
+        replace(
+            page.substring(0, setups.get(0).start()),
+            lines.stream().map(line -> line + " " + commit + " |").toList());
+    Map<String, List<String>> commitsBySetup = new LinkedHashMap<>();
+    for (MatchResult each : setups) {
+      commitsBySetup.put(each.group(2), new ArrayList<>(List.of(each.group(1).split(", ", -1))));
     }
-    return replace(table, lines)
-        + list(itemsByRun)
-        + page.substring(runs.get(runs.size() - 1).end());
+    commitsBySetup.computeIfAbsent(setup, any -> new ArrayList<>()).add(commit);
+    StringBuilder text = new StringBuilder(table);
+    commitsBySetup.forEach((each, commits) -> text.append(paragraph(each, commits, table)));
+    return text + page.substring(setups.get(setups.size() - 1).end());
   }
 
-  /** Returns how the list of runs names a line of the table. */
-  private static String item(String line) {
-    return "  - " + line.substring(1, line.indexOf('|', 1)).strip() + "\n";
-  }
-
-  private static String runOf(String item, List<MatchResult> runs) {
-    return runs.stream()
-        .filter(run -> run.group(2).contains(item))
-        .findFirst()
-        .orElse(runs.get(0))
-        .group(1);
-  }
-
-  /** The run with the most lines comes first, so that the list is short. */
-  private static String list(Map<String, List<String>> itemsByRun) {
-    List<Map.Entry<String, List<String>>> runs = new ArrayList<>(itemsByRun.entrySet());
-    runs.sort(Comparator.comparingInt(run -> -run.getValue().size()));
-    StringBuilder text = new StringBuilder();
-    for (Map.Entry<String, List<String>> run : runs) {
-      String items = text.isEmpty() ? "" : String.join("", run.getValue());
-      text.append("- ").append(run.getKey()).append('\n').append(items);
-    }
-    return text.toString();
+  private static String paragraph(String setup, List<String> commits, String table) {
+    List<String> shown =
+        commits.stream().distinct().filter(each -> table.contains("| " + each + " |\n")).toList();
+    return shown.isEmpty() ? "" : "Setup for " + String.join(", ", shown) + ": " + setup + "\n\n";
   }
 
   /**

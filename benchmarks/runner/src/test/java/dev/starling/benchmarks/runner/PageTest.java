@@ -13,15 +13,15 @@ import org.junit.jupiter.api.Test;
 class PageTest {
   private static final String PAGE =
       """
-      | work | Starling |
-      | --- | --- |
-      | a (1) | 1 |
-      | a (1) b | 1 |
-      | c | 1 |
+      | work | Starling | commit |
+      | --- | --- | --- |
+      | a (1) | 1 | older |
+      | a (1) b | 1 | old |
+      | c | 1 | old |
 
-      - Commit old: one machine
-      - Commit older: another
-        - a (1)
+      Setup for old: one machine
+
+      Setup for older: another
 
       | c | of another table |
       """;
@@ -31,7 +31,8 @@ class PageTest {
     List<String> lines = List.of("| a (1) | $2 |", "| unpublished | 3 |");
     String updated = Page.update(PAGE, lines, "new", "$1");
 
-    assertEquals(PAGE.replace("(1) | 1", "(1) | $2").replace("older: another", "new: $1"), updated);
+    assertEquals(
+        PAGE.replace("1 | older", "$2 | new").replace("older: another", "new: $1"), updated);
     assertEquals(updated, Page.update(updated, lines, "new", "$1"));
   }
 
@@ -40,8 +41,23 @@ class PageTest {
     List<String> lines = List.of("| a (1) | 1 |", "| a (1) b | 1 |", "| c | 1 |");
 
     assertEquals(
-        PAGE.replaceAll("(?s)old:.*- a \\(1\\)", "new: here"),
+        PAGE.replaceAll("(?s)old:.*: another", "new: here").replaceAll("old(er)?", "new"),
         Page.update(PAGE, lines, "new", "here"));
+  }
+
+  @Test
+  void commitsShareTheirSetup() {
+    assertEquals(
+        PAGE.replace("1 | older", "2 | new")
+            .replaceAll("(?s)old:.*: another", "old, new: one machine"),
+        Page.update(PAGE, List.of("| a (1) | 2 |"), "new", "one machine"));
+  }
+
+  @Test
+  void thePublishedPageCanBeUpdated() throws IOException {
+    String page = Files.readString(Path.of("..", "..", Page.FILE));
+
+    assertEquals(page, Page.update(page, List.of(), "new", "here"));
   }
 
   @Test
