@@ -158,7 +158,8 @@ public final class SnapshotTransfer {
    *
    * @param checksum of the whole range if writes were left out; otherwise null
    * @return whether the store was merged
-   * @throws StoreLimits.NoMemoryException if there is no memory for the store
+   * @throws dev.starling.core.overlay.store.StoreLimits.NoMemoryException if there is no memory for
+   *     the store
    */
   public boolean handleRange(
       Now now,
