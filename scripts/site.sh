@@ -17,7 +17,7 @@ esac
 
 versions=$(cat docs/site/{environment.yml,package-lock.json} | cksum)
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/starling/site/${versions%% *}
-javadoc=target/reports/apidocs
+javadoc=target/site-javadoc/api
 sources=target/site-sources
 
 install_tools() {
@@ -35,6 +35,27 @@ install_tools() {
   touch "$tools/complete"
 }
 
+# Maven's javadoc:aggregate would show the packages that modules export only to each other, and not the Spring starter,
+# which is no module. So all sources are documented as one tree.
+write_javadoc() {
+  local folder work=${javadoc%/*} starter=modules/spring-boot-starter
+  need_java
+  need_maven
+  say "writing the Javadoc"
+  rm -rf "$work"
+  mkdir -p "$work/java"
+  for folder in modules/*/src/main/java/dev; do cp -R "$folder" "$work/java"; done
+  sed -n 's/^ *exports \([a-z.]*\);.*/\1/p' modules/*/src/main/java/module-info.java >"$work/packages"
+  # The starter depends on all libraries. The phase compiles nothing here, but lets Maven find the other modules.
+  mvn -B -q -pl $starter -am -Dmaven.main.skip -Dmaven.test.skip test-compile \
+    dependency:build-classpath -DexcludeGroupIds=dev.starling -Dmdep.outputFile=target/site.classpath
+  "${JAVA_HOME:+$JAVA_HOME/bin/}javadoc" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -quiet -encoding UTF-8 \
+    -Xdoclint:all,-missing -Werror -notimestamp -doctitle 'Starling API' -windowtitle 'Starling API' \
+    -header '<a href="{@docRoot}/../index.html">Manual</a>' -sourcepath "$work/java" \
+    -classpath "$(<$starter/target/site.classpath)" -d "$work/unfinished" "@$work/packages" dev.starling.spring
+  mv "$work/unfinished" $javadoc
+}
+
 mkdir -p "$tools"
 {
   # Only one process installs; others wait for it. macOS has no flock.
@@ -42,18 +63,13 @@ mkdir -p "$tools"
   [ -e "$tools/complete" ] || install_tools
 } 9>"$tools/lock"
 
-if [ "${1:-}" != --pages ] || [ ! -e $javadoc/index.html ]; then
-  need_java
-  need_maven
-  say "writing the Javadoc"
-  rm -rf $javadoc target/maven-javadoc-plugin-stale-data.txt
-  # The goal hangs in a parallel build.
-  mvn -B -q -b singlethreaded -pl '!lint' javadoc:aggregate
-fi
+[[ ${1:-} == --pages && -d $javadoc ]] || write_javadoc
 
 rm -rf $sources
 mkdir -p $sources
 cp -R $javadoc $sources/javadoc
+# MkDocs would take the licenses of the Javadoc's scripts for pages.
+find $sources/javadoc -name '*.md' -exec sh -c 'mv "$1" "$1.txt"' sh {} \;
 cp -R docs/site/assets $sources/assets
 cp "$tools/node_modules/@mermaid-js/tiny/dist/mermaid.tiny.js" $sources/assets/mermaid.js
 cp "$tools/node_modules/iframe-worker/shim/index.js" $sources/assets/iframe-worker.js

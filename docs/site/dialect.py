@@ -22,10 +22,12 @@ def map_links(text: str, change: Callable[[str], str]) -> str:
 
 def convert(text: str) -> str:
     """Rewrites what MkDocs would otherwise show wrongly, without a warning."""
-    text = re.sub(r"(?m)^```hex (\w+)$", r'```text title="\1"', text)
-    text = re.sub(r"(?m)^( *```\w+) (?!title=).*", r"\1", text)
+    text = re.sub(r"(?m)^( *```\w+) (.+)", r'\1 title="\2"', text)
     text = re.sub(r"(?m)^\|.*", lambda row: unescape_code(row[0]), text)
-    return indent_lists(text)
+    parts = CODE_BLOCK.split(text)
+    # A line that begins with a map of Erlang is no heading.
+    parts[::2] = [part.replace("\n#{", " #{") for part in parts[::2]]
+    return indent_lists("".join(parts))
 
 
 def unescape_code(row: str) -> str:

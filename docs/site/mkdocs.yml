@@ -7,6 +7,9 @@ strict: true
 hooks: [pages.py]
 
 validation:
+  nav:
+    # Examples and manifests are reached by links. pages.py checks that the index has all of docs.
+    omitted_files: ignore
   links:
     absolute_links: warn
     anchors: warn
@@ -32,6 +35,7 @@ theme:
       toggle: { icon: material/weather-sunny, name: Use light colors }
 
 extra_css: [assets/manual.css]
+extra_javascript: [assets/search.js]
 extra:
   # Lets the search work when the site is opened as files.
   polyfills: [assets/iframe-worker.js]
@@ -39,8 +43,8 @@ extra:
 plugins:
   - offline
   - search:
-      # Finds a method inside a call, such as whileCommander in topology().whileCommander(term).
-      separator: '[\s\-,:;=\[\]()"/.]+'
+      # Finds a method inside a call, such as whileCommander in topology().whileCommander(term), and keeps data-dir whole.
+      separator: '[\s,:;=\[\]()"/.]+|--'
 
 markdown_extensions:
   - toc:

@@ -15,7 +15,7 @@ import dialect
 INDEX = "docs/README.md"
 IMAGES = {".gif", ".jpg", ".png", ".svg"}
 GENERATED = {"_build", "__pycache__", "node_modules", "target"}
-# The search lists these after the pages for users.
+# The search ranks these lower than the pages for users.
 BACKGROUND = ("docs/protocols/", "docs/decisions/", "benchmarks/", "CHANGELOG")
 ENTRY = re.compile(r"(?:-|\d+\.) \[(.+?)\]\(([^)#]+\.md)\)")
 
@@ -94,7 +94,7 @@ def page_of(path: Path) -> Path:
 def markdown_of(path: Path, name: str) -> str:
     """Shows a folder as a list, and a source file as a block of code."""
     if path.suffix == ".md":
-        boost = 0.3 if name.startswith(BACKGROUND) else 1
+        boost = 0.1 if name.startswith(BACKGROUND) else 1
         text = dialect.convert(path.read_text("utf-8"))
         return f"---\nsearch: {{boost: {boost}}}\n---\n{text}"
     if path.is_dir():
