@@ -54,6 +54,7 @@ write_javadoc() {
     -header '<a href="{@docRoot}/../index.html">Manual</a>' -sourcepath "$work/java" \
     -classpath "$(<$starter/target/site.classpath)" -d "$work/unfinished" "@$work/packages" dev.starling.spring
   mv "$work/unfinished" $javadoc
+  rm -rf "$work/java"
 }
 
 mkdir -p "$tools"

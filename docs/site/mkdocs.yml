@@ -43,8 +43,8 @@ extra:
 plugins:
   - offline
   - search:
-      # Finds a method inside a call, such as whileCommander in topology().whileCommander(term), and keeps data-dir whole.
-      separator: '[\s,:;=\[\]()"/.]+|--'
+      # Finds a method inside a call, such as whileCommander in topology().whileCommander(term).
+      separator: '[\s\-,:;=\[\]()"/.]+'
 
 markdown_extensions:
   - toc:
