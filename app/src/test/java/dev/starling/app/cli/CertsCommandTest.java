@@ -3,6 +3,7 @@ package dev.starling.app.cli;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -193,6 +194,46 @@ class CertsCommandTest {
       Files.writeString(trustedFiles.get(node), authorities);
       node.refresh();
     }
+  }
+
+  @Test
+  void renewalsKeepTheHostsUntilOthersAreGiven() throws IOException {
+    String dir = "--dir=" + directory;
+    String err = Run.of("certs", "t@fleet", "--also-host=depot.test.:443,[::2]:1", dir).err();
+    assertTrue(err.contains("warning: t@fleet can answer as a base at depot.test,"), err);
+    for (int i = 0; i < 2; i++) {
+      assertTrue(Run.of("certs", "t@fleet", dir).err().contains("keeps --also-host depot.test,"));
+      assertListed("t@fleet +fleet,depot.test,0:0:0:0:0:0:0:2 +\\d{4}-\\S+ +valid");
+    }
+    certs(directory, "--revoke", "t@fleet");
+    assertListed("t@fleet .* revoked");
+    assertListOutlastsTheAuthority();
+    err = Run.of("certs", "t@fleet", "--also-host=fleet", dir).err();
+    assertTrue(err.contains("no longer covers depot.test"), err);
+    assertListed("t@fleet +fleet +\\S+ +valid");
+    Files.writeString(directory.resolve("t@fleet.pem"), "damaged");
+    assertListed("t@fleet.pem .* unreadable");
+    for (String name : List.of("a@host:1", "host.", "a..b", "a.-b")) {
+      assertEquals(2, Run.of("certs", name, dir).exitCode(), name);
+    }
+  }
+
+  private void assertListed(String row) {
+    assertLinesMatch(List.of("NAME .*", row), certs(directory, "--list").lines().toList());
+  }
+
+  private void assertListOutlastsTheAuthority() throws IOException {
+    Path authority = directory.resolve("ca.pem");
+    Instant end = PemFiles.revocationLists(authority).get(0).getNextUpdate().toInstant();
+    assertTrue(end.isAfter(PemFiles.certificates(authority).get(0).getNotAfter().toInstant()));
+  }
+
+  @Test
+  void listingCreatesNoAuthority() {
+    Path missing = directory.resolve("missing");
+    assertEquals(1, Run.of("certs", "--list", "--dir=" + missing).exitCode());
+    assertEquals(2, Run.of("certs", "--dir=" + missing).exitCode());
+    assertFalse(Files.exists(missing));
   }
 
   @Test

@@ -3,13 +3,18 @@ package dev.starling.app.cli.admin;
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.cli.options.WordList;
+import dev.starling.erldist.internal.CertifiedNames;
+import dev.starling.erldist.tls.PemFiles;
 import dev.starling.erldist.tls.PrivateAuthority;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -25,7 +30,7 @@ import picocli.CommandLine.Parameters;
 public final class CertsCommand extends AppCommand {
   @Parameters(
       paramLabel = "NAME",
-      arity = "1..*",
+      arity = "0..*",
       description =
           "app@host for one node, or a host for all nodes on it. A host is a DNS name, *.domain or"
               + " an IP address, as in the names of the nodes.")
@@ -52,25 +57,51 @@ public final class CertsCommand extends AppCommand {
       preprocessor = WordList.class,
       description =
           "A further host that the certificates cover: for bases, the one in the --bases of their"
-              + " leaves. May be repeated.")
+              + " leaves. May be repeated. Without it, a renewed certificate keeps its hosts.")
   private List<String> moreHosts = List.of();
 
   @Option(names = "--revoke", description = "Revoke certificates instead of making them.")
   private boolean revoke;
 
+  @Option(
+      names = "--list",
+      description =
+          "Show the names, hosts, expiry and revocation of these certificates, or of all.")
+  private boolean list;
+
   @Override
   public Integer call() {
+    if (list && (revoke || !moreHosts.isEmpty())) {
+      throw new ParameterException(commandLine(), "--list excludes --revoke and --also-host");
+    }
+    if (!list && names.isEmpty()) {
+      throw new MissingParameterException(
+          commandLine(),
+          commandLine().getCommandSpec().positionalParameters().get(0),
+          "Missing required parameter: 'NAME'");
+    }
     if (days < 1 || days > PrivateAuthority.MAX_DAYS) {
       throw usageError(
           new IllegalArgumentException(
               "days: " + days + " is not usable; accepted: 1 to " + PrivateAuthority.MAX_DAYS));
     }
     try {
+      if (list) {
+        CertificateList.print(directory, names, out());
+        return ExitCode.DONE;
+      }
       PrivateAuthority authority = PrivateAuthority.open(directory);
+      var lists = PemFiles.revocationLists(authority.certificate());
       for (String name : names) {
         out().println(name + ": " + (revoke ? revoke(authority, name) : issue(authority, name)));
       }
       out().flush();
+      if (!revoke && !lists.equals(PemFiles.revocationLists(authority.certificate()))) {
+        tell(
+            "the revocation list was extended; copy "
+                + authority.certificate()
+                + " to all nodes that check its date, such as Erlang nodes with crl_check");
+      }
       return ExitCode.DONE;
     } catch (IllegalArgumentException e) {
       throw usageError(e);
@@ -81,9 +112,67 @@ public final class CertsCommand extends AppCommand {
   }
 
   private String issue(PrivateAuthority authority, String name) throws IOException {
-    authority.issue(name, moreHosts, Duration.ofDays(days));
+    List<String> before = furtherHosts(authority, name);
+    authority.issue(name, moreHosts.isEmpty() ? before : moreHosts, Duration.ofDays(days));
+    explainHosts(name, before, furtherHosts(authority, name));
     return "--tls-cert %s --tls-key %s --tls-ca %s"
         .formatted(authority.certificate(name), authority.key(name), authority.certificate());
+  }
+
+  /** Returns the hosts that the present certificate covers beside the one in its name. */
+  private List<String> furtherHosts(PrivateAuthority authority, String name) {
+    Path file = authority.certificate(name);
+    if (!Files.exists(file)) {
+      return List.of();
+    }
+    try {
+      return notCovered(
+          CertifiedNames.of(PemFiles.certificates(file).get(0)).hosts(), List.of(hostOf(name)));
+    } catch (IOException e) {
+      tell(
+          "warning: the earlier hosts of "
+              + name
+              + " are unknown; name them with --also-host: "
+              + e.getMessage());
+      return List.of();
+    }
+  }
+
+  private static List<String> notCovered(List<String> hosts, List<String> certified) {
+    CertifiedNames names = new CertifiedNames(certified, null);
+    return hosts.stream().filter(host -> !names.includeHost(host)).toList();
+  }
+
+  private static String hostOf(String name) {
+    return name.substring(name.indexOf('@') + 1);
+  }
+
+  /** The command cannot tell a base from a vehicle, so it warns unless it is given one host. */
+  private void explainHosts(String name, List<String> before, List<String> after) {
+    List<String> dropped = notCovered(before, after);
+    if (!dropped.isEmpty()) {
+      tell(
+          "warning: %s no longer covers %s, so leaves that dial it there will refuse it; list all hosts in --also-host"
+              .formatted(name, String.join(", ", dropped)));
+    }
+    if (after.isEmpty()) {
+      return;
+    }
+    String hosts = String.join(",", after);
+    if (moreHosts.isEmpty()) {
+      tell(
+          "%s keeps --also-host %s; to drop that, pass --also-host %s"
+              .formatted(name, hosts, hostOf(name)));
+    } else if (names.size() > 1 || name.contains("@")) {
+      tell(
+          "warning: %s can answer as a base at %s; if it is a vehicle, revoke it, and make it again with --also-host %s"
+              .formatted(name, hosts, hostOf(name)));
+    }
+  }
+
+  private void tell(String text) {
+    err().println("starling certs: " + text);
+    err().flush();
   }
 
   private static String revoke(PrivateAuthority authority, String name) throws IOException {

@@ -42,6 +42,12 @@ public record HostPort(String host, int port) {
     return host.matches("[0-9.]+") ? NetUtil.isValidIpV4Address(host) : !host.contains("..");
   }
 
+  /** Returns a host or an address without port, brackets and final dot. Does not check the rest. */
+  public static String certifiedHost(String text) {
+    return text.replaceFirst("^\\[(.+)](:\\d+)?$", "$1")
+        .replaceFirst("^([^:]+?)\\.?(:\\d+)?$", "$1");
+  }
+
   /** Tells an address from a node name, where a text is known to be one of them. */
   public static boolean isAddress(String nodeOrAddress) {
     return nodeOrAddress.indexOf('@') < 0;

@@ -2,6 +2,7 @@ package dev.starling.erldist.tls;
 
 import dev.starling.erldist.callback.InputFiles;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.Revocations;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,13 +45,13 @@ sealed interface KeySource {
     public Keys read() throws IOException {
       PemFiles.KeyPairWithChain own = PemFiles.keyPair(certificate, key);
       PemFile trusted = new PemFile(authorities);
-      return new Keys(own, trusted.certificates(), Revocations.in(trusted));
+      return new Keys(own, trusted.certificates(), trusted.revocations());
     }
 
     @Override
     public Revocations revocations() {
       try {
-        return Revocations.in(new PemFile(authorities));
+        return new PemFile(authorities).revocations();
       } catch (IOException e) {
         return Revocations.NONE;
       }

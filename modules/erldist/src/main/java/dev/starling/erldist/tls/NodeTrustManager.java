@@ -1,7 +1,10 @@
 package dev.starling.erldist.tls;
 
 import dev.starling.erldist.connection.NodeName;
+import dev.starling.erldist.input.Controls;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.CertifiedNames;
+import dev.starling.erldist.internal.Revocations;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -28,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Accepts certificates of the given authorities. Errors say what is wrong with a certificate. */
 final class NodeTrustManager extends X509ExtendedTrustManager {
+  private static final int MAX_NAME_CHARACTERS = 255;
+
   private final X509ExtendedTrustManager authorities;
 
   private final Revocations revocations;
@@ -98,7 +103,17 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    check(chain, () -> authorities.checkClientTrusted(chain, type, engine));
+    try {
+      check(chain, () -> authorities.checkClientTrusted(chain, type, engine));
+    } catch (CertificateException e) {
+      // A caller has not sent its node name yet.
+      String name = CertifiedNames.commonName(chain[0]);
+      if (name == null || name.length() > MAX_NAME_CHARACTERS) {
+        throw e;
+      }
+      throw new CertificateException(
+          e.getMessage() + "; it names " + Controls.masked(name), e.getCause());
+    }
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.starling.erldist.tls;
 
 import dev.starling.erldist.input.TextFile;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.Revocations;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -238,5 +239,9 @@ final class PemFile {
   static String quoted(Object file) {
     String name = file.toString();
     return name.matches("[\\w@+./-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
+  }
+
+  Revocations revocations() throws IOException {
+    return Revocations.in(path(), text(), revocationLists());
   }
 }

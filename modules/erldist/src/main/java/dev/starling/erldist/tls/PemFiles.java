@@ -43,7 +43,7 @@ public final class PemFiles {
   public static SSLContext trusting(Path authorities) throws IOException {
     PemFile file = new PemFile(authorities);
     try {
-      TrustManager trusted = NodeTrustManager.of(file.certificates(), Revocations.in(file));
+      TrustManager trusted = NodeTrustManager.of(file.certificates(), file.revocations());
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(null, new TrustManager[] {trusted}, null);
       return context;

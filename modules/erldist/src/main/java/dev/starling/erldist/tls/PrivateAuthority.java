@@ -1,7 +1,10 @@
 package dev.starling.erldist.tls;
 
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.CertifiedNames;
+import dev.starling.erldist.internal.HostPort;
 import dev.starling.erldist.internal.NominalStart;
+import dev.starling.erldist.internal.Revocations;
 import dev.starling.erldist.internal.UnloadableNetty;
 import io.netty.util.NetUtil;
 import java.io.IOException;
@@ -72,6 +75,9 @@ public final class PrivateAuthority {
 
   private static final int MAX_REPLACED = 500;
 
+  private static final String DNS_NAME =
+      "(\\*\\.)?\\p{Alnum}[\\p{Alnum}-]*(\\.\\p{Alnum}[\\p{Alnum}-]*)*";
+
   private final Path directory;
 
   private PrivateAuthority(Path directory) {
@@ -126,7 +132,7 @@ public final class PrivateAuthority {
    *
    * @param name a node, {@code name@host}, or a host: then the certificate is valid for all nodes
    *     on it. A host is a DNS name, which may start with {@code *.}, or an IP address
-   * @param moreHosts further names of the host
+   * @param moreHosts further names of the host. A port or a final dot is left out
    * @throws IllegalArgumentException if a name is not valid
    * @throws IOException if the files cannot be read or written
    */
@@ -134,10 +140,10 @@ public final class PrivateAuthority {
     requireNoAuthority(name);
     List<String> hosts = new ArrayList<>();
     hosts.add(name.substring(name.indexOf('@') + 1));
-    hosts.addAll(moreHosts);
+    moreHosts.forEach(each -> hosts.add(HostPort.certifiedHost(each)));
     List<String> alternatives = new ArrayList<>();
     for (String host : hosts) {
-      if (!host.matches("(\\*\\.)?[A-Za-z0-9.:-]+")) {
+      if (!host.matches(NetUtil.isValidIpV6Address(host) ? "[A-Fa-f0-9.:]+" : DNS_NAME)) {
         throw new IllegalArgumentException(
             "\"" + host + "\" is not usable; accepted: a host name, *.domain, or an IP address");
       }
@@ -166,6 +172,7 @@ public final class PrivateAuthority {
             "-ext",
             "eku=serverAuth,clientAuth"));
     writeErlangOptions(name);
+    extendList();
   }
 
   /**
@@ -192,14 +199,43 @@ public final class PrivateAuthority {
     PemFile file = new PemFile(certificate());
     try {
       String certified = Objects.requireNonNullElse(CertifiedNames.commonName(known.get(0)), name);
-      Revocations before = Revocations.in(file);
+      Revocations before = file.revocations();
       Revocations after =
           new Revocations(withSerials(before.lists(), known), before.names())
               .and(new Revocations(Set.of(), Map.of(certified, lastStart.plusSeconds(1))));
-      write(certificate(), PemFile.blocks(file.certificates()) + after.text(), PUBLIC);
+      writeRevocations(file, after);
     } catch (GeneralSecurityException e) {
       throw new IOException("no revocation of " + name + ": " + Causes.describe(e), e);
     }
+  }
+
+  private void writeRevocations(PemFile file, Revocations revoked)
+      throws GeneralSecurityException, IOException {
+    StringBuilder text = new StringBuilder(PemFile.blocks(file.certificates()));
+    for (X509CRL list : revoked.lists()) {
+      text.append(PemFile.block("X509 CRL", list.getEncoded()));
+    }
+    write(certificate(), text + revoked.lines(), PUBLIC);
+  }
+
+  /** Earlier releases made lists that expire after 90 days. */
+  private void extendList() throws IOException {
+    PemFile file = new PemFile(certificate());
+    Revocations before = file.revocations();
+    try {
+      Set<X509CRL> lists = withSerials(before.lists(), List.of());
+      if (!lists.equals(before.lists())) {
+        writeRevocations(file, new Revocations(lists, before.names()));
+      }
+    } catch (GeneralSecurityException e) {
+      throw new IOException("no new revocation list: " + Causes.describe(e), e);
+    }
+  }
+
+  private static boolean expiresEarly(X509Certificate authority, X509CRL list) {
+    return hasSigned(authority, list)
+        && list.getNextUpdate() != null
+        && list.getNextUpdate().toInstant().isBefore(authority.getNotAfter().toInstant());
   }
 
   /** Replaces the lists of this authority by one that also has its certificates among these. */
@@ -210,7 +246,7 @@ public final class PrivateAuthority {
     revoked.stream()
         .filter(issued -> PemFiles.hasIssued(own, issued))
         .forEach(issued -> serials.add(issued.getSerialNumber()));
-    if (serials.isEmpty()) {
+    if (serials.isEmpty() && lists.stream().noneMatch(list -> expiresEarly(own, list))) {
       return lists;
     }
     Set<X509CRL> result = new LinkedHashSet<>();
@@ -228,7 +264,9 @@ public final class PrivateAuthority {
       fill(store, true);
       List<String> options = new ArrayList<>(List.of("-gencrl", "-rfc", "-alias", AUTHORITY));
       serials.forEach(serial -> options.addAll(List.of("-id", serial.toString())));
-      options.addAll(List.of("-file", next.toString()));
+      long daysLeft = Duration.between(Instant.now(), own.getNotAfter().toInstant()).toDays();
+      String days = Long.toString(Math.max(daysLeft, MAX_DAYS) + 2);
+      options.addAll(List.of("-validity", days, "-file", next.toString()));
       keytool(store, options);
       result.addAll(PemFiles.revocationLists(next));
       return result;
@@ -365,7 +403,7 @@ public final class PrivateAuthority {
     Instant now = Instant.now();
     Instant earliest =
         Files.exists(certificate())
-            ? Revocations.in(new PemFile(certificate())).earliestStart(alias)
+            ? new PemFile(certificate()).revocations().earliestStart(alias)
             : Instant.MIN;
     Instant start = Revocations.later(now.minus(Duration.ofDays(days).minus(validity)), earliest);
     // Earlier releases compare a revocation with the backdated start.

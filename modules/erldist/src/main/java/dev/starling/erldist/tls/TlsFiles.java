@@ -5,6 +5,7 @@ import dev.starling.erldist.callback.RetryLog;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.TlsIdentity;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.CertifiedNames;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;

@@ -343,6 +343,7 @@ class TlsConnectionTest {
       strict.revoke(B);
       log.await(B + " is disconnected: its certificate was revoked");
       assertRefusedBothWays(a, b, "the certificate was revoked");
+      log.await("the certificate was revoked; it names " + B);
     }
     IOException refused =
         assertThrows(IOException.class, () -> tls(B, strict, B, strict.certificate()));

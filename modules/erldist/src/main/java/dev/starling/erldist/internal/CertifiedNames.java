@@ -1,4 +1,4 @@
-package dev.starling.erldist.tls;
+package dev.starling.erldist.internal;
 
 import dev.starling.erldist.connection.NodeName;
 import io.netty.util.NetUtil;
@@ -22,27 +22,27 @@ import org.jspecify.annotations.Nullable;
  * @param hosts DNS names, which may start with {@code *.}, and IP addresses
  * @param node the only valid node name, null if each name on these hosts is valid
  */
-record CertifiedNames(List<String> hosts, @Nullable String node) {
+public record CertifiedNames(List<String> hosts, @Nullable String node) {
   private static final int DNS_NAME = 2;
   private static final int IP_ADDRESS = 7;
 
-  static CertifiedNames of(X509Certificate certificate) {
+  public static CertifiedNames of(X509Certificate certificate) {
     String commonName = commonName(certificate);
     return new CertifiedNames(
         alternativeNames(certificate),
         commonName != null && NodeName.isValid(commonName) ? commonName : null);
   }
 
-  boolean include(NodeName name) {
+  public boolean include(NodeName name) {
     return (node == null || node.equals(name.toString())) && includeHost(name.host());
   }
 
-  boolean includeHost(String host) {
+  public boolean includeHost(String host) {
     return hosts.stream().anyMatch(certified -> matches(certified, host));
   }
 
   /** Describes the valid names, for error messages. */
-  String describe() {
+  public String describe() {
     if (node != null) {
       return node;
     }
@@ -82,7 +82,7 @@ record CertifiedNames(List<String> hosts, @Nullable String node) {
     return names;
   }
 
-  static @Nullable String commonName(X509Certificate certificate) {
+  public static @Nullable String commonName(X509Certificate certificate) {
     try {
       for (Rdn rdn : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
         if (rdn.getType().equalsIgnoreCase("CN") && rdn.getValue() instanceof String text) {

@@ -1,14 +1,14 @@
-package dev.starling.erldist.tls;
+package dev.starling.erldist.internal;
 
-import dev.starling.erldist.internal.NominalStart;
 import java.io.IOException;
-import java.security.cert.CRLException;
+import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -24,26 +24,27 @@ import java.util.regex.Pattern;
  *
  * @param names for common names, the time before which no valid certificate starts
  */
-record Revocations(Set<X509CRL> lists, Map<String, Instant> names) {
-  static final Revocations NONE = new Revocations(Set.of(), Map.of());
+public record Revocations(Set<X509CRL> lists, Map<String, Instant> names) {
+  public static final Revocations NONE = new Revocations(Set.of(), Map.of());
 
   private static final String START = "Revoked if valid from before ";
   private static final Pattern LINE = Pattern.compile("(?m)^\\h*" + START + "(\\S+): ([^\r\n]+)");
 
-  static Revocations in(PemFile file) throws IOException {
+  /** Reads the lines in the text of a file, and adds its lists. */
+  public static Revocations in(Path file, String text, List<X509CRL> lists) throws IOException {
     Map<String, Instant> names = new TreeMap<>();
-    Matcher line = LINE.matcher(file.text());
+    Matcher line = LINE.matcher(text);
     while (line.find()) {
       try {
         names.merge(line.group(2).strip(), Instant.parse(line.group(1)), Revocations::later);
       } catch (DateTimeParseException e) {
-        throw new IOException(file.path() + " has a line \"" + START + "\" without a time", e);
+        throw new IOException(file + " has a line \"" + START + "\" without a time", e);
       }
     }
-    return new Revocations(new LinkedHashSet<>(file.revocationLists()), names);
+    return new Revocations(new LinkedHashSet<>(lists), names);
   }
 
-  Revocations and(Revocations other) {
+  public Revocations and(Revocations other) {
     Set<X509CRL> allLists = new LinkedHashSet<>(lists);
     allLists.addAll(other.lists);
     Map<String, Instant> allNames = new TreeMap<>(names);
@@ -52,12 +53,12 @@ record Revocations(Set<X509CRL> lists, Map<String, Instant> names) {
   }
 
   /** Returns the time from which on a certificate for this common name may start. */
-  Instant earliestStart(String name) {
+  public Instant earliestStart(String name) {
     return names.getOrDefault(name.strip(), Instant.MIN);
   }
 
   /** Returns whether the first certificate or one of its issuers is revoked. */
-  boolean include(Certificate... chain) {
+  public boolean include(Certificate... chain) {
     if (chain[0] instanceof X509Certificate own && !names.isEmpty()) {
       String name = CertifiedNames.commonName(own);
       if (name != null && NominalStart.of(own).isBefore(earliestStart(name))) {
@@ -76,17 +77,15 @@ record Revocations(Set<X509CRL> lists, Map<String, Instant> names) {
     return false;
   }
 
-  /** Returns the text that {@link #in} reads. */
-  String text() throws CRLException {
+  /** Returns the lines that {@link #in} reads. */
+  public String lines() {
     StringBuilder text = new StringBuilder();
-    for (X509CRL list : lists) {
-      text.append(PemFile.block("X509 CRL", list.getEncoded()));
-    }
+
     names.forEach((name, time) -> text.append(START + time + ": " + name + "\n"));
     return text.toString();
   }
 
-  static Instant later(Instant one, Instant other) {
+  public static Instant later(Instant one, Instant other) {
     return one.isAfter(other) ? one : other;
   }
 }
