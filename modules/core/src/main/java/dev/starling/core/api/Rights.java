@@ -227,6 +227,24 @@ public final class Rights {
             && grants.stream().anyMatch(grant -> grant.relays && grant.matches(node)));
   }
 
+  /**
+   * Returns whether a leaf with these rights counts a node as a base. It does not if the node lacks
+   * the rights to write, lead and relay, while a pattern that does not match the leaf grants one of
+   * them.
+   */
+  public boolean mayBeBaseOf(String node, String leaf) {
+    List<Grant> ofBases =
+        grants.stream()
+            .filter(
+                it ->
+                    it.relays || it.rights.contains(Right.WRITE) || it.rights.contains(Right.LEAD))
+            .toList();
+    return mayRelay(node)
+        || allows(node, Right.WRITE)
+        || allows(node, Right.LEAD)
+        || ofBases.stream().allMatch(grant -> grant.matches(leaf));
+  }
+
   /** Returns whether a node is {@linkplain #restrict restricted}. */
   public boolean isRestricted(String node) {
     return hasRestricted() && restrictions.stream().anyMatch(grant -> grant.matches(node));

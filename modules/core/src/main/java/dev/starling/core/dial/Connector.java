@@ -65,6 +65,10 @@ public final class Connector implements PeerListener, Timed {
    */
   private static final Duration MENTION_HOLDS = Duration.ofMinutes(1);
 
+  private static final String NO_BASE_TEXT =
+      " answers there, but is no base: the rights of this leaf grant it none of write, lead and"
+          + " send; correct the address or the rights, or revoke its certificate if it poses as a base";
+
   private final String self;
   private final Transport transport;
   private final PeerView peers;
@@ -182,6 +186,10 @@ public final class Connector implements PeerListener, Timed {
   public void handleFoundAt(Now now, String address, String node) {
     Candidate candidate = candidates.get(address);
     if (candidate == null || !candidate.isDialing()) {
+      return;
+    }
+    if (!peers.mayBeBase(node)) {
+      retryLater(now, address, DialFailure.REFUSED, node + NO_BASE_TEXT);
       return;
     }
     handleConnected(now, address);

@@ -175,7 +175,13 @@ final class DialPolicy {
 
   /** Returns whether this node has no connection. On a leaf, only those to bases count. */
   boolean isAlone() {
-    return candidates.connected().noneMatch(each -> peers.joinsMesh() || each.sighting.isNamed());
+    return candidates.connected().noneMatch(each -> peers.joinsMesh() || isBase(each));
+  }
+
+  private boolean isBase(Candidate connected) {
+    // An address has no session, and stays connected only if a base has answered there.
+    return connected.sighting.isNamed()
+        && (!peers.isConnected(connected.node) || peers.mayBeBase(connected.node));
   }
 
   /** Returns whether this node has a connection to none of the nodes that it was given. */

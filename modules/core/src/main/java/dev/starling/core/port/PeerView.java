@@ -67,6 +67,11 @@ public interface PeerView {
     return false;
   }
 
+  /** See {@link Rights#mayBeBaseOf}. */
+  default boolean mayBeBase(String node) {
+    return true;
+  }
+
   /** Returns whether this node seeks connections to all members, and not only to its bases. */
   default boolean joinsMesh() {
     return !isLeaf();

@@ -182,6 +182,11 @@ public final class Sessions implements PeerView {
     return leaves.contains(node);
   }
 
+  @Override
+  public boolean mayBeBase(String node) {
+    return may(node, Right.WRITE) || rights.mayBeBaseOf(node, self);
+  }
+
   /** Returns the table behind {@link #isLeaf(String)}. */
   public KnownLeaves leaves() {
     return leaves;

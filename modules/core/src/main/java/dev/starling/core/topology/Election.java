@@ -24,7 +24,7 @@ interface Election {
       RandomGenerator random,
       ProtocolEffects effects) {
     if (electorate.isLeaf) {
-      return new LeafElection(electorate, effects);
+      return new LeafElection(electorate, sessions, effects);
     }
     return switch (electorate.mode) {
       case SENIORITY -> new SeniorityElection(electorate, effects);

@@ -10,6 +10,7 @@ import dev.starling.core.message.VoteMessage;
 import dev.starling.core.message.VoteRule;
 import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.port.ProtocolEffects;
 import java.util.Comparator;
 import java.util.List;
@@ -22,13 +23,15 @@ import org.jspecify.annotations.Nullable;
 final class LeafElection implements Election {
   private static final String NO_BASE =
       "this leaf reaches none of its bases; its other problems say why, unless it was given"
-          + " no name or address of a node that is no leaf";
+          + " no name or address of a node that is no leaf, and has the right write, lead or send";
 
   private final Electorate electorate;
   private final PeerStates peers;
+  private final PeerView sessions;
   private final ProtocolEffects effects;
 
-  LeafElection(Electorate electorate, ProtocolEffects effects) {
+  LeafElection(Electorate electorate, PeerView sessions, ProtocolEffects effects) {
+    this.sessions = sessions;
     this.electorate = electorate;
     this.peers = electorate.peers;
     this.effects = effects;
@@ -36,9 +39,9 @@ final class LeafElection implements Election {
 
   @Override
   public LeaderView advance(Now now) {
-    List<PeerState> bases = peers.reachable();
+    List<PeerState> bases = onlyBases(peers.reachable());
     if (bases.isEmpty() && !hasLease()) {
-      bases = peers.live(); // Without a lease, a commander lasts until it is down.
+      bases = onlyBases(peers.live()); // Without a lease, a commander lasts until it is down.
     }
     PeerState best =
         bases.stream()
@@ -55,6 +58,11 @@ final class LeafElection implements Election {
     return new LeaderView(commanderOf(best), PeerStates.pathThrough(best));
   }
 
+  private List<PeerState> onlyBases(List<PeerState> copy) {
+    copy.removeIf(peer -> !sessions.mayBeBase(peer.node));
+    return copy;
+  }
+
   private @Nullable Commander commanderOf(PeerState base) {
     Commander own = base.ownCommand();
     return own == null ? peers.reportedBy(base) : own;
@@ -67,7 +75,7 @@ final class LeafElection implements Election {
 
   @Override
   public ElectionStatus status(Now now, boolean commanded) {
-    List<PeerState> bases = peers.reachable();
+    List<PeerState> bases = onlyBases(peers.reachable());
     Quorum quorum = electorate.quorum();
     VoterSet set = electorate.voters();
     String why =
@@ -88,7 +96,7 @@ final class LeafElection implements Election {
                 (int) bases.stream().filter(electorate::isVoter).count(),
                 commanded ? quorum.size() : 0)
             : voters.seats().size() - voters.missing().size();
-    boolean isAlone = peers.live().isEmpty();
+    boolean isAlone = onlyBases(peers.live()).isEmpty();
     boolean hopeless = isAlone && electorate.search.isOver();
     return new ElectionStatus(
         quorum,

@@ -248,6 +248,11 @@ final class ConnectorBench implements Transport {
 
   private final class Peers extends FakePeers {
     @Override
+    public boolean mayBeBase(String node) {
+      return !node.equals("impostor");
+    }
+
+    @Override
     public boolean isConnected(String node) {
       return connector.selection().isConnected(node);
     }

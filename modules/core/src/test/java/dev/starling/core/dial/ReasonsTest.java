@@ -98,4 +98,20 @@ class ReasonsTest {
     bench.advance(ofMillis(300));
     assertEquals(2, bench.dials.size());
   }
+
+  @Test
+  void anAddressIsDialedUntilABaseAnswers() {
+    bench.leaves.add("self");
+    connector.addAddress(bench.now(), ADDRESS);
+    bench.advance();
+    for (String node : List.of("impostor", "impostor", "base")) {
+      bench.dials.clear();
+      bench.connected(node);
+      connector.handleFoundAt(bench.now(), ADDRESS, node);
+      bench.advance(ofSeconds(10));
+      List<String> expected = node.equals("base") ? List.of() : List.of(ADDRESS);
+      assertEquals(expected, bench.dials);
+      assertEquals(expected, List.copyOf(bench.failing()));
+    }
+  }
 }
