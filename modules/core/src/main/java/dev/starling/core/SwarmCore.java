@@ -463,7 +463,7 @@ public final class SwarmCore implements Timed {
             feed == null ? feeds : feed,
             FeedMessage.class,
             feed == null ? feeds::handleMessage : feed::handleMessage)
-        .add(comms, CommsMessage.class, comms::handleMessage)
+        .add(comms, CommsMessage.class, this::handleComms)
         .add(topics)
         .add(outbox)
         .add(topology, TopologyMessage.class, topology::handleMessage)
@@ -471,6 +471,13 @@ public final class SwarmCore implements Timed {
         .add(problems)
         .add(links, LinkMessage.class, links::handleMessage)
         .requireAllReaders();
+  }
+
+  private void handleComms(Now now, String from, CommsMessage message) {
+    if (message instanceof CommsMessage.Relayed relayed) {
+      labels.handleRelayed(relayed.origin(), relayed.target());
+    }
+    comms.handleMessage(now, from, message);
   }
 
   private void connectToCommander(Now now, String node) {

@@ -6,8 +6,10 @@ import dev.starling.core.message.LabelRecord;
 import dev.starling.core.message.NameHash;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -83,6 +85,33 @@ final class LabelChanges {
     } catch (IllegalArgumentException beyondLimits) {
       return null;
     }
+  }
+
+  /**
+   * Joins two successive changes that lead to {@code after}; null if that is better sent whole. The
+   * result names each label that either one has touched, so it also fits the version in between.
+   */
+  static @Nullable Change combine(
+      @Nullable Change first, @Nullable Change second, LabelRecord after) {
+    if (first == null || second == null) {
+      return null;
+    }
+    Set<Change.Name> touched = new LinkedHashSet<>(first.removed());
+    touched.addAll(second.removed());
+    List<Change.Name> removed =
+        touched.stream().filter(each -> !after.of(each.kind()).containsKey(each.name())).toList();
+    Map<LabelKind, SortedMap<String, String>> labels = new EnumMap<>(LabelKind.class);
+    for (LabelKind kind : LabelKind.values()) {
+      SortedMap<String, String> values = new TreeMap<>(first.changed().of(kind));
+      values.putAll(second.changed().of(kind));
+      values.keySet().retainAll(after.of(kind).keySet());
+      labels.put(kind, values);
+    }
+    LabelRecord changed = new LabelRecord(after.node(), after.creation(), after.version(), labels);
+    int weight = removed.stream().mapToInt(each -> NAME_WEIGHT + each.name().length()).sum();
+    return CHANGE_WEIGHT + weight + changed.weight() < after.weight()
+        ? new Change(changed, removed, second.hash())
+        : null;
   }
 
   /** Part of the wire format. */

@@ -85,6 +85,7 @@ public final class LabelExchange implements Protocol {
   private final Membership members;
   private final PeerView sessions;
   private final LabelTable table;
+  private final LeafLabels ofLeaves;
   private final ProtocolEffects effects;
   private final long patienceNanos;
   private final Map<String, Peer> peers = new LinkedHashMap<>();
@@ -123,6 +124,7 @@ public final class LabelExchange implements Protocol {
     this.sessions = sessions;
     this.sent = table.snapshot();
     this.effects = effects;
+    this.ofLeaves = new LeafLabels(sessions, effects);
     // A member behind a relay is listed after suspect-after.
     HealthConfig times = sessions.isLeaf() ? HealthConfig.DEFAULT : health;
     this.patienceNanos = times.suspectAfter().toNanos() + 3 * times.pingInterval().toNanos();
@@ -196,6 +198,12 @@ public final class LabelExchange implements Protocol {
   @Override
   public void handleDisconnected(Now now, String node) {
     peers.remove(node);
+    ofLeaves.handleDisconnected(node);
+  }
+
+  /** Called before a message is relayed, so that its target knows where it can reply. */
+  public void handleRelayed(String origin, String target) {
+    ofLeaves.handleRelayed(origin, target);
   }
 
   /** An event of the monitor. */
@@ -209,6 +217,7 @@ public final class LabelExchange implements Protocol {
       table.touch(down.node());
     } else if (event instanceof SwarmEvent.NodeForgotten forgotten) {
       table.touch(forgotten.node());
+      ofLeaves.handleGone(forgotten.node());
     }
   }
 
@@ -285,7 +294,7 @@ public final class LabelExchange implements Protocol {
     List<String> fresh = table.refresh(now);
     roundWanted |=
         (!fresh.isEmpty() && unsent.addAll(fresh)) || now.nanos() - lookedNanos >= LOOK_NANOS;
-    if (untilNextNanos(now) <= 0) {
+    if (roundWanted && allowedNanos - now.nanos() <= 0) {
       round(now);
     }
     if (!before.equals(snapshot())) {
@@ -293,10 +302,16 @@ public final class LabelExchange implements Protocol {
     }
   }
 
-  /** Returns the nanoseconds until {@link #settle} has something to send. */
+  @Override
+  public void advance(Now now) {
+    ofLeaves.advance(now);
+  }
+
+  /** Returns the nanoseconds until there is something to send. */
   @Override
   public long untilNextNanos(Now now) {
-    return roundWanted ? allowedNanos - now.nanos() : Long.MAX_VALUE;
+    long heldNanos = ofLeaves.untilNextNanos(now);
+    return roundWanted ? Math.min(heldNanos, allowedNanos - now.nanos()) : heldNanos;
   }
 
   private void report() {
@@ -310,10 +325,11 @@ public final class LabelExchange implements Protocol {
     List<LabelRecord> onlyOwn = unsent.contains(own.node()) ? List.of(own) : List.of();
     Map<String, LabelMessage.Change> changes =
         changesOf(peers.values().stream().anyMatch(peer -> peer.follows) ? all : onlyOwn);
+    all.forEach(record -> ofLeaves.handleChanged(now, sent.of(record.node()), record));
     sent = snapshot();
     for (Peer peer : peers.values()) {
       if (peer.greeted) {
-        sendNews(peer, peer.follows ? all : onlyOwn, changes);
+        sendNews(now, peer, peer.follows ? all : onlyOwn, changes);
       } else if (!unsent.isEmpty()) {
         greet(now, peer);
       }
@@ -409,10 +425,13 @@ public final class LabelExchange implements Protocol {
   }
 
   private void sendNews(
-      Peer peer, List<LabelRecord> records, Map<String, LabelMessage.Change> changes) {
+      Now now, Peer peer, List<LabelRecord> records, Map<String, LabelMessage.Change> changes) {
     List<LabelRecord> whole = new ArrayList<>();
     for (LabelRecord record : records) {
       LabelMessage.Change change = changes.get(record.node());
+      if (ofLeaves.take(now, peer.node, record, change)) {
+        continue;
+      }
       if (change == null || !sessions.supports(peer.node, Feature.RELABEL)) {
         whole.add(record);
       } else if (!record.node().equals(peer.node)) {
