@@ -325,6 +325,7 @@ public final class SwarmCore implements Timed {
             swarm,
             incarnation,
             peers,
+            monitor.members(),
             links,
             durability,
             overlay,

@@ -2,6 +2,7 @@ package dev.starling.testkit;
 
 import static java.time.Duration.ofDays;
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,6 +18,7 @@ import dev.starling.swarm.SharedMap;
 import dev.starling.testkit.world.SetAsideContent;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A truck that was in the swarm "bench" gets another swarm name. */
 class SwarmMoveTest {
   private VirtualSwarm swarm = new VirtualSwarm(1);
+  private Duration retention = ofDays(1);
   private final List<Value> received = new ArrayList<>();
 
   private void start(String node, String name, String hosts, boolean leaf) {
@@ -42,7 +45,10 @@ class SwarmMoveTest {
     swarm.configure(
         node,
         it -> {
-          it.leaf(leaf).dataDirectory(Path.of("data")).discovery("epmd", Map.of("hosts", hosts));
+          it.replicaRetention(retention)
+              .leaf(leaf)
+              .dataDirectory(Path.of("data"))
+              .discovery("epmd", Map.of("hosts", hosts));
           if (!name.isEmpty()) {
             it.swarmName(name);
           }
@@ -308,6 +314,28 @@ class SwarmMoveTest {
     settle();
     assertState("hq", Map.of("limit", 80));
     assertTrue(swarm.node("truck").problems().toString().contains("11 pending messages"));
+  }
+
+  @Test
+  @Tag("slow")
+  void theRetiredStartsOfAnEarlierVehicleProveNoCommonPast() {
+    retention = ofSeconds(60);
+    base("bench", "bench");
+    production();
+    for (String truck : List.of("one", "two", "three")) {
+      trip(truck, "bench", "bench", "limit");
+      trip(truck, "production", "hq", truck);
+      trip(truck, "production", "hq", truck);
+      assertEquals(80, config("hq").get("limit").orElseThrow(), truck);
+      swarm.advance(ofMinutes(15));
+    }
+  }
+
+  private void trip(String truck, String name, String base, String key) {
+    start(truck, name, base, true);
+    settle();
+    put(truck, key, 250);
+    swarm.leave(truck);
   }
 
   @Test

@@ -56,20 +56,23 @@ public final class EarlierData {
   /**
    * Returns whether a vector has a writer of these data. A retirement covers all earlier processes
    * of a name, also those in other swarms, so it counts only if it covers all other nodes' writers.
+   *
+   * @param staysInSwarm selects the names whose retirements can prove anything
    */
-  public boolean sharesWriterWith(VersionVector theirs) {
+  public boolean sharesWriterWith(VersionVector theirs, Predicate<String> staysInSwarm) {
     List<Replica> writers = writers();
     Map<String, Long> retired = theirs.retired();
     for (Replica writer : writers) {
       long counter = theirs.get(writer);
       if ((counter > 0 && counter != VersionVector.ALL)
-          || Objects.equals(retired.get(writer.node()), writer.incarnation())) {
+          || (Objects.equals(retired.get(writer.node()), writer.incarnation())
+              && staysInSwarm.test(writer.node()))) {
         return true;
       }
     }
     List<Replica> others =
         writers.stream().filter(each -> !each.node().equals(replica.node())).toList();
-    return !others.isEmpty()
+    return others.stream().anyMatch(each -> staysInSwarm.test(each.node()))
         && others.stream().allMatch(each -> theirs.get(each) == VersionVector.ALL);
   }
 

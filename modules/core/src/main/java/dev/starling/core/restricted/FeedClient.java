@@ -172,7 +172,7 @@ public final class FeedClient implements Protocol, Upstream {
 
   @Override
   public void handleGreeted(Now now, Greeting greeting) {
-    if (greeting.introduces(Feature.GRANTS)) {
+    if (greeting.introduces(Feature.GRANTS) && parts.peers().mayBeBase(greeting.node())) {
       bases.put(greeting.node(), new Base(greeting.peer()));
     }
   }

@@ -5,6 +5,7 @@ import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.Profile;
+import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.outbox.EarlierMessages;
 import dev.starling.core.outbox.OutboxManager;
 import dev.starling.core.overlay.Durability;
@@ -44,6 +45,7 @@ public final class SwarmMove implements Protocol {
   private final SwarmName swarm;
   private final long firstIncarnation;
   private final Sessions sessions;
+  private final MembershipView members;
   private final LinkScheduler links;
   private final Durability durability;
   private final TacticalOverlay overlay;
@@ -69,6 +71,7 @@ public final class SwarmMove implements Protocol {
       SwarmName swarm,
       long firstIncarnation,
       Sessions sessions,
+      MembershipView members,
       LinkScheduler links,
       Durability durability,
       TacticalOverlay overlay,
@@ -80,6 +83,7 @@ public final class SwarmMove implements Protocol {
     this.swarm = swarm;
     this.firstIncarnation = firstIncarnation;
     this.sessions = sessions;
+    this.members = members;
     this.links = links;
     this.durability = durability;
     this.overlay = overlay;
@@ -175,7 +179,8 @@ public final class SwarmMove implements Protocol {
     EarlierData data = overlay.before(home.awaySince());
     EarlierMessages messages = outbox.messagesOf(home.series());
     boolean hasNoData = state.vector().isEmpty();
-    if (data.sharesWriterWith(state.vector())) {
+    if (data.sharesWriterWith(
+        state.vector(), node -> home.bases().contains(from) || isOrdinary(node))) {
       release();
     } else if (base.isAnswer(state) && base.mayWrite()) {
       if ((hasNoData || data.isEmpty()) && home.bases().contains(from)) {
@@ -199,6 +204,11 @@ public final class SwarmMove implements Protocol {
               durability,
               () -> changeHome(base));
     }
+  }
+
+  /** Leaves move between swarms. An absent node may be one, unless it was a base of this leaf. */
+  private boolean isOrdinary(String node) {
+    return !sessions.isLeaf(node) && (home.bases().contains(node) || members.isMember(node));
   }
 
   private Home changeHome(String base) {

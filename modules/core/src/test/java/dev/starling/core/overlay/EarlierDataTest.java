@@ -54,12 +54,16 @@ class EarlierDataTest {
     List.of(BASE, BEFORE, SINCE).forEach(writer -> write(writer, SharedKind.MAP, "k"));
     EarlierData data = earlier();
     VersionVector none = VersionVector.EMPTY;
-    assertTrue(data.sharesWriterWith(none.with(BASE, 9)));
-    assertTrue(data.sharesWriterWith(none.withRetired("base", 7)));
-    assertTrue(data.sharesWriterWith(none.withRetired("truck", 10)));
-    assertFalse(data.sharesWriterWith(none.with(Replica.of("base", 6), 1)));
-    assertFalse(data.sharesWriterWith(none.with(SINCE, 1)));
-    assertFalse(data.sharesWriterWith(none.withRetired("truck", 15)), "the unit that it replaces");
+    assertTrue(data.sharesWriterWith(none.with(BASE, 9), any -> true));
+    assertTrue(data.sharesWriterWith(none.withRetired("base", 7), any -> true));
+    assertTrue(data.sharesWriterWith(none.withRetired("truck", 10), any -> true));
+    assertFalse(data.sharesWriterWith(none.with(Replica.of("base", 6), 1), any -> true));
+    assertFalse(data.sharesWriterWith(none.with(SINCE, 1), any -> true));
+    assertFalse(
+        data.sharesWriterWith(none.withRetired("truck", 15), any -> true),
+        "the unit that it replaces");
+    assertTrue(data.sharesWriterWith(none.withRetired("base", 7), "base"::equals));
+    assertFalse(data.sharesWriterWith(none.withRetired("truck", 10), "base"::equals));
   }
 
   @Test
