@@ -32,6 +32,15 @@ final class OverlayOptions {
   private Duration antiEntropyInterval = OverlayConfig.DEFAULT.antiEntropyInterval();
 
   @Option(
+      names = "--replica-retention",
+      paramLabel = "DURATION",
+      converter = DurationText.class,
+      description =
+          "How long nodes keep a record of each earlier start after all have its changes. Use the"
+              + " same value on all nodes (default: ${DEFAULT-VALUE}).")
+  private Duration replicaRetention = OverlayConfig.DEFAULT.replicaRetention();
+
+  @Option(
       names = "--data-dir",
       paramLabel = "DIRECTORY",
       description =
@@ -67,6 +76,7 @@ final class OverlayOptions {
 
   void applyTo(SwarmBuilder builder) {
     builder.syncInterval(syncInterval).antiEntropyInterval(antiEntropyInterval).fsync(fsync);
+    builder.replicaRetention(replicaRetention);
     if (dataDirectory != null) {
       builder.dataDirectory(dataDirectory);
     }

@@ -16,6 +16,7 @@ import dev.starling.erldist.connection.NodeName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +44,9 @@ public final class BackupReader {
   /** An old fleet has a writer for each start. One takes about 200 bytes while it is read. */
   private static final long MAX_WRITERS = Math.max(100_000, Runtime.getRuntime().maxMemory() / 512);
 
+  /** Ends an endless history, of which nothing is kept. */
+  private static final int MAX_SKIPPED_WRITERS = 1 << 28;
+
   // Nodes refuse higher numbers from their peers, so a restore must not bring them into a swarm.
   private static final long MAX_CHANGES = 1L << 53;
   private static final long MAX_STAMP = 1L << 62;
@@ -54,6 +58,11 @@ public final class BackupReader {
   private final Map<String, Long> retired = new HashMap<>();
   private final List<Replica> writers = new ArrayList<>();
   private @Nullable VersionVector history;
+  private final long maxWriters;
+
+  /** Whether the history is too long for the heap, so that only values are passed on. */
+  private boolean skipsHistory;
+
   private int format;
   private String node = "";
   private long entries;
@@ -88,6 +97,11 @@ public final class BackupReader {
    * @throws BackupException if the input is no backup, or has a format that this release lacks
    */
   public BackupReader(InputStream in) throws IOException {
+    this(in, MAX_WRITERS);
+  }
+
+  BackupReader(InputStream in, long maxWriters) throws IOException {
+    this.maxWriters = maxWriters;
     lines = new CheckedLines(in);
     JsonFactory factory =
         JsonFactory.builder()
@@ -134,14 +148,36 @@ public final class BackupReader {
   }
 
   /**
-   * Reads the rest of the input.
+   * Reads the rest of the input. The history may have any length, unless the content overrides
+   * {@link Content#history} or {@link Content#write}: then it must fit the heap.
    *
    * @return the number of visible values and counters
    * @throws BackupException if the backup is damaged or incomplete
    */
   public long read(Content content) throws IOException {
+    return read(content, needsHistory(content));
+  }
+
+  /** Such content would lose data silently if it got only the values. */
+  private static boolean needsHistory(Content content) {
+    return Arrays.stream(content.getClass().getMethods())
+        .filter(method -> method.getDeclaringClass() != Content.class)
+        .anyMatch(method -> method.getName().equals("history") || method.getName().equals("write"));
+  }
+
+  /** Returns why the history was left out; null if it was not. */
+  @Nullable String whyHistoryIsSkipped() {
+    return skipsHistory
+        ? "has more than "
+            + maxWriters
+            + " writers, which need a larger heap (-Xmx), or a restore with --values-only"
+        : null;
+  }
+
+  long read(Content content, boolean needsHistory) throws IOException {
     try {
-      for (int records = 0; records < MAX_RECORDS; records++) {
+      int skipped = 0;
+      for (int records = 0; records < MAX_RECORDS + skipped; records++) {
         Line line = next();
         if (line == null) {
           throw incomplete();
@@ -151,6 +187,10 @@ public final class BackupReader {
           return entries;
         } else if (line.kind == null && format > 1) {
           readHistory(line);
+          if (skipsHistory && needsHistory) {
+            throw new BackupException(String.valueOf(whyHistoryIsSkipped()));
+          }
+          skipped += skipsHistory && skipped < MAX_SKIPPED_WRITERS ? 1 : 0;
         } else {
           readEntry(line, content);
         }
@@ -191,11 +231,14 @@ public final class BackupReader {
     }
   }
 
-  private void readHistory(Line line) throws BackupException {
+  private void readHistory(Line line) {
     long latest = 1_000 * System.currentTimeMillis() + MAX_INCARNATION_AHEAD_MICROS;
     long incarnation = inRange(required(line.incarnation, "incarnation"), latest, "incarnation");
     if (history != null && (line.retired != null || line.changes != 0)) {
       throw new IllegalArgumentException("the history must precede the entries");
+    }
+    if (skipsHistory) {
+      return;
     }
     if (line.retired != null) {
       retired.put(nodeName(line.retired), incarnation);
@@ -207,9 +250,12 @@ public final class BackupReader {
       writers.add(writer);
       changes.put(writer, inRange(line.changes, MAX_CHANGES, "changes"));
     }
-    if (writers.size() + retired.size() > MAX_WRITERS) {
-      throw new BackupException(
-          "has more than " + MAX_WRITERS + " writers, which need a larger heap (-Xmx)");
+    if (writers.size() + retired.size() > maxWriters) {
+      skipsHistory = true;
+      history = null;
+      writers.clear();
+      changes.clear();
+      retired.clear();
     }
   }
 
@@ -218,7 +264,7 @@ public final class BackupReader {
   }
 
   private void beginEntries(Content content) throws IOException {
-    if (history == null && format > 1) {
+    if (history == null && format > 1 && !skipsHistory) {
       history = VersionVector.of(changes, retired);
       content.history(history);
     }
@@ -243,7 +289,9 @@ public final class BackupReader {
       throw new IllegalArgumentException("the value is not an object");
     }
     if (history == null) {
-      content.value(key, map);
+      if (!skipsHistory || !line.hidden) {
+        content.value(key, map);
+      }
     } else {
       OverlayLimits.checkId(key.id());
       OverlayLimits.DEFAULT.checkValue(map);

@@ -8,6 +8,7 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Replica;
+import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.JsonValueWriter;
@@ -17,9 +18,11 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
@@ -34,12 +37,17 @@ public final class BackupWriter {
   public static final int FORMAT = 2;
 
   private static final int WRITES_AT_ONCE = 256;
+  private static final int MANY_WRITERS = 10_000;
 
   private final OutputStream out;
   private final CausalStore<OverlayKey, Value.Dictionary> store;
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
   private final CRC32C checksum = new CRC32C();
+
+  /** The positions of the writers. Of a long vector, only those with a live write are kept. */
   private final Map<Replica, Integer> writers = new HashMap<>();
+
+  private int nextPosition;
   private long entries;
 
   private BackupWriter(OutputStream out, CausalStore<OverlayKey, Value.Dictionary> store) {
@@ -85,13 +93,23 @@ public final class BackupWriter {
               json.writeStringProperty("retired", retired.getKey())
                   .writeNumberProperty("incarnation", retired.getValue()));
     }
-    for (Map.Entry<Replica, Long> writer : store.vector().toMap().entrySet()) {
-      writeWriter(writer.getKey(), writer.getValue());
+    Set<Replica> live = new HashSet<>();
+    boolean isLong = store.vector().size() > MANY_WRITERS;
+    if (isLong) {
+      store.forEachKey(key -> store.writes(key).forEach(write -> live.add(write.dot().replica())));
+    }
+    for (VersionVector ofNode : store.vector().byNode().values()) {
+      for (Map.Entry<Replica, Long> writer : ofNode.toMap().entrySet()) {
+        writeWriter(writer.getKey(), writer.getValue());
+        if (isLong && !live.contains(writer.getKey())) {
+          writers.remove(writer.getKey());
+        }
+      }
     }
   }
 
   private void writeWriter(Replica writer, long changes) throws IOException {
-    writers.put(writer, writers.size());
+    writers.put(writer, nextPosition++);
     writeLine(
         json ->
             json.writeStringProperty("writer", writer.node())

@@ -114,6 +114,7 @@ public final class Restore {
   private final Swarm swarm;
   private final RawStore store;
   private final SavedData saved;
+  private final @Nullable String whyHistoryIsSkipped;
   private final Tally values = new Tally();
   private final Tally counters = new Tally();
   private final List<String> reasons = new ArrayList<>();
@@ -125,7 +126,8 @@ public final class Restore {
   private Progress progress = (done, total) -> {};
   private long reportedNanos = System.nanoTime();
 
-  private Restore(Swarm swarm, SavedData saved) {
+  private Restore(Swarm swarm, SavedData saved, @Nullable String whyHistoryIsSkipped) {
+    this.whyHistoryIsSkipped = whyHistoryIsSkipped;
     this.swarm = swarm;
     this.store = swarm.overlay().raw();
     this.saved = saved;
@@ -139,21 +141,28 @@ public final class Restore {
    * @throws OverlayException if the node has no memory for it
    */
   public static Restore read(Swarm swarm, InputStream in) throws IOException {
-    BackupReader reader = new BackupReader(in);
+    return read(swarm, new BackupReader(in));
+  }
+
+  static Restore read(Swarm swarm, BackupReader reader) throws IOException {
     SavedData saved = new SavedData(swarm, reader.format());
-    reader.read(saved);
-    return new Restore(swarm, saved);
+    reader.read(saved, false);
+    return new Restore(swarm, saved, reader.whyHistoryIsSkipped());
   }
 
   /**
    * Changes the swarm, and blocks until the node has stored everything. Call it once. After an
    * exception, a part may be restored; restoring again completes it.
    *
-   * @throws BackupException for {@link Mode#MERGE} without a usable history
+   * @throws BackupException for {@link Mode#MERGE} without a usable history, and for all modes but
+   *     {@link Mode#VALUES} if the history is too long for the heap
    * @throws OverlayException if the node refuses the history; nothing is changed then
    * @throws SwarmException if the node ends, or does not answer for two minutes
    */
   public Summary apply(Mode mode, Progress listener) throws IOException, InterruptedException {
+    if (whyHistoryIsSkipped != null && mode != Mode.VALUES) {
+      throw new BackupException(whyHistoryIsSkipped);
+    }
     progress = listener;
     Map<String, Long> counted = counterValues();
     CausalStore<OverlayKey, Value.Dictionary> before = current();

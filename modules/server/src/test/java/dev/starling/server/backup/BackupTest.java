@@ -615,4 +615,45 @@ class BackupTest {
       return files.filter(file -> file.toString().contains(".superseded-")).count();
     }
   }
+
+  @Test
+  void valuesAreReadAndRestoredBehindAHistoryOfAnyLength() throws Exception {
+    Swarm old = node("old");
+    done(map(old).put("k", EXACT));
+    done(old.counter("c").add(3));
+    var store = old.overlay().snapshot().store();
+    Map<Replica, Long> starts = new HashMap<>(store.vector().toMap());
+    for (int i = 0; i < 11_000; i++) {
+      starts.put(Replica.of("car" + i % 100 + "@fleet", i + 1L), 1L);
+    }
+    var aged =
+        new CausalStore.SnapshotBuilder<OverlayKey, Value.Dictionary>(VersionVector.of(starts));
+    store.forEach(aged::add);
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    BackupWriter.write("old@h", aged.toStore(), Map.of("c", 3L), file);
+
+    BackupReader.Content writes =
+        new BackupReader.Content() {
+          @Override
+          public void write(Write<OverlayKey, Value.Dictionary> write, boolean hidden) {
+            assertEquals(store.write(write.key()), write);
+          }
+        };
+    assertEquals(2, reader(file, 20_000).read(writes));
+    assertThrows(BackupException.class, () -> reader(file, 10).read(writes));
+    assertEquals(2, reader(file, 10).read(new BackupReader.Content() {}));
+
+    Swarm fresh = node("fresh");
+    Restore withHistory = Restore.read(fresh, reader(file, 10));
+    assertThrows(BackupException.class, () -> withHistory.apply(Mode.FILL, (done, total) -> {}));
+    assertEquals(Map.of(), map(fresh).entries());
+    Restore.read(fresh, reader(file, 10)).apply(Mode.VALUES, (done, total) -> {});
+    assertEquals(Map.of("k", EXACT), map(fresh).entries());
+    assertEquals(3, fresh.counter("c").value());
+  }
+
+  private static BackupReader reader(ByteArrayOutputStream file, int maxWriters)
+      throws IOException {
+    return new BackupReader(new ByteArrayInputStream(file.toByteArray()), maxWriters);
+  }
 }

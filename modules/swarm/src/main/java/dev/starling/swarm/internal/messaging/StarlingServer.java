@@ -187,9 +187,7 @@ public final class StarlingServer implements GenServer {
       refusals.refused(
           node,
           problem.isOfOverlay(),
-          "messages that it sends are refused: "
-              + problem.detail()
-              + "; run the same release of Starling there as here, and check its clock");
+          "messages that it sends are refused: " + problem.detail() + "; " + problem.cure());
     }
   }
 

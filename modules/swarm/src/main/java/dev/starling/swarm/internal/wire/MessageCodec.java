@@ -59,6 +59,13 @@ public final class MessageCodec {
    * @param detail the reason
    */
   public record Malformed(String kind, String detail) implements Decoded {
+    /** Returns what an operator can do. */
+    public String cure() {
+      return detail.endsWith(VectorCodec.TOO_LONG)
+          ? "raise -Xmx here, or let the swarm retire the earlier starts of its nodes"
+          : "run the same release of Starling there as here, and check its clock";
+    }
+
     /** Whether it would have been a message of the shared state. */
     public boolean isOfOverlay() {
       MessageType<?> type = MessageTypes.of(kind);

@@ -26,6 +26,8 @@ final class VectorCodec {
   /** An entry may take two bytes in a message, and far more in memory. */
   private static final long MAX_ENTRIES = Runtime.getRuntime().maxMemory() / 256;
 
+  static final String TOO_LONG = ", so its version vector is too long for the heap of this node";
+
   private static final Set<String> ABRIDGED =
       Set.of("overlay_state", "overlay_fetch", "overlay_range", "overlay_news");
 
@@ -142,7 +144,7 @@ final class VectorCodec {
       throw new FieldException("basis is none of outline, first and previous");
     }
     ByteBuffer chosen = binary("selection", patch.get(1));
-    long left = room - within("the size of the selection", chosen.remaining(), room);
+    long left = room - fitting("the size of the selection", chosen.remaining(), room);
     List<Integer> selection = new ArrayList<>();
     while (chosen.hasRemaining()) {
       selection.add((int) within("selection", number(chosen), Integer.MAX_VALUE));
@@ -150,7 +152,7 @@ final class VectorCodec {
     ByteBuffer numbers = binary("entries", patch.get(3));
     List<VersionVector> names = new ArrayList<>();
     for (Term name : FieldReader.list("names", patch.get(2))) {
-      long count = within("the number of entries", number(numbers), left);
+      long count = fitting("the number of entries", number(numbers), left);
       left -= count;
       names.add(readEntries(in.refusals.name(name), count, numbers));
     }
@@ -179,6 +181,13 @@ final class VectorCodec {
       }
     }
     return VersionVector.of(counters, retired);
+  }
+
+  private static long fitting(String what, long value, long room) throws FieldException {
+    if (value > room) {
+      throw new FieldException(what + " exceeds " + MAX_ENTRIES + TOO_LONG);
+    }
+    return within(what, value, room);
   }
 
   private static long within(String what, long value, long most) throws FieldException {

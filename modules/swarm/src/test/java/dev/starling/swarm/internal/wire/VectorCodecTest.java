@@ -79,5 +79,6 @@ class VectorCodecTest {
             MessageCodec.decode(
                 MessageCodecTest.withFields(MessageCodec.encode(abridged(NEWS)), changed)));
     assertTrue(refused.detail().contains(cause), refused.detail());
+    assertEquals(cause.equals("number of entries"), refused.cure().contains("-Xmx"));
   }
 }
