@@ -4,10 +4,15 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Rights;
+import dev.starling.testkit.world.CoreInput;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the rights mean for the bases of a leaf. */
 class LeafRightsTest {
@@ -37,5 +42,33 @@ class LeafRightsTest {
     star.start("truck1", node -> node.leaf(true).rights(Rights.parse("truck*@* all")), "base");
     swarm.advance(ofSeconds(15));
     assertEquals(Readiness.READY, swarm.node("truck1").readiness());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRefusedRemovalIsReportedAndWaitsForTheRight(boolean isDiscarded) {
+    star.start("base", node -> node.rights(FLEET), "base");
+    star.start("truck1", node -> node.leaf(true).dataDirectory(Path.of("data")), "base");
+    var routes = swarm.node("base").map("routes", String.class, Integer.class);
+    routes.put("a", 1).toCompletableFuture().join();
+    swarm.advance(ofSeconds(15));
+    var unused = swarm.node("truck1").map("routes", String.class, Integer.class).remove("a");
+    swarm.advance(ofSeconds(15));
+    String problems = swarm.node("base").problems().toString();
+    assertTrue(problems.contains("a grant lets all of them take effect"), problems);
+
+    if (isDiscarded) {
+      swarm.kill("truck1");
+      swarm.world().disks().lose("truck1");
+      swarm.start("truck1");
+    }
+    swarm
+        .world()
+        .requireProcess("base")
+        .input(
+            CoreInput.of(CoreInput.Kind.WRITE, "rights"),
+            (core, now) -> core.sessions().handleRights(Rights.ALL));
+    swarm.advance(ofSeconds(30));
+    assertEquals(isDiscarded, routes.get("a").isPresent());
   }
 }

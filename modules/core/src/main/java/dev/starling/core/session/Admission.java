@@ -23,6 +23,10 @@ final class Admission {
       "it has handed over a message in the name of another node, which is refused here, because the"
           + " rights of this node grant it only \"send-own\"; if it is a trusted relay, grant it \"send\"";
 
+  private static final String KEPT_WRITES =
+      "; it keeps the refused writes and removals, and a grant lets all of them take effect: to"
+          + " discard them, first let its outbox drain, and restart it with an empty data directory";
+
   private final PeerView peers;
   private final Problems problems;
   private long refusals;
@@ -47,7 +51,7 @@ final class Admission {
     String refused = withoutRight(session, message);
     Right used = refused == null ? null : rightUsed(refused, message);
     if (refused != null && used != null) {
-      refuse(now, refused, used);
+      refuse(now, refused, used, message instanceof OverlayMessage.Changes ? KEPT_WRITES : "");
     }
     return refused == null && (session.mayRelay || admitsWithoutRelaying(now, session, message));
   }
@@ -85,9 +89,7 @@ final class Admission {
   private static @Nullable Right rightUsed(String node, Message message) {
     if (message instanceof OverlayMessage.Changes changes) {
       boolean writes =
-          changes.delta().entries().stream()
-              .flatMap(entry -> entry.writes().stream())
-              .anyMatch(write -> write.dot().replica().node().equals(node));
+          changes.delta().spans().stream().anyMatch(span -> span.replica().node().equals(node));
       return writes ? Right.WRITE : null;
     }
     return message instanceof CommsMessage.Relayable || message instanceof CommsMessage.Relayed
@@ -97,6 +99,10 @@ final class Admission {
 
   /** Counts and reports that a node was refused something, here or by a caller. */
   void refuse(Now now, String node, Right right) {
+    refuse(now, node, right, "");
+  }
+
+  private void refuse(Now now, String node, Right right, String warning) {
     refusals++;
     String refused =
         switch (right) {
@@ -113,6 +119,7 @@ final class Admission {
         refused
             + ", because the rights of this node do not grant it \""
             + right.text()
-            + "\"; grant it, or stop what needs it there");
+            + "\"; grant it, or stop what needs it there"
+            + warning);
   }
 }
