@@ -89,6 +89,9 @@ final class Dial implements HandshakeHandler.Listener {
   /** The connection in favor of which a dial of {@code host:port} abandons its handshake. */
   private @Nullable TcpConnection shared;
 
+  /** The address to which this dial moves a connection that works; null for other dials. */
+  private @Nullable String movesTo;
+
   /**
    * @param node a node name, or {@code host:port}
    * @param isProbe whether to end with {@link ConnectFailure#LISTENING} instead of the handshake
@@ -153,12 +156,27 @@ final class Dial implements HandshakeHandler.Listener {
     return tls == null || tls.handshakeFuture().isSuccess();
   }
 
+  /** Makes this dial a move, which tries one address and begins no new connection. */
+  void onlyResumeAt(String address) {
+    movesTo = address;
+  }
+
+  /** The old socket has ended. A move makes way for the usual dial, unless it may be the cause. */
+  void giveUpMove() {
+    if (movesTo != null && !isAboutToConnect(node)) {
+      end(ConnectFailure.LOCAL, "its connection has lost its socket");
+    }
+  }
+
   /** Starts the first attempt, or the next one after {@link #yieldToPeer}. */
   void attempt() {
     if (state != State.GAVE_WAY) {
       return;
     }
-    targets = table.targetsOf(node);
+    targets =
+        movesTo == null
+            ? table.targetsOf(node)
+            : new DialTargets(table.addresses(), List.of(movesTo), false, null);
     InetSocketAddress guess =
         mayGuess && !HostPort.isAddress(targets.destination()) ? guess() : null;
     guessed = guess != null || (mayGuess && wasOutOfReach);
@@ -394,7 +412,13 @@ final class Dial implements HandshakeHandler.Listener {
         throw new HandshakeException(ConnectFailure.LOCAL, "this node is connected already");
       }
     }
-    if (table.isInterrupted(node) && !Objects.requireNonNull(initiator).peerHasConnection()) {
+    if (movesTo != null
+        && !(table.connection(node) instanceof TcpConnection moving
+            && moving.ledgerFor(message.peer(), PeerTable.isEncrypted(opened)) != null)) {
+      throw new HandshakeException(ConnectFailure.LOCAL, "the connection cannot resume there");
+    }
+    if ((movesTo != null || table.isInterrupted(node))
+        && !Objects.requireNonNull(initiator).peerHasConnection()) {
       // It may have closed on purpose, so the owner of this endpoint decides about a new one.
       throw new HandshakeException(ConnectFailure.LOCAL, "the peer has ended the connection");
     }
@@ -491,6 +515,12 @@ final class Dial implements HandshakeHandler.Listener {
   }
 
   private void end(ConnectFailure failure, String message, List<String> nodesThere) {
+    if (movesTo != null) {
+      // An interruption that waits for this dial must not take its end for a refusal.
+      table.dialEnded(this);
+      fail(ConnectFailure.UNREACHABLE, message);
+      return;
+    }
     boolean isClosed = failure == ConnectFailure.CLOSED || message.equals(TlsFailures.CLOSED);
     ConnectException outcome =
         isClosed && targets.hostPort() != null

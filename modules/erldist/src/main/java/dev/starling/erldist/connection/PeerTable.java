@@ -160,8 +160,24 @@ final class PeerTable implements TcpConnection.Table {
   }
 
   @Override
+  public CompletionStage<Connection> move(TcpConnection connection, String address) {
+    String node = connection.peer().node();
+    if (connection.isInterrupted() || dials.containsKey(node)) {
+      return CompletableFuture.failedStage(
+          new ConnectException(node, ConnectFailure.LOCAL, "is being dialed already"));
+    }
+    Dial move = new Dial(node, this, settings, false, () -> !connection.hasEnded());
+    move.onlyResumeAt(address);
+    return start(move);
+  }
+
+  @Override
   public CompletionStage<Connection> dialBeside(TcpConnection connection) {
     String node = connection.peer().node();
+    Dial earlier = dials.get(node);
+    if (earlier != null) {
+      earlier.giveUpMove();
+    }
     Dial inProgress = dials.get(node);
     return inProgress != null
         ? inProgress.result()
@@ -182,7 +198,8 @@ final class PeerTable implements TcpConnection.Table {
         || incoming.stream().anyMatch(handshake -> handshake.node() == null);
   }
 
-  AddressBook addresses() {
+  @Override
+  public AddressBook addresses() {
     return addresses;
   }
 

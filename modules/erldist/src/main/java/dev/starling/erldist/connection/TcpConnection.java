@@ -42,6 +42,11 @@ final class TcpConnection implements Connection, PacedConnection {
     /** Dials the peer of a connection that has no socket, unless a dial is in progress. */
     CompletionStage<Connection> dialBeside(TcpConnection connection);
 
+    /** Tries to resume a connection at another address. After a failure it goes on as before. */
+    CompletionStage<Connection> move(TcpConnection connection, String address);
+
+    AddressBook addresses();
+
     /** Returns whether a handshake with a node is in progress, whichever side has dialed. */
     boolean hasHandshakeWith(String node);
 
@@ -75,6 +80,7 @@ final class TcpConnection implements Connection, PacedConnection {
   private Carrier carrier;
 
   private @Nullable Interruption interruption;
+  private @Nullable PreferredPaths preferred;
 
   /** Until when a further interruption waits with its first dial. */
   private long nextDialNanos = System.nanoTime();
@@ -156,12 +162,36 @@ final class TcpConnection implements Connection, PacedConnection {
   void addDestination(String destination) {
     if (!destinations.contains(destination)) {
       destinations.add(destination);
+      reviewPaths();
     }
   }
 
   void preferDestination(String destination) {
     destinations.remove(destination);
     destinations.add(0, destination);
+    reviewPaths();
+  }
+
+  @Override
+  public void preferInOrder(List<String> addresses, Duration step) {
+    if (preferred == null && isResumable()) {
+      preferred = new PreferredPaths(this, table, settings.eventLoop(), addresses, step);
+      reviewPaths();
+    }
+  }
+
+  private void reviewPaths() {
+    if (preferred != null) {
+      preferred.review();
+    }
+  }
+
+  boolean hasEnded() {
+    return ended;
+  }
+
+  long allowedSilenceNanos() {
+    return allowedSilenceNanos;
   }
 
   boolean isResumable() {

@@ -2,6 +2,7 @@ package dev.starling.erldist.internal;
 
 import dev.starling.erldist.term.Pid;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -59,4 +60,12 @@ public interface PacedConnection {
 
   /** The peer must not be dialed. The connection still resumes if the peer dials. */
   void leaveDialsToPeer();
+
+  /**
+   * While the connection uses one of these addresses, it returns to an earlier one of the same
+   * process when that is steady. Only the first call counts.
+   *
+   * @param step the shortest time between two probes
+   */
+  void preferInOrder(List<String> addresses, Duration step);
 }

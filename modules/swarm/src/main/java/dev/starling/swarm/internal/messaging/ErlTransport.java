@@ -97,6 +97,9 @@ public final class ErlTransport implements Transport {
           .whenComplete(
               (peer, error) -> {
                 if (error == null) {
+                  if (addresses.size() > 1) {
+                    node.eventLoop().execute(() -> preferEarlierAddresses(peer.node()));
+                  }
                   outcomes.foundAt(to, peer.node());
                 } else {
                   dialled(to, error);
@@ -106,6 +109,12 @@ public final class ErlTransport implements Transport {
       node.probe(to).whenComplete((connected, error) -> probed(to, error));
     } else {
       node.connect(to).whenComplete((connected, error) -> dialled(to, error));
+    }
+  }
+
+  private void preferEarlierAddresses(String base) {
+    if (node.connection(base) instanceof PacedConnection paced) {
+      paced.preferInOrder(addresses, Duration.ofSeconds(1));
     }
   }
 
