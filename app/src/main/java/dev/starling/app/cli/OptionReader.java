@@ -99,7 +99,8 @@ final class OptionReader {
       given.removeIf(setting -> find(called, setting.option().longestName()) == null);
       moveTo(called);
     }
-    addAbsent(given, fromEnvironment(command));
+    CommandLine reading = command;
+    addAbsent(given, fromEnvironment(command, warning -> warn(reading, warning)));
     for (String file : emptyFiles) {
       warn(command, "@" + file + " contains no options; what is not set elsewhere has its default");
     }
@@ -152,7 +153,7 @@ final class OptionReader {
   boolean logsJson(CommandLine command) {
     OptionSpec format = find(command, LogOptions.FORMAT);
     return format != null
-        && Stream.concat(given.stream(), fromEnvironment(command).stream())
+        && Stream.concat(given.stream(), fromEnvironment(command, warning -> {}).stream())
             .filter(setting -> setting.option().equals(format))
             .findFirst()
             .filter(setting -> TypedValues.isName("json", setting.value()))
@@ -244,7 +245,7 @@ final class OptionReader {
   }
 
   /** Ignores empty variables, since many tools cannot omit a variable. */
-  private List<Setting> fromEnvironment(CommandLine command) {
+  private List<Setting> fromEnvironment(CommandLine command, Consumer<String> warnings) {
     List<Setting> settings = new ArrayList<>();
     for (OptionSpec option : command.getCommandSpec().options()) {
       String variable = UnknownVariables.spelling(variableOf(option), environment);
@@ -255,7 +256,12 @@ final class OptionReader {
           && !Secret.withoutLineEnd(value).isEmpty()
           && !UnknownVariables.isOfService(variable, value)
           && !isWaitOfLock(option, value)) {
-        settings.add(new Setting(option, value, variable));
+        if (UnknownVariables.hasScheme(value)) {
+          String scheme = value.substring(0, value.indexOf(':'));
+          warnings.accept(variable + " is ignored; write its value without " + scheme + "://");
+        } else {
+          settings.add(new Setting(option, value, variable));
+        }
       }
     }
     return settings;

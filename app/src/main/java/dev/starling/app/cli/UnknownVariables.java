@@ -26,7 +26,12 @@ final class UnknownVariables {
    * starling-dist, for example, leads to {@code STARLING_DIST_PORT=tcp://10.96.0.7:9100}.
    */
   static boolean isOfService(String name, String value) {
-    return NAME_FOR_SERVICE.matcher(name).matches() || ADDRESS_OF_SERVICE.matcher(value).matches();
+    return NAME_FOR_SERVICE.matcher(name).matches() || (name.endsWith("_PORT") && hasScheme(value));
+  }
+
+  /** Returns whether a value begins like the address of a service. No option is set to it. */
+  static boolean hasScheme(String value) {
+    return ADDRESS_OF_SERVICE.matcher(value).matches();
   }
 
   /**

@@ -356,4 +356,13 @@ class OptionSourcesTest {
         err.lines().findFirst().orElse(""));
     assertEquals(2, err.lines().count(), err);
   }
+
+  @Test
+  void namesAVariableThatIsIgnoredForItsScheme() {
+    for (String name :
+        List.of("STARLING_BASES", "STARLING_LISTEN", "STARLING_HOSTS", "STARLING_BASIS")) {
+      String err = Run.with(Map.of(name, "tcp://127.0.0.1:9100"), "node", "--name", "a@b@c").err();
+      assertTrue(err.startsWith("starling: " + name + " is "), err);
+    }
+  }
 }
