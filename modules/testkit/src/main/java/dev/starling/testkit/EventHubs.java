@@ -130,7 +130,8 @@ final class EventHubs {
               new ProcessAccess(process, hubs),
               process.world().disks().startOutbox(process, handlers),
               writes,
-              name -> NodeName.isValid(name) || NodeName.isValid(name + "@host"));
+              name -> NodeName.isValid(name) || NodeName.isValid(name + "@host"),
+              process.core().outbox()::whyBlocked);
     }
 
     private void concluded(SwarmEvent.MessageReceived message, StoredMessage.Verdict verdict) {

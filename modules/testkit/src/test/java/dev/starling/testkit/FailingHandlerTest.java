@@ -4,18 +4,23 @@ import static dev.starling.testkit.OutboxFleet.BASE;
 import static dev.starling.testkit.OutboxFleet.DAY;
 import static dev.starling.testkit.OutboxFleet.TRUCK;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OutboxMessage.State;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
+import dev.starling.swarm.internal.host.ClientInbox;
+import dev.starling.swarm.internal.host.OutboxListing;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -135,5 +140,49 @@ class FailingHandlerTest {
     fleet.pass(20);
     fleet.send("sound");
     assertEquals(List.of("sound"), fleet.drain());
+  }
+
+  private @Nullable String whyBlocked(String id) {
+    return ((OutboxListing) fleet.outbox()).whyBlocked(fleet.outbox().outcome(id).orElseThrow());
+  }
+
+  @Test
+  void theSenderLearnsWhichMessageBlocksAndACancelFreesTheLaterOnes() {
+    start(true);
+    for (int round = 1; round <= 3; round++) {
+      String id = fleet.send("bad");
+      String later = fleet.send("later");
+      fleet.await(() -> fleet.hasProblem("outbox-blocked"));
+      if (round == 3) {
+        fleet.restartBase();
+      }
+      fleet.pass(200);
+      assertEquals("a handler throws java.lang.IllegalStateException", whyBlocked(id));
+      assertNull(whyBlocked(later));
+      assertTrue(swarm.node(BASE).problems().toString().contains("starling outbox cancel " + id));
+
+      fleet.result(fleet.outbox().cancel(id));
+      assertNull(whyBlocked(id));
+      fleet.pass(2);
+      assertEquals(round, fleet.handled.size());
+      assertFalse(fleet.hasProblem("outbox-blocked"));
+    }
+  }
+
+  @Test
+  void aMessageBlocksWhileAClientKeepsReadingIt() {
+    swarm.start(BASE, TRUCK);
+    ClientInbox inbox = ((ClientInbox.Source) swarm.node(TRUCK).comms()).openInbox();
+    String id = fleet.send("bad");
+    String later = fleet.send("later");
+    for (int round = 0; round < 2; round++) {
+      for (int i = 0; i < 10; i++) {
+        inbox.read(2);
+        fleet.pass(5);
+      }
+      assertTrue(String.valueOf(whyBlocked(id)).contains("without deleting"));
+      assertNull(whyBlocked(later));
+      fleet.await(() -> !fleet.hasProblem("outbox-blocked"));
+    }
   }
 }

@@ -46,13 +46,15 @@ final class OutboxProcess implements Observer, CoreAccess {
             () -> process.now().nanos(),
             (message, verdict) ->
                 input((core, now) -> core.outbox().handleVerdict(message.number(), verdict)),
-            this::handleLater);
+            this::handleLater,
+            undeleted -> {});
     this.outbox =
         new OutboxView(
             this,
             process.world().disks().startOutbox(process, handlers),
             new PendingCalls(() -> new SwarmException("ended"), Runnable::run),
-            name -> true);
+            name -> true,
+            process.core().outbox()::whyBlocked);
   }
 
   private void handleLater(StoredMessages.Delivery delivery) {

@@ -115,6 +115,20 @@ public sealed interface StoredMessage extends CommsMessage.Stored {
   record Item(long number, long deadlineMillis, boolean again, @Nullable Value body) {}
 
   /**
+   * A message on which the receiver's program keeps failing.
+   *
+   * @param reason becomes a short line of printable ASCII, since the sender logs and shows it
+   */
+  record Blocked(long position, String reason) {
+    private static final int MAX_CHARACTERS = 200;
+
+    public Blocked {
+      reason =
+          reason.substring(0, Math.min(reason.length(), MAX_CHARACTERS)).replaceAll("[^ -~]", "?");
+    }
+  }
+
+  /**
    * The state of a session at the receiver.
    *
    * @param token a random number of the receiver. It changes whenever that state is lost
@@ -132,10 +146,24 @@ public sealed interface StoredMessage extends CommsMessage.Stored {
       long concluded,
       Map<Long, Verdict> verdicts,
       long ageMillis,
-      long clockMillis)
+      long clockMillis,
+      @Nullable Blocked blocked)
       implements StoredMessage {
     public Answer {
       verdicts = Collections.unmodifiableMap(new TreeMap<>(verdicts));
+    }
+
+    /** Creates the answer of a session in which no message blocks. */
+    public Answer(
+        long session,
+        long token,
+        long ask,
+        long accepted,
+        long concluded,
+        Map<Long, Verdict> verdicts,
+        long ageMillis,
+        long clockMillis) {
+      this(session, token, ask, accepted, concluded, verdicts, ageMillis, clockMillis, null);
     }
 
     @Override
@@ -146,6 +174,9 @@ public sealed interface StoredMessage extends CommsMessage.Stored {
       verdicts.keySet().forEach(position -> check.range("verdicts", position, 1, accepted));
       check.range("age", ageMillis, 0, MessageCheck.MARGIN_MILLIS);
       check.clock("clock", clockMillis);
+      if (blocked != null) {
+        check.range("blocked", blocked.position(), concluded + 1, accepted);
+      }
     }
 
     @Override

@@ -222,6 +222,16 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
     receptions.handleVerdict(number, verdict);
   }
 
+  /** The program has failed again on a received message. Its sender is told the reason. */
+  public void handleFailure(Now now, long number, String reason) {
+    receptions.handleFailure(now, number, reason);
+  }
+
+  /** Returns why the receiver keeps failing on a message; null if it does not. Thread-safe. */
+  public @Nullable String whyBlocked(LetterId id) {
+    return problems.blocked.reason(id);
+  }
+
   /** Returns the id of the received message with this number; null once it has a verdict. */
   public @Nullable LetterId idOfReceived(long number) {
     return receptions.idOf(number);

@@ -44,6 +44,7 @@ final class OutboxProblems {
       "stored messages for this node wait, because the sender has lost the right to send; give it"
           + " back in the rights file, or cancel them";
 
+  final BlockedMessages blocked;
   private final Problems problems;
   private final NameProblems names;
   private final AbsentBases absentBases;
@@ -53,6 +54,7 @@ final class OutboxProblems {
 
   OutboxProblems(String self, PeerView peers, MembershipView members, Problems problems) {
     this.problems = problems;
+    this.blocked = new BlockedMessages(problems);
     this.absentBases = new AbsentBases(self, peers, members, problems);
     this.names = new NameProblems(self, members, problems);
   }
@@ -67,6 +69,7 @@ final class OutboxProblems {
     checkClock(now, sender);
     checkName(now, sender);
     absentBases.update(now, sender);
+    blocked.update(now, sender);
     reportExpired(now, sender);
   }
 

@@ -10,11 +10,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The receiving side of one session: accepts its positions in order, and keeps their verdicts. */
 final class Reception {
   /** Longer than any lifetime, and short enough to count in nanoseconds. */
   private static final long MAX_AGE_MILLIS = 1L << 42;
+
+  /** After so long without another failure, the program no longer tries a message. */
+  private static final long BLOCKED_NANOS = 120_000_000_000L;
 
   final String from;
   final long session;
@@ -35,6 +39,8 @@ final class Reception {
   private long floor = 1;
   private long concluded;
   private long ask;
+  private StoredMessage.@Nullable Blocked blocked;
+  private long failedNanos;
 
   Reception(Now now, String from, long session, long token) {
     this.from = from;
@@ -69,6 +75,25 @@ final class Reception {
     return Collections.unmodifiableMap(offered);
   }
 
+  /** Keeps the first message that fails. Returns whether that is news for the sender. */
+  boolean handleFailure(Now now, StoredMessage.Blocked failure) {
+    StoredMessage.Blocked before = blocked(now);
+    if (before != null && before.position() < failure.position()) {
+      return false;
+    }
+    blocked = failure;
+    failedNanos = now.nanos();
+    return !failure.equals(before);
+  }
+
+  private StoredMessage.@Nullable Blocked blocked(Now now) {
+    return blocked != null
+            && offered.containsKey(blocked.position())
+            && now.nanos() - failedNanos < BLOCKED_NANOS
+        ? blocked
+        : null;
+  }
+
   long toNanos(long ageMillis) {
     return startNanos + Math.min(ageMillis, MAX_AGE_MILLIS) * 1_000_000;
   }
@@ -88,6 +113,14 @@ final class Reception {
   StoredMessage.Answer answer(Now now, long clockMillis) {
     long ageMillis = (now.elapsedNanos() - startNanos) / 1_000_000;
     return new StoredMessage.Answer(
-        session, token, ask, concluded + open.size(), concluded, verdicts, ageMillis, clockMillis);
+        session,
+        token,
+        ask,
+        concluded + open.size(),
+        concluded,
+        verdicts,
+        ageMillis,
+        clockMillis,
+        blocked(now));
   }
 }

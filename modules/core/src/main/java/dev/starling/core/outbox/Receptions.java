@@ -169,6 +169,16 @@ final class Receptions {
     return offer == null ? null : offer.id();
   }
 
+  void handleFailure(Now now, long number, String reason) {
+    Offer offer = offers.get(number);
+    if (offer != null
+        && offer
+            .reception()
+            .handleFailure(now, new StoredMessage.Blocked(offer.position(), reason))) {
+      unanswered.add(offer.reception());
+    }
+  }
+
   void handleVerdict(long number, Verdict verdict) {
     Offer offer = release(number);
     if (offer != null) {

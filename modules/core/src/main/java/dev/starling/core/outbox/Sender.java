@@ -175,6 +175,10 @@ final class Sender {
     return !known.hop().isEmpty();
   }
 
+  Window.@Nullable Blocker blocker() {
+    return window.blocker();
+  }
+
   boolean waitsForPath() {
     return path == null && !backlog.isEmpty();
   }

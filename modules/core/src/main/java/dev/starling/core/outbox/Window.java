@@ -24,6 +24,9 @@ final class Window {
   /** About the size of an item without its body. */
   private static final int ITEM_BYTES = 4;
 
+  /** A message on which the receiver's program keeps failing. */
+  record Blocker(Pending message, String reason) {}
+
   private final Backlog backlog;
   private final OutboxStore store;
   private final TreeMap<Long, Pending> slots = new TreeMap<>();
@@ -35,6 +38,7 @@ final class Window {
   private long cursor = 1;
 
   private boolean reading;
+  private @Nullable Blocker blocker;
 
   Window(Backlog backlog, OutboxStore store) {
     this.backlog = backlog;
@@ -61,6 +65,7 @@ final class Window {
   void handleSessionEnded() {
     List<Pending> before = List.copyOf(slots.values());
     slots.clear();
+    blocker = null;
     bodies.clear();
     bytes = 0;
     next = 1;
@@ -213,7 +218,15 @@ final class Window {
     while (floor() <= answer.concluded()) {
       conclude(floor(), Verdict.HANDLED);
     }
+    StoredMessage.Blocked blocked = answer.blocked();
+    Pending failing = blocked == null ? null : slots.get(blocked.position());
+    blocker = blocked == null || failing == null ? null : new Blocker(failing, blocked.reason());
     return slots.size() < before;
+  }
+
+  /** Returns the pending message that blocks, by the last answer; null if none does. */
+  @Nullable Blocker blocker() {
+    return blocker == null || blocker.message().hasEnded() ? null : blocker;
   }
 
   private void conclude(long position, Verdict verdict) {

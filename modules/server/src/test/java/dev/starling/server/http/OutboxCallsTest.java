@@ -21,6 +21,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -59,6 +60,27 @@ class OutboxCallsTest {
       JsonNode canceled = node.get("outbox/" + ids.get(0));
       assertEquals("canceled", canceled.get("outcome").asString());
       assertFalse(canceled.get("mayHaveArrived").asBoolean());
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aMessageThatBlocksHasTheReason() throws Exception {
+    try (ServedNode base = start();
+        Swarm truck = base.startPeer(it -> it.redeliverOnFailure(true))) {
+      truck
+          .comms()
+          .onMessage(
+              message -> {
+                throw new IllegalStateException("secret");
+              });
+      String id = store(base, order(truck.self().name(), 1));
+      store(base, order(truck.self().name(), 2));
+      Await.until("the reason", () -> base.get("outbox/" + id).has("blocked"));
+      assertEquals(
+          List.of("a handler throws java.lang.IllegalStateException"),
+          base.get("outbox").findValuesAsString("blocked"));
+      assertFalse(base.call(200, "DELETE outbox/" + id, "").has("blocked"));
     }
   }
 

@@ -216,7 +216,7 @@ final class NodeParts {
     } else {
       store.start(loop.outbox(), CoreLoop.now(), handlers, loop::input);
     }
-    return new OutboxView(loop, store, views.calls, NodeName::isValid);
+    return new OutboxView(loop, store, views.calls, NodeName::isValid, loop.outbox()::whyBlocked);
   }
 
   /** Listeners see a stored message only now, when it can no longer be canceled. */

@@ -22,6 +22,7 @@ import dev.starling.swarm.internal.host.OutboxListing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -47,24 +48,20 @@ record OutboxEndpoint(NodeHandle node) {
   /** Shorter than the time that commands wait for an answer. */
   private static final int DISK_TIMEOUT_SECONDS = 8;
 
-  private record Message(
-      String id,
-      String to,
-      int bytes,
-      long acceptedAt,
-      long lifetimeMs,
-      String outcome,
-      boolean mayHaveArrived) {
-    static Message of(OutboxMessage message) {
-      return new Message(
-          message.id(),
-          message.to(),
-          message.bytes(),
-          message.acceptedAtMillis(),
-          message.lifetimeMillis(),
-          JsonNames.of(message.state()),
-          message.mayHaveArrived());
+  private static Map<String, Object> fields(Outbox outbox, OutboxMessage message) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("id", message.id());
+    fields.put("to", message.to());
+    fields.put("bytes", message.bytes());
+    fields.put("acceptedAt", message.acceptedAtMillis());
+    fields.put("lifetimeMs", message.lifetimeMillis());
+    fields.put("outcome", JsonNames.of(message.state()));
+    fields.put("mayHaveArrived", message.mayHaveArrived());
+    String blocked = outbox instanceof OutboxListing listing ? listing.whyBlocked(message) : null;
+    if (blocked != null) {
+      fields.put("blocked", blocked);
     }
+    return fields;
   }
 
   List<Endpoint> all() {
@@ -142,14 +139,15 @@ record OutboxEndpoint(NodeHandle node) {
     }
   }
 
-  private static void writePage(Exchange exchange, Paging paging, Iterator<OutboxMessage> rest) {
+  private void writePage(Exchange exchange, Paging paging, Iterator<OutboxMessage> rest) {
+    Outbox outbox = outbox();
     List<OutboxMessage> page = new ArrayList<>();
     String last = null;
     for (int i = 0; i < MAX_EXAMINED && page.size() < paging.limit() && rest.hasNext(); i++) {
       OutboxMessage message = rest.next();
       last = message.id();
       if (last.startsWith(paging.prefix())
-          && (paging.search().isEmpty() || paging.matches(Json.text(Message.of(message))))) {
+          && (paging.search().isEmpty() || paging.matches(Json.text(fields(outbox, message))))) {
         page.add(message);
       }
     }
@@ -158,23 +156,26 @@ record OutboxEndpoint(NodeHandle node) {
   }
 
   /** Streams the list, since it may be long. */
-  private static void write(Exchange exchange, Stream<OutboxMessage> messages) {
+  private void write(Exchange exchange, Stream<OutboxMessage> messages) {
+    Outbox outbox = outbox();
     try (JsonGenerator out =
         JsonValueWriter.generator(exchange.contentType(Endpoint.JSON).output())) {
       out.writeStartArray();
-      messages.forEach(message -> out.writeRawValue(Json.text(Message.of(message))));
+      messages.forEach(message -> out.writeRawValue(Json.text(fields(outbox, message))));
       out.writeEndArray();
     }
   }
 
   private void show(Exchange exchange) {
     exchange.json(
-        Message.of(outbox().outcome(Route.id(exchange)).orElseThrow(OutboxEndpoint::unknown)));
+        fields(
+            outbox(), outbox().outcome(Route.id(exchange)).orElseThrow(OutboxEndpoint::unknown)));
   }
 
   private void cancel(Exchange exchange) throws InterruptedException {
     exchange.json(
-        Message.of(
+        fields(
+            outbox(),
             await(outbox().cancel(Route.id(exchange))).orElseThrow(OutboxEndpoint::unknown)));
   }
 

@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Implemented by the outbox of a node. Thread-safe. */
 public interface OutboxListing {
+  /** Returns why the receiver keeps failing on a pending message; null if it does not. */
+  @Nullable String whyBlocked(OutboxMessage message);
+
   /**
    * Returns the messages in a state, in the order in which they were accepted or have ended. The
    * stream reads a few at a time, and has each message once that keeps this state meanwhile.

@@ -53,14 +53,23 @@ public final class InboxProblems {
         (core, now) -> {
           LetterId id = core.outbox().idOfReceived(message.number());
           if (id != null) {
+            // The text of an exception may hold data that the sender must not see.
+            String reason = "a handler throws " + thrown.getClass().getName();
+            core.outbox().handleFailure(now, message.number(), reason);
             String text =
-                ("a handler throws " + thrown.getClass().getName())
+                reason
                     + (" for its stored message " + id)
                     + ", which is tried again while its later ones wait; remove the cause, or"
                     + " cancel the message on its sender";
             core.problems().report(now.epochMillis(), RETRYING, message.from(), text);
           }
         });
+  }
+
+  /** A client keeps reading a stored message. */
+  void undeleted(MessageReceived message) {
+    String reason = "a client of the inbox reads it again and again without deleting it";
+    inputs.accept((core, now) -> core.outbox().handleFailure(now, message.number(), reason));
   }
 
   /** A stored message has its verdict. */

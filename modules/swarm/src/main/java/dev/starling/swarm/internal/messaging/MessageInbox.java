@@ -204,7 +204,8 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
         next -> {
           Waiting waiting = new Waiting(next.message(), next, nanoClock.getAsLong());
           arrivals.execute(() -> addStored(waiting));
-        });
+        },
+        host.problems()::undeleted);
   }
 
   private void addStored(Waiting waiting) {

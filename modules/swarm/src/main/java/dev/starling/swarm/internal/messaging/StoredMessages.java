@@ -19,6 +19,7 @@ public final class StoredMessages implements Handlers {
   private final LongSupplier nanoClock;
   private final BiConsumer<MessageReceived, Verdict> verdicts;
   private final Consumer<Delivery> arrivals;
+  private final Consumer<MessageReceived> undeleted;
 
   /** Those without a verdict, by the number of their event. */
   private final Map<Long, Delivery> open = new HashMap<>();
@@ -37,14 +38,18 @@ public final class StoredMessages implements Handlers {
    *
    * @param verdicts called once for each message, on any thread
    * @param arrivals told of each new message
+   * @param undeleted told of a message that clients keep reading, once in each {@link
+   *     HeldMessages#STALL}
    */
   public StoredMessages(
       LongSupplier nanoClock,
       BiConsumer<MessageReceived, Verdict> verdicts,
-      Consumer<Delivery> arrivals) {
+      Consumer<Delivery> arrivals,
+      Consumer<MessageReceived> undeleted) {
     this.nanoClock = nanoClock;
     this.verdicts = verdicts;
     this.arrivals = arrivals;
+    this.undeleted = undeleted;
   }
 
   /** One message. */
@@ -53,6 +58,9 @@ public final class StoredMessages implements Handlers {
     private final long deadlineNanos;
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WAITING);
     private volatile boolean withdrawn;
+
+    /** When a client first read it, or it was last reported as undeleted. */
+    private volatile long readNanos;
 
     private Delivery(MessageReceived message, long deadlineNanos) {
       this.message = message;
@@ -75,6 +83,13 @@ public final class StoredMessages implements Handlers {
 
     /** Returns whether a client may read it, once more or for the first time. */
     public boolean begin() {
+      long nowNanos = nanoClock.getAsLong();
+      if (phase.get() == Phase.WAITING) {
+        readNanos = nowNanos;
+      } else if (nowNanos - readNanos >= HeldMessages.STALL.toNanos()) {
+        readNanos = nowNanos;
+        undeleted.accept(message);
+      }
       return !isOver()
           && (phase.compareAndSet(Phase.WAITING, Phase.SHOWN) || phase.get() == Phase.SHOWN);
     }

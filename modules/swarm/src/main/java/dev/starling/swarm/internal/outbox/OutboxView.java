@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ public final class OutboxView implements Outbox, OutboxListing {
   private final Index index;
   private final PendingCalls calls;
   private final Predicate<String> isName;
+  private final Function<LetterId, @Nullable String> whyBlocked;
 
   /** Not that of the loop, so that no fresh message waits for the outbox's disk. */
   private final Backlog unstored;
@@ -52,7 +54,12 @@ public final class OutboxView implements Outbox, OutboxListing {
    * @param isName whether a node can have a name; simulated ones need no host
    */
   public OutboxView(
-      CoreAccess loop, @Nullable OutboxDisk disk, PendingCalls calls, Predicate<String> isName) {
+      CoreAccess loop,
+      @Nullable OutboxDisk disk,
+      PendingCalls calls,
+      Predicate<String> isName,
+      Function<LetterId, @Nullable String> whyBlocked) {
+    this.whyBlocked = whyBlocked;
     this.isName = isName;
     this.loop = loop;
     this.index = disk == null ? new Index(OutboxLimits.forHeap(Long.MAX_VALUE)) : disk.index();
@@ -225,6 +232,12 @@ public final class OutboxView implements Outbox, OutboxListing {
       calls.fail(result);
     }
     return result;
+  }
+
+  @Override
+  public @Nullable String whyBlocked(OutboxMessage message) {
+    LetterId id = message.state() == State.PENDING ? LetterId.parse(message.id()) : null;
+    return id == null ? null : whyBlocked.apply(id);
   }
 
   /**

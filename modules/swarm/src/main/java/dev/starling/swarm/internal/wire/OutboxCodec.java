@@ -139,6 +139,11 @@ public final class OutboxCodec {
     out.put("concluded", answer.concluded());
     out.put("age", answer.ageMillis());
     out.put("clock", answer.clockMillis());
+    StoredMessage.Blocked blocked = answer.blocked();
+    if (blocked != null) {
+      out.put("blocked", blocked.position());
+      out.put("reason", blocked.reason());
+    }
     Map<Long, Verdict> verdicts = answer.verdicts();
     for (Verdict verdict : Verdict.values()) {
       putIntegers(
@@ -161,7 +166,10 @@ public final class OutboxCodec {
         in.integer("concluded"),
         verdicts,
         in.integer("age"),
-        in.integer("clock"));
+        in.integer("clock"),
+        in.get("blocked") == null
+            ? null
+            : new StoredMessage.Blocked(in.integer("blocked"), in.text("reason")));
   }
 
   private static void putIntegers(String key, List<Long> integers, FieldWriter out) {

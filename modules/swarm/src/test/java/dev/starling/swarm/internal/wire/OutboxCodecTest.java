@@ -40,6 +40,16 @@ class OutboxCodecTest {
   }
 
   @Test
+  void theReasonOfABlockIsOneShortLine() {
+    StoredMessage.Blocked blocked = new StoredMessage.Blocked(3, "a\n" + "b".repeat(999));
+    assertEquals("a?" + "b".repeat(198), blocked.reason());
+    Message answer = relayed(new Answer(7, 9, 2, 3, 2, Map.of(), 40, 0, blocked));
+    assertEquals(new MessageCodec.Known(answer), receive(answer));
+    assertInstanceOf(
+        MessageCodec.Malformed.class, receive(new Answer(7, 9, 2, 2, 2, Map.of(), 40, 0, blocked)));
+  }
+
+  @Test
   void aRelayNeedsOnlyTopics() {
     for (Message example : EXAMPLES.values()) {
       StoredMessage message = (StoredMessage) example;

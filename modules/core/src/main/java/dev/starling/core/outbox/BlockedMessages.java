@@ -1,0 +1,48 @@
+package dev.starling.core.outbox;
+
+import dev.starling.core.api.Problem;
+import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** Shows the messages on which their receivers keep failing, at most one for each receiver. */
+final class BlockedMessages {
+  private static final Problems.Cause BLOCKED =
+      new Problems.Cause(Problem.Kind.PEER, "outbox-blocked");
+
+  private final Problems problems;
+  private final Map<String, LetterId> byReceiver = new HashMap<>();
+  private final Map<LetterId, String> reasons = new ConcurrentHashMap<>();
+
+  BlockedMessages(Problems problems) {
+    this.problems = problems;
+  }
+
+  void update(Now now, Sender sender) {
+    Window.Blocker blocker = sender.blocker();
+    LetterId before = byReceiver.get(sender.to);
+    if (before != null && (blocker == null || !blocker.message().id().equals(before))) {
+      byReceiver.remove(sender.to);
+      reasons.remove(before);
+      problems.solved(BLOCKED, sender.to);
+    }
+    if (blocker != null) {
+      LetterId id = blocker.message().id();
+      byReceiver.put(sender.to, id);
+      reasons.put(id, blocker.reason());
+      String text =
+          ("the stored message " + id + " holds up the later ones on " + sender.to)
+              + (", where " + blocker.reason() + "; remove the cause there, or cancel it with")
+              + (" Outbox.cancel or \"starling outbox cancel " + id + "\"");
+      problems.report(now.epochMillis(), BLOCKED, sender.to, text);
+    }
+  }
+
+  /** Returns null unless the message blocks. Thread-safe. */
+  @Nullable String reason(LetterId id) {
+    return reasons.get(id);
+  }
+}
