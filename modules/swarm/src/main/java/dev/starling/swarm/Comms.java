@@ -105,4 +105,16 @@ public interface Comms {
   static @Nullable String via(MessageReceived message) {
     return RecordNotes.VIA.get(message);
   }
+
+  /**
+   * Returns the id that {@link Outbox#send} has returned for a message; null if it is not from an
+   * outbox. It is the same at each delivery and on each node. The sender chooses it, so use it
+   * together with {@code from} to recognize a repeat.
+   *
+   * @param message the instance that a handler or listener has received, and not a copy
+   */
+  static @Nullable String storedId(MessageReceived message) {
+    Object id = RecordNotes.STORED_ID.get(message);
+    return id == null ? null : id.toString();
+  }
 }

@@ -31,7 +31,12 @@ public interface Outbox {
   /**
    * Stores a message for a node, which need not be running or known.
    *
-   * @param node the full node name, {@code name@host}
+   * <p>With a pattern such as {@code base@*}, it is for any one node that matches and is neither a
+   * leaf nor a BEAM node. If that node fails, another one gets it, so both may handle it, even at
+   * the same time. It is therefore always marked as redelivered; see {@link Comms#storedId}.
+   *
+   * @param node the full node name, {@code name@host}, in which each {@code *} stands for any
+   *     characters
    * @param lifetime 1 ms to {@link #MAX_LIFETIME}
    * @return the id of the message, once it is on the disk; fails with an {@link OutboxException}.
    *     It may be delivered nevertheless only after {@link OutboxException.Reason#UNCERTAIN}, or if

@@ -6,6 +6,7 @@ import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.OutboxMessage.State;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.swarm.Comms;
 import dev.starling.swarm.Outbox;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,6 +38,7 @@ final class OutboxChecker {
     boolean refused;
     private @Nullable OutboxMessage told;
     private int handled;
+    private final Set<String> receivers = new HashSet<>();
 
     Order(int number, String from, String to, long earliestEndMillis) {
       this.number = number;
@@ -79,7 +81,15 @@ final class OutboxChecker {
 
   void handled(String node, SwarmEvent.MessageReceived message, long trueMillis) {
     Order order = orders.get(((Value.Tuple) message.body()).elements().get(0).as(Integer.class));
-    require(order.to.equals(node) && order.from.equals(message.from()), "astray", order);
+    boolean forPattern = order.to.startsWith("*");
+    boolean matches = forPattern && node.contains(order.to.replace("*", ""));
+    require(!forPattern || message.redelivered(), "a possible repeat is not marked", order);
+    require(order.id == null || order.id.equals(Comms.storedId(message)), "another id", order);
+    if (order.receivers.add(node) && order.receivers.size() == 2) {
+      count("handled on two nodes");
+    }
+    require(
+        (matches || order.to.equals(node)) && order.from.equals(message.from()), "astray", order);
     require(trueMillis <= order.latestEndMillis, "handled after its lifetime", order);
     require(!isSaidNeverToArrive(order), "handled although it was said never to arrive", order);
     require(!order.refused, "handled although it was refused", order);
@@ -89,7 +99,7 @@ final class OutboxChecker {
     } else if (order.cancelFailed && message.redelivered()) {
       count("sent again after a failed cancel");
     } else if (order.id != null) {
-      Integer last = lastFirstHandled.put(List.of(order.from, node), order.number);
+      Integer last = lastFirstHandled.put(List.of(order.from, order.to, node), order.number);
       require(last == null || last < order.number, "handled after order " + last, order);
     }
   }

@@ -12,10 +12,10 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs random histories of the outbox, and shows that their checks find planted bugs. */
 @Tag("slow")
@@ -48,7 +48,7 @@ class OutboxFaultsTest {
     @Override
     public @Nullable String apply(long seed) {
       try {
-        new OutboxScenario(seed, false).run();
+        new OutboxScenario(seed, false, false).run();
         return null;
       } catch (AssertionError e) {
         return String.valueOf(e.getMessage());
@@ -56,14 +56,15 @@ class OutboxFaultsTest {
     }
   }
 
-  @Test
-  void eachAcceptedMessageIsHandledInOrderOrHasATrueOutcome() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void eachAcceptedMessageIsHandledInOrderOrHasATrueOutcome(boolean withPatterns) {
     Long only = Long.getLong("starling.seed");
     long first = only == null ? Seeds.FIRST : only;
     Map<String, Integer> seen = new TreeMap<>();
     for (long seed = first; seed < first + (only == null ? SEEDS : 1); seed++) {
       try {
-        new OutboxScenario(seed, only != null)
+        new OutboxScenario(seed, only != null, withPatterns)
             .run()
             .forEach((what, times) -> seen.merge(what, times, Integer::sum));
       } catch (AssertionError | RuntimeException e) {

@@ -36,7 +36,11 @@ final class OutboxScenario {
   private static final String TRUCK = "truck@road";
   private static final String RELAY = "relay@hill";
   private static final List<String> SENDERS = List.of(BASE, TRUCK);
-  private static final List<String> NODES = List.of(BASE, TRUCK, RELAY);
+  private static final String DEPOT = "depot@yard";
+
+  /** The base and the depot, or any node. */
+  private static final List<String> PATTERNS = List.of("*@yard", "*@yard", "*@*");
+
   private static final int STEPS = 120;
   private static final long YEAR_MILLIS = Duration.ofDays(365).toMillis();
 
@@ -61,9 +65,13 @@ final class OutboxScenario {
   private final boolean onlyRelayed;
   private final OutboxChecker checker = new OutboxChecker();
   private final Map<String, Outbox> outboxes = new HashMap<>();
+  private final boolean withPatterns;
+  private final List<String> nodes;
   private long skippedMillis;
 
-  OutboxScenario(long seed, boolean printed) {
+  OutboxScenario(long seed, boolean printed, boolean withPatterns) {
+    this.withPatterns = withPatterns;
+    nodes = withPatterns ? List.of(BASE, TRUCK, RELAY, DEPOT) : List.of(BASE, TRUCK, RELAY);
     random = new SplittableRandom(seed);
     clocks = Clocks.values()[Math.floorMod(seed, 3)];
     onlyRelayed = seed % 2 == 0;
@@ -82,17 +90,24 @@ final class OutboxScenario {
                 true,
                 List.of(this::observe)));
     world.disks().limitOutboxes(new OutboxLimits(100_000, 50, 10_000, 4_096));
-    NODES.forEach(world::add);
+    nodes.forEach(world::add);
   }
 
   private Observer observe(SimulatedProcess process) {
     OutboxProcess node =
         new OutboxProcess(
             process,
-            () -> random.nextLong(random.nextInt(10) == 0 ? 2_000_000_000L : 20_000_000),
+            this::handlerNanos,
             message -> checker.handled(process.node(), message, trueMillis()));
     outboxes.put(process.node(), node.outbox);
     return node;
+  }
+
+  private long handlerNanos() {
+    boolean stalls = withPatterns && random.nextInt(150) == 0;
+    return stalls
+        ? 45_000_000_000L
+        : random.nextLong(random.nextInt(10) == 0 ? 2_000_000_000L : 20_000_000);
   }
 
   private long trueMillis() {
@@ -106,7 +121,7 @@ final class OutboxScenario {
       act(pick(SENDERS));
       if (random.nextInt(3) == 0) {
         world.advance(Duration.ofMillis(random.nextInt(30)));
-        disturb(pick(NODES), pick(NODES));
+        disturb(pick(nodes), pick(nodes));
       }
       world.advance(Duration.ofMillis(random.nextInt(2_000)));
       if (random.nextInt(12) == 0) {
@@ -120,7 +135,7 @@ final class OutboxScenario {
     }
     inspect();
     assertEquals(List.of(), pending(), "still pending after all faults have ended");
-    NODES.forEach(world::cutPower);
+    nodes.forEach(world::cutPower);
     heal();
     world.advance(Duration.ofSeconds(5));
     inspect();
@@ -148,9 +163,9 @@ final class OutboxScenario {
     if (world.process(sender) == null) {
       world.start(sender);
     } else if (random.nextInt(4) > 0 || checker.orders.isEmpty()) {
-      String to = random.nextBoolean() ? pick(NODES) : sender.equals(BASE) ? TRUCK : BASE;
+      String to = random.nextBoolean() ? pick(nodes) : sender.equals(BASE) ? TRUCK : BASE;
       for (int left = random.nextInt(1, 8); left > 0; left--) {
-        send(sender, to);
+        send(sender, withPatterns && random.nextInt(3) > 0 ? pick(PATTERNS) : to);
       }
     } else {
       int size = checker.orders.size();
@@ -209,7 +224,7 @@ final class OutboxScenario {
       case 1 -> world.leave(node);
       default -> world.cutPower(node);
     }
-    if (node.equals(RELAY) && random.nextInt(3) == 0) {
+    if (!SENDERS.contains(node) && random.nextInt(3) == 0) {
       world.disks().lose(node);
     }
     HostClock clock = world.clockOf(node);
@@ -272,11 +287,11 @@ final class OutboxScenario {
   }
 
   private void switchAllOffForDays() {
-    NODES.forEach(world::cutPower);
+    nodes.forEach(world::cutPower);
     long millis = random.nextLong(Duration.ofDays(3).toMillis());
     skippedMillis += millis;
     world.skip(Duration.ofMillis(millis));
-    NODES.forEach(world::start);
+    nodes.forEach(world::start);
   }
 
   private void healDisk(String node) {
@@ -285,7 +300,7 @@ final class OutboxScenario {
   }
 
   private void heal() {
-    NODES.forEach(this::healDisk);
+    nodes.forEach(this::healDisk);
     world.healAll();
     if (onlyRelayed) {
       world.cut(BASE, TRUCK);

@@ -129,7 +129,8 @@ public final class OutboxCommand extends CommandGroup {
   static final class Send extends Request {
     @Parameters(
         paramLabel = "NODE",
-        description = "Full name of the receiver, which need not be running.")
+        description =
+            "Full name of the receiver, which need not be running, or a pattern such as 'base@*'.")
     private String to = "";
 
     @Parameters(paramLabel = "JSON", description = JsonArgument.ANY_VALUE)

@@ -4,7 +4,7 @@ package dev.starling.core.api;
  * A message that an outbox has accepted, and what has become of it.
  *
  * @param id unique among all messages of all outboxes; letters, digits and a hyphen
- * @param to the full name of the receiver
+ * @param to the full name of the receiver, or the pattern that it was sent to
  * @param bytes the size of its body on the disk
  * @param acceptedAtMillis the sender's wall clock when it was accepted
  * @param lifetimeMillis for how long after that it is of use

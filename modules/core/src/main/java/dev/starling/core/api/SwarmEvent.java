@@ -92,7 +92,8 @@ public sealed interface SwarmEvent {
    *     {@code Comms.via(message)} claims
    * @param priority its priority; null if the sender is a plain BEAM node
    * @param redelivered whether the message may have been received before, by this process or an
-   *     earlier one with the same node name
+   *     earlier one with the same node name. Always true for a stored message that was sent to a
+   *     pattern
    */
   record MessageReceived(
       long atMillis,

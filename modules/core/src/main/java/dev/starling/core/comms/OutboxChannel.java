@@ -2,6 +2,7 @@ package dev.starling.core.comms;
 
 import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.OverlayLimits;
+import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
@@ -134,6 +135,12 @@ public final class OutboxChannel implements Source {
     }
     Support direct = connected.supports(node, Feature.LEAVES) ? Support.YES : Support.NO;
     return new Path(hop, peer.creation, peer.connected ? direct : Support.UNKNOWN);
+  }
+
+  /** Returns whether a node is known to run without Starling. */
+  public boolean isBeam(String node) {
+    CommsPeer peer = peers.get(node);
+    return peer != null && peer.kind == PeerKind.BEAM;
   }
 
   /** The outbox has something for a node. It is asked after this input, or later. */

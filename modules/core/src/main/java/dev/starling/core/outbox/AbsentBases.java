@@ -14,10 +14,21 @@ import java.util.Optional;
 /**
  * Reports the messages of a leaf that wait for one base while another one works. Behind a load
  * balancer, the leaf would otherwise look healthy, although a base may never return under its name.
+ * On any node, it does the same for a pattern that no reachable node matches.
  */
 final class AbsentBases {
   private static final Problems.Cause ABSENT =
       new Problems.Cause(Problem.Kind.PEER, "outbox-base-absent");
+
+  private static final Problems.Cause NO_MATCH =
+      new Problems.Cause(Problem.Kind.PEER, "outbox-no-match");
+  private static final String ABSENT_TEXT =
+      "stored messages wait for %s, which is absent, while the base %s works; no other node takes"
+          + " them, so bring it back under this name, or cancel them and send them to another"
+          + " node, or to a pattern such as base@*";
+  private static final String NO_MATCH_TEXT =
+      "stored messages wait for %s, but no node in reach, such as %s, can take them; leaves and"
+          + " BEAM nodes match no pattern, so start an ordinary node that matches, or cancel them";
 
   /** Long enough for a restart. */
   private static final long LASTING_NANOS = 30_000_000_000L;
@@ -35,22 +46,25 @@ final class AbsentBases {
     this.problems = problems;
   }
 
-  void update(Now now, Sender sender) {
+  void update(Now now, Destination sender) {
     String to = sender.to;
+    boolean pattern = sender.backlog.forPattern;
     boolean waits =
-        peers.isLeaf() && !peers.isLeaf(to) && !to.equals(self) && sender.waitsForPath();
+        (pattern || (peers.isLeaf() && !peers.isLeaf(to) && !to.equals(self)))
+            && sender.waitsForPath();
+    Problems.Cause cause = pattern ? NO_MATCH : ABSENT;
     Optional<String> other = waits ? workingBase(now, to) : Optional.empty();
     if (other.isEmpty()) {
       if (sinceNanos.remove(to) != null) {
-        problems.solved(ABSENT, to);
+        problems.solved(cause, to);
       }
     } else if (now.nanos() - sinceNanos.computeIfAbsent(to, first -> now.nanos())
         >= LASTING_NANOS) {
-      String text =
-          ("stored messages wait for " + to + ", which is absent, while the base " + other.get())
-              + " works; no other node takes them, so bring it back under this name, or cancel"
-              + " them and send them to another node";
-      problems.report(now.epochMillis(), ABSENT, to, text);
+      problems.report(
+          now.epochMillis(),
+          cause,
+          to,
+          (pattern ? NO_MATCH_TEXT : ABSENT_TEXT).formatted(to, other.get()));
     }
   }
 

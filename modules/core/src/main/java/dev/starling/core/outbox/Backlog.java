@@ -16,13 +16,13 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The pending messages for one receiver, in their order and by their deadlines. */
+/** The pending messages for one name or pattern, in their order and by their deadlines. */
 final class Backlog {
   /** So that a long backlog that expires at once does not stall the event loop. */
   private static final int EXPIRED_AT_ONCE = 10_000;
 
   /** The messages that one process has accepted. */
-  private static final class Series {
+  private final class Series {
     final long id;
     final SeriesClock clock;
     final TreeMap<Long, Pending> byNumber = new TreeMap<>();
@@ -40,15 +40,19 @@ final class Backlog {
     }
 
     void add(Letter letter, boolean hasLeft) {
-      Pending message = new Pending(letter, clock, hasLeft);
+      Pending message = new Pending(Backlog.this, letter, clock, hasLeft);
       byNumber.put(letter.id().number(), message);
       byDeadline.add(message);
     }
   }
 
+  final boolean forPattern;
+
+  /** Its own, so that the time of its receiver does not affect the messages for others. */
+  final Dates dates;
+
   private final String to;
   private final OutboxStore store;
-  private final Dates dates;
   private final Series own;
 
   /** Those with pending messages, the oldest first. */
@@ -56,12 +60,12 @@ final class Backlog {
 
   private long lastNumber;
   private int unstored;
-  private long delivered;
   private long expiredCount;
   private boolean inDoubt;
 
   Backlog(Now now, String to, long series, OutboxStore store, Dates dates) {
     this.to = to;
+    this.forPattern = NamePattern.isPattern(to);
     this.store = store;
     this.dates = dates;
     this.own = new Series(series, SeriesClock.begin(now, dates, series));
@@ -105,10 +109,6 @@ final class Backlog {
 
   boolean isEmpty() {
     return all.isEmpty();
-  }
-
-  long delivered() {
-    return delivered;
   }
 
   /** Returns how many messages have expired since the last call. */
@@ -159,6 +159,11 @@ final class Backlog {
     return null;
   }
 
+  /** Lets {@link #takeNext} begin again. */
+  void rewind() {
+    all.values().forEach(series -> series.taken = 0);
+  }
+
   /** Stores the outcome of a message, or a more exact one. */
   void end(Pending message, State state, boolean mayHaveArrived) {
     Series series = all.get(message.id().series());
@@ -169,7 +174,6 @@ final class Backlog {
         all.remove(series.id);
       }
     }
-    delivered += state == State.DELIVERED ? 1 : 0;
     expiredCount += state == State.EXPIRED && !message.hasEnded() ? 1 : 0;
     message.end(state);
     store.end(message.id(), state, mayHaveArrived);

@@ -22,7 +22,7 @@ final class BlockedMessages {
   }
 
   void update(Now now, Sender sender) {
-    Window.Blocker blocker = sender.blocker();
+    Window.Blocker blocker = sender.window.blocker();
     LetterId before = byReceiver.get(sender.to);
     if (before != null && (blocker == null || !blocker.message().id().equals(before))) {
       byReceiver.remove(sender.to);

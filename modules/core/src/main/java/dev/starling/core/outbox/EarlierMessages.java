@@ -18,19 +18,19 @@ public final class EarlierMessages {
   private static final int BATCH_BYTES = 2 << 20;
   private static final int BATCH_MESSAGES = 10_000;
 
-  private final Map<String, Sender> senders;
+  private final Destinations senders;
   private final @Nullable OutboxStore store;
   private final Set<Long> series;
   private final List<Letter> batch = new ArrayList<>();
 
-  EarlierMessages(Map<String, Sender> senders, @Nullable OutboxStore store, List<Long> series) {
+  EarlierMessages(Destinations senders, @Nullable OutboxStore store, List<Long> series) {
     this.senders = senders;
     this.store = store;
     this.series = Set.copyOf(series);
   }
 
   private Stream<Letter> pending() {
-    return senders.values().stream().flatMap(sender -> sender.backlog.lettersOf(series));
+    return senders.all().flatMap(sender -> sender.backlog.lettersOf(series));
   }
 
   /** Returns whether none of them is pending any more. */
@@ -66,7 +66,7 @@ public final class EarlierMessages {
   /** Cancels the messages that were read last. */
   public void cancelBatch(Now now) {
     for (Letter letter : batch) {
-      Sender sender = senders.get(letter.to());
+      Destination sender = senders.get(letter.to());
       Pending message = sender == null ? null : sender.backlog.find(letter.id());
       if (sender != null && message != null) {
         sender.giveUp(now, message, OutboxMessage.State.CANCELED);

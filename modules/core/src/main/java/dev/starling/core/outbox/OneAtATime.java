@@ -1,6 +1,5 @@
 package dev.starling.core.outbox;
 
-import dev.starling.core.api.OutboxMessage.State;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
 import dev.starling.core.comms.Completion;
@@ -24,16 +23,14 @@ final class OneAtATime implements Carrier {
   private record UnderWay(Pending message, long sinceNanos, OutboxChannel.Attempt attempt) {}
 
   private final String to;
-  private final Backlog backlog;
   private final Window window;
   private final OutboxChannel channel;
   private final Runnable wake;
   private @Nullable UnderWay underWay;
   private long patienceNanos = FIRST_PATIENCE_NANOS;
 
-  OneAtATime(String to, Backlog backlog, Window window, OutboxChannel channel, Runnable wake) {
+  OneAtATime(String to, Window window, OutboxChannel channel, Runnable wake) {
     this.to = to;
-    this.backlog = backlog;
     this.window = window;
     this.channel = channel;
     this.wake = wake;
@@ -56,7 +53,7 @@ final class OneAtATime implements Carrier {
     Completion last = outcome -> handleOutcome(message, outcome);
     underWay =
         new UnderWay(
-            message, now.nanos(), channel.sendPlain(now, to, body, message.isRepeat(), last));
+            message, now.nanos(), channel.sendPlain(now, to, body, message.isMarked(), last));
     return false;
   }
 
@@ -64,7 +61,7 @@ final class OneAtATime implements Carrier {
     underWay = null;
     message.handleSessionEnded();
     if (outcome.equals(SendOutcome.DELIVERED)) {
-      backlog.end(message, State.DELIVERED, true);
+      window.handleDelivered(message);
       patienceNanos = FIRST_PATIENCE_NANOS;
     } else {
       patienceNanos = Math.min(2 * patienceNanos, MAX_PATIENCE_NANOS);

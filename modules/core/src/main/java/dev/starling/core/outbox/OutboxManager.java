@@ -19,7 +19,7 @@ import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Timed;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.time.SwarmTime;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,10 +44,15 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
   private final LongSupplier random;
   private final SwarmTime time;
   private final boolean firstStart;
-  private final Map<String, Sender> senders = new LinkedHashMap<>();
+  private final ReceiverChoice choice;
+  private final Destinations destinations = new Destinations();
+  private final Map<String, Sender> senders = destinations.senders;
+  private final Map<String, PatternSender> patterns = destinations.patterns;
 
   /** The receivers whose senders are pumped at the end of the event loop's turn. */
   private final Set<String> awake = new LinkedHashSet<>();
+
+  private final Set<String> awakePatterns = new LinkedHashSet<>();
 
   private BooleanSupplier held = () -> false;
   private Receptions receptions;
@@ -84,6 +89,7 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
     this.peers = peers;
     this.problems = new OutboxProblems(self, peers, members, problems);
     this.random = random;
+    this.choice = new ReceiverChoice(self, peers, members, channel, this::pathTo);
     this.receptions = new Receptions(channel, Handlers.NONE, handled -> {}, random, 0);
   }
 
@@ -100,11 +106,38 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
     kept.handled().forEach(receptions::remember);
     for (Letter letter : kept.pending()) {
       OutboxStore.ClockMark mark = Objects.requireNonNull(kept.clocks().get(letter.id().series()));
-      senderTo(now, letter.to())
+      destination(now, letter.to())
           .backlog
           .restore(now, letter, mark, kept.left().contains(letter.id()));
     }
     channel.serve(this);
+  }
+
+  private Destination destination(Now now, String receiver) {
+    if (!NamePattern.isPattern(receiver)) {
+      return senderTo(now, receiver);
+    }
+    OutboxStore disk = Objects.requireNonNull(store);
+    return patterns.computeIfAbsent(
+        receiver,
+        to ->
+            new PatternSender(
+                now,
+                to,
+                random.getAsLong(),
+                disk,
+                new Dates(time, peers, to, firstStart),
+                choice,
+                this::senderForPattern,
+                () -> awakePatterns.add(to)));
+  }
+
+  /** Exceeds the limit if it must, because the pattern's messages are accepted already. */
+  private Sender senderForPattern(Now now, String node) {
+    if (!senders.containsKey(node)) {
+      makeRoom(now);
+    }
+    return senderTo(now, node);
   }
 
   private Sender senderTo(Now now, String node) {
@@ -135,10 +168,11 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
       @Nullable LetterKey key,
       OutboxStore.Stored done) {
     admit(body);
-    if (senders.size() >= MAX_RECEIVERS && !senders.containsKey(node)) {
-      makeRoomForReceiver(now);
+    if (destinations.get(node) == null && !makeRoom(now)) {
+      throw new OutboxException(
+          Reason.FULL, "the outbox is full: messages wait for " + MAX_RECEIVERS + " other nodes");
     }
-    Sender sender = senderTo(now, node);
+    Destination sender = destination(now, node);
     LetterId id =
         sender.backlog.add(
             now,
@@ -146,7 +180,7 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
             lifetimeMillis,
             key,
             refusal -> {
-              awake.add(node);
+              sender.wake.run();
               done.handle(refusal);
             });
     problems.checkName(now, sender);
@@ -176,16 +210,27 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
     }
   }
 
-  private void makeRoomForReceiver(Now now) {
-    for (Sender sender : senders.values()) {
-      if (sender.isDispensable()) {
-        problems.update(now, sender, true);
-        senders.remove(sender.to);
-        return;
+  /** Returns false if there is no room for a further destination. */
+  private boolean makeRoom(Now now) {
+    while (destinations.size() >= MAX_RECEIVERS) {
+      Destination unused =
+          destinations.all().filter(Destination::isDispensable).findFirst().orElse(null);
+      if (unused == null) {
+        return false;
       }
+      remove(now, unused);
     }
-    throw new OutboxException(
-        Reason.FULL, "the outbox is full: messages wait for " + MAX_RECEIVERS + " other nodes");
+    return true;
+  }
+
+  private void remove(Now now, Destination unused) {
+    problems.update(now, unused, true);
+    if (unused instanceof PatternSender pattern) {
+      pattern.release(now);
+      patterns.remove(unused.to);
+    } else {
+      senders.remove(unused.to);
+    }
   }
 
   private boolean maySend() {
@@ -194,7 +239,7 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
 
   /** Ends a stored message for a node, unless it has ended. */
   public void cancel(Now now, String node, LetterId id, OutboxStore.Stored done) {
-    Sender sender = senders.get(node);
+    Destination sender = destinations.get(node);
     Pending message = sender == null ? null : sender.backlog.find(id);
     if (sender != null && message != null) {
       sender.giveUp(now, message, OutboxMessage.State.CANCELED);
@@ -209,12 +254,12 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
 
   /** Returns the series of earlier processes that have pending messages. */
   public List<Long> restoredSeries() {
-    return senders.values().stream().flatMap(sender -> sender.backlog.restoredSeries()).toList();
+    return destinations.all().flatMap(sender -> sender.backlog.restoredSeries()).toList();
   }
 
   /** Returns the pending messages of some series. */
   public EarlierMessages messagesOf(List<Long> series) {
-    return new EarlierMessages(senders, store, series);
+    return new EarlierMessages(destinations, store, series);
   }
 
   /** The handlers are done with the received message that has this number. */
@@ -250,10 +295,7 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
     } else if (message instanceof StoredMessage.Batch batch) {
       receptions.handleBatch(now, from, via, batch);
     } else if (message instanceof StoredMessage.Answer answer && sender != null) {
-      if (!from.equals(self)) {
-        sender.dates.handleReceiverTime(now, answer.clockMillis());
-      }
-      sender.handleAnswer(now, answer);
+      sender.handleAnswer(now, answer, from.equals(self));
       problems.checkClock(now, sender);
     }
   }
@@ -273,6 +315,7 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
 
   @Override
   public void handleGreeted(Now now, Greeting greeting) {
+    handlePathChanged(greeting.node());
     if (senders.containsKey(greeting.node())) {
       awake.add(greeting.node());
     }
@@ -280,9 +323,16 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
 
   @Override
   public void handleDisconnected(Now now, String node) {
+    handlePathChanged(node);
     Sender sender = senders.get(node);
     if (sender != null) {
       sender.pump(now, null);
+    }
+  }
+
+  private void handlePathChanged(String node) {
+    if (!peers.isLeaf(node)) {
+      patterns.values().forEach(PatternSender::handlePathsChanged);
     }
   }
 
@@ -290,8 +340,8 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
   public void handleLeave(Now now) {
     answer(now);
     receptions.closeAll();
-    senders.values().forEach(sender -> sender.backlog.markClocks(now));
-    senders.values().forEach(sender -> problems.reportExpired(now, sender));
+    destinations.all().forEach(sender -> sender.backlog.markClocks(now));
+    destinations.all().forEach(sender -> problems.reportExpired(now, sender));
     closed = true;
   }
 
@@ -302,6 +352,9 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
     }
     if (receptions.owesAnswers()) {
       answer(now);
+    }
+    if (!awakePatterns.isEmpty()) {
+      pumpPatterns(now);
     }
     if (!awake.isEmpty()) {
       List<String> nodes = List.copyOf(awake);
@@ -314,12 +367,19 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
     tickedNanos = now.nanos();
     oldestMillis = 0;
     receptions.withdrawExpired(now);
-    for (Sender sender : senders.values()) {
-      sender.tick(now);
-      problems.update(now, sender, maySend());
-      oldestMillis = Math.max(oldestMillis, sender.backlog.oldestMillis(now));
-    }
-    senders.values().removeIf(sender -> sender.isOver(now));
+    List<Destination> over = new ArrayList<>();
+    destinations
+        .all()
+        .forEach(
+            each -> {
+              each.tick(now);
+              problems.update(now, each, maySend());
+              oldestMillis = Math.max(oldestMillis, each.backlog.oldestMillis(now));
+              if (each.isOver(now)) {
+                over.add(each);
+              }
+            });
+    over.forEach(each -> remove(now, each));
   }
 
   private void answer(Now now) {
@@ -333,6 +393,17 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
             channel.answer(to, answer);
           }
         });
+  }
+
+  private void pumpPatterns(Now now) {
+    List<String> due = List.copyOf(awakePatterns);
+    awakePatterns.clear();
+    for (String to : due) {
+      PatternSender pattern = patterns.get(to);
+      if (pattern != null) {
+        pattern.pump(now);
+      }
+    }
   }
 
   private void pump(Now now, String node) {
@@ -353,12 +424,14 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
   }
 
   private long untilTickNanos(Now now) {
-    boolean hasWork = !senders.isEmpty() || receptions.hasOffers();
+    boolean hasWork = !senders.isEmpty() || !patterns.isEmpty() || receptions.hasOffers();
     return hasWork ? tickedNanos + TICK_NANOS - now.nanos() : Long.MAX_VALUE;
   }
 
   @Override
   public long untilNextNanos(Now now) {
-    return receptions.owesAnswers() || !awake.isEmpty() ? 0 : untilTickNanos(now);
+    return receptions.owesAnswers() || !awake.isEmpty() || !awakePatterns.isEmpty()
+        ? 0
+        : untilTickNanos(now);
   }
 }

@@ -59,28 +59,32 @@ final class OutboxProblems {
     this.names = new NameProblems(self, members, problems);
   }
 
-  void checkName(Now now, Sender sender) {
-    names.update(now, sender);
+  void checkName(Now now, Destination sender) {
+    if (sender instanceof Sender named) {
+      names.update(now, named);
+    }
   }
 
-  void update(Now now, Sender sender, boolean maySend) {
+  void update(Now now, Destination sender, boolean maySend) {
     String stalled = sender.stalledNanos(now) >= STALLED_NANOS ? UNHANDLED : null;
     show(now, STALLED, sender.to, sender.backlog.isEmpty() ? null : maySend ? stalled : FORBIDDEN);
     checkClock(now, sender);
     checkName(now, sender);
     absentBases.update(now, sender);
-    blocked.update(now, sender);
+    if (sender instanceof Sender named) {
+      blocked.update(now, named);
+    }
     reportExpired(now, sender);
   }
 
-  void checkClock(Now now, Sender sender) {
+  void checkClock(Now now, Destination sender) {
     show(now, CLOCK, sender.to, sender.backlog.isHeld() ? HELD : null);
     if (sender.backlog.takeDoubt()) {
       problems.occurred(now, AGE, sender.to, 1, AGE_UNKNOWN);
     }
   }
 
-  void reportExpired(Now now, Sender sender) {
+  void reportExpired(Now now, Destination sender) {
     long count = sender.backlog.takeExpiredCount();
     if (count == 0) {
       return;

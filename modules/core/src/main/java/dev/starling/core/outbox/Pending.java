@@ -14,12 +14,14 @@ final class Pending {
   }
 
   final Letter letter;
+  final Backlog backlog;
   private final SeriesClock clock;
   private Journey journey;
   private State state = State.PENDING;
 
-  Pending(Letter letter, SeriesClock clock, boolean hasLeft) {
+  Pending(Backlog backlog, Letter letter, SeriesClock clock, boolean hasLeft) {
     this.letter = letter;
+    this.backlog = backlog;
     this.clock = clock;
     this.journey = hasLeft ? Journey.LEFT_EARLIER : Journey.NEVER_LEFT;
   }
@@ -42,6 +44,11 @@ final class Pending {
 
   boolean isRepeat() {
     return journey == Journey.LEFT_EARLIER;
+  }
+
+  /** One for a pattern always is, since its first receiver may handle it after its second one. */
+  boolean isMarked() {
+    return backlog.forPattern || isRepeat();
   }
 
   long remainingMillis(Now now) {

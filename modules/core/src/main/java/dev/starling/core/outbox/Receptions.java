@@ -155,6 +155,7 @@ final class Receptions {
       LetterId id = new LetterId(known.key().series(), item.number());
       offers.put(event.number(), new Offer(reception, position, id, bytes, deadlineNanos));
       reception.handleOffered(position, event.number());
+      handlers.identify(event, id);
       handlers.offer(event, deadlineNanos);
     }
   }

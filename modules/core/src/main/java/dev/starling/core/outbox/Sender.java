@@ -1,31 +1,21 @@
 package dev.starling.core.outbox;
 
-import dev.starling.core.api.OutboxMessage.State;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.comms.OutboxChannel;
 import dev.starling.core.comms.OutboxChannel.Path;
 import dev.starling.core.comms.OutboxChannel.Support;
 import dev.starling.core.message.StoredMessage;
 import dev.starling.core.port.Now;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The outbox for one receiver. Follows the path to it, and chooses the carrier that it reads. */
-final class Sender {
-  /** For how long a verdict can still make the last outcome more exact. */
-  private static final long LINGER_NANOS = 86_400_000_000_000L;
-
-  final String to;
-  final Backlog backlog;
-
-  /** Its own, so that the time of its receiver does not affect the messages for others. */
-  final Dates dates;
-
-  private final Window window;
+final class Sender extends Destination {
+  final Window window;
   private final OutboxChannel channel;
   private final LongSupplier random;
-  private final Runnable wake;
   private Carrier carrier;
   private @Nullable Path path;
 
@@ -33,8 +23,10 @@ final class Sender {
   private Path known = new Path("", 0, Support.UNKNOWN);
 
   private boolean askingForSupport;
-  private long neededNanos;
-  private long progressNanos;
+
+  /** Whether the receiver may still have a session with messages that were given back. */
+  private boolean recalling;
+
   private long delivered;
 
   /**
@@ -50,16 +42,11 @@ final class Sender {
       OutboxChannel channel,
       LongSupplier random,
       Runnable wake) {
-    this.to = to;
-    this.backlog = new Backlog(now, to, random.getAsLong(), store, dates);
+    super(now, to, random.getAsLong(), store, dates, wake);
     this.window = new Window(backlog, store);
-    this.dates = dates;
     this.channel = channel;
     this.random = random;
-    this.wake = wake;
     this.carrier = new Session(now, random.getAsLong(), to, window, wake);
-    this.neededNanos = now.nanos();
-    this.progressNanos = now.nanos();
   }
 
   /** Does what is due on the present path. Returns whether {@link #poll} has something. */
@@ -78,7 +65,7 @@ final class Sender {
     }
     askForSupportIfIgnored(now);
     if (carrier instanceof OneAtATime) {
-      backlog.handleContact(now);
+      window.backlogs().forEach(each -> each.handleContact(now));
     }
     return carrier.pump(now, present);
   }
@@ -100,7 +87,7 @@ final class Sender {
     window.handleSessionEnded();
     carrier =
         known.support() == Support.NO
-            ? new OneAtATime(to, backlog, window, channel, wake)
+            ? new OneAtATime(to, window, channel, wake)
             : new Session(now, random.getAsLong(), to, window, wake);
   }
 
@@ -133,41 +120,55 @@ final class Sender {
     return ready ? carrier.poll(now, maxBytes) : null;
   }
 
-  void handleAnswer(Now now, StoredMessage.Answer answer) {
-    backlog.handleContact(now);
+  void handleAnswer(Now now, StoredMessage.Answer answer, boolean fromSelf) {
+    for (Backlog each : window.backlogs()) {
+      if (!fromSelf) {
+        each.dates.handleReceiverTime(now, answer.clockMillis());
+      }
+      each.handleContact(now);
+    }
+    long before = window.delivered();
     if (!carrier.handleAnswer(now, answer)) {
       renewCarrier(now);
     }
+    if (window.hasBorrowed()) {
+      window.work.handleDelivered(now, window.delivered() - before);
+    }
+    recalling = recalling && carrier instanceof Session session && !session.wasAnswered();
     wake.run();
   }
 
-  /** Ends a pending message without a verdict. */
-  void giveUp(Now now, Pending message, State state) {
-    backlog.end(message, state, message.hasLeft());
-    if (message.hasLeft()) {
-      carrier.withdraw(now, message);
+  /** Also sends the messages for a pattern from now on. */
+  void borrow(Now now, Backlog other) {
+    window.borrow(other);
+    carrier.handlePathChanged(now); // An answer tells the receiver's time to that backlog, too.
+  }
+
+  /** Stops sending the messages for a pattern. A new session makes the receiver drop its copies. */
+  void giveBack(Now now, Backlog other) {
+    List<Pending> taken = window.giveBack(other);
+    taken.forEach(message -> carrier.withdraw(now, message));
+    if (!taken.isEmpty() && !carrier.isBusy()) {
+      renewCarrier(now);
+      recalling = true;
     }
     wake.run();
   }
 
-  /** Called about once a second. */
+  @Override
+  void withdraw(Now now, Pending message) {
+    carrier.withdraw(now, message);
+  }
+
+  @Override
   void tick(Now now) {
-    if (!backlog.isEmpty()) {
-      neededNanos = now.nanos();
+    boolean needed = window.hasBacklog();
+    if (needed) {
       channel.connect(now, to);
     }
-    backlog.markClocks(now);
-    backlog.expired(now).forEach(message -> giveUp(now, message, State.EXPIRED));
-    if (path == null || backlog.isEmpty() || backlog.isHeld() || delivered < backlog.delivered()) {
-      delivered = backlog.delivered();
-      progressNanos = now.nanos();
-    }
-    wake.run();
-  }
-
-  /** Returns for how long a reachable receiver has handled nothing of the backlog. */
-  long stalledNanos(Now now) {
-    return now.nanos() - progressNanos;
+    window.work.forgetOld(now);
+    age(now, needed, delivered < window.delivered());
+    delivered = window.delivered();
   }
 
   /** Returns whether there has been a path, so that the receiver exists. */
@@ -175,24 +176,17 @@ final class Sender {
     return !known.hop().isEmpty();
   }
 
-  Window.@Nullable Blocker blocker() {
-    return window.blocker();
-  }
-
-  boolean waitsForPath() {
-    return path == null && !backlog.isEmpty();
+  @Override
+  boolean hasPath() {
+    return path != null;
   }
 
   private boolean isIdle() {
-    return backlog.isEmpty() && window.isEmpty();
+    return window.isEmpty() && !window.hasBacklog() && !recalling;
   }
 
-  /** Returns whether no message would be lost with this sender. */
+  @Override
   boolean isDispensable() {
-    return backlog.isEmpty() && !backlog.isStoring() && !carrier.isBusy();
-  }
-
-  boolean isOver(Now now) {
-    return isDispensable() && now.nanos() - neededNanos >= LINGER_NANOS;
+    return super.isDispensable() && !carrier.isBusy() && !window.hasBorrowed();
   }
 }

@@ -35,7 +35,7 @@ final class Session implements Carrier {
   }
 
   /** The first ask that has no answer, and the last position that was sent before it. */
-  private record Question(long number, long sentUpTo) {}
+  private record Question(long number, long sentUpTo, long atNanos) {}
 
   private final long id;
   private final String to;
@@ -65,6 +65,10 @@ final class Session implements Carrier {
   /** Returns whether the receiver has ignored its first ask, as an earlier release does. */
   boolean isIgnored() {
     return token == 0 && asks > 1;
+  }
+
+  boolean wasAnswered() {
+    return token != 0;
   }
 
   @Override
@@ -103,7 +107,7 @@ final class Session implements Carrier {
 
   private StoredMessage.Ask ask(Now now) {
     asks++;
-    question = question == null ? new Question(asks, window.sentUpTo()) : question;
+    question = question == null ? new Question(asks, window.sentUpTo(), now.nanos()) : question;
     withdrawing = false;
     askNanos = now.elapsedNanos() + pauseNanos;
     pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
@@ -133,7 +137,10 @@ final class Session implements Carrier {
       // Earlier readings end here, since the receiver's clock may have stood still in a standby.
       answeredAgeNanos = answer.ageMillis() * 1_000_000;
       lost = accepted < question.sentUpTo();
-      progress |= phase == Phase.ASKING;
+      if (phase == Phase.ASKING) {
+        progress = true;
+        window.work.handleRoundTrip(now.nanos() - question.atNanos());
+      }
       question = null;
       phase = Phase.SENDING;
     }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first messages of a backlog, by their positions in a session, until their verdicts come. A
+ * The first messages for one node, by their positions in a session, until their verdicts come. A
  * body is in memory only shortly before it leaves, and is read again if it must be repeated.
  */
 final class Window {
@@ -27,11 +27,16 @@ final class Window {
   /** A message on which the receiver's program keeps failing. */
   record Blocker(Pending message, String reason) {}
 
-  private final Backlog backlog;
+  final WorkLimit work = new WorkLimit();
+
+  /** That for the node's name and the borrowed ones, in the order of their turns. */
+  private final List<Backlog> backlogs = new ArrayList<>(1);
+
   private final OutboxStore store;
   private final TreeMap<Long, Pending> slots = new TreeMap<>();
   private final Map<LetterId, Value> bodies = new HashMap<>();
   private long bytes;
+  private long delivered;
   private long next = 1;
 
   /** The position that leaves next. */
@@ -41,12 +46,55 @@ final class Window {
   private @Nullable Blocker blocker;
 
   Window(Backlog backlog, OutboxStore store) {
-    this.backlog = backlog;
+    backlogs.add(backlog);
     this.store = store;
   }
 
   boolean isEmpty() {
     return slots.isEmpty();
+  }
+
+  List<Backlog> backlogs() {
+    return backlogs;
+  }
+
+  boolean hasBacklog() {
+    for (int i = 0; i < backlogs.size(); i++) {
+      if (!backlogs.get(i).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  boolean hasBorrowed() {
+    return backlogs.size() > 1;
+  }
+
+  void borrow(Backlog backlog) {
+    backlogs.add(backlog);
+  }
+
+  /** Returns the messages of that backlog that had a position. If any had, the session is over. */
+  List<Pending> giveBack(Backlog backlog) {
+    List<Pending> taken =
+        slots.values().stream().filter(each -> each.backlog.equals(backlog)).toList();
+    if (slots.values().removeIf(each -> each.backlog.equals(backlog))) {
+      handleSessionEnded();
+    }
+    taken.forEach(Pending::handleSessionEnded);
+    backlogs.remove(backlog);
+    backlog.rewind();
+    return taken;
+  }
+
+  /** Returns how many messages the node has confirmed. */
+  long delivered() {
+    return delivered;
+  }
+
+  int firstBytes() {
+    return slots.isEmpty() ? 0 : slots.firstEntry().getValue().letter.bytes();
   }
 
   long sentUpTo() {
@@ -93,15 +141,19 @@ final class Window {
   }
 
   /**
-   * Takes messages from the backlog until they exceed {@code maxBytes}, and reads the next ones.
+   * Takes messages from the backlogs until they exceed {@code maxBytes}, and reads the next ones.
    */
   void fill(long maxBytes, Runnable whenRead) {
+    long first = next;
     while (bytes <= maxBytes && next - floor() < StoredMessage.WINDOW) {
-      Pending message = backlog.takeNext();
+      Pending message = takeNext();
       if (message == null) {
         break;
       }
       add(message);
+    }
+    if (next > first && hasBorrowed()) {
+      backlogs.add(backlogs.remove(0));
     }
     List<Pending> wanted = reading ? List.of() : toRead();
     if (!wanted.isEmpty()) {
@@ -114,6 +166,14 @@ final class Window {
             whenRead.run();
           });
     }
+  }
+
+  private @Nullable Pending takeNext() {
+    Pending message = null;
+    for (int i = 0; message == null && i < backlogs.size(); i++) {
+      message = backlogs.get(i).takeNext();
+    }
+    return message;
   }
 
   /** Reads only when half of the bodies have left, since each reading syncs the disk. */
@@ -133,11 +193,11 @@ final class Window {
   }
 
   private void handleRead(Pending message, @Nullable Value body) {
-    if (message.hasEnded()) {
+    if (message.hasEnded() || !backlogs.contains(message.backlog)) {
       return;
     }
     if (body == null) {
-      backlog.end(message, State.DAMAGED, message.hasLeft());
+      message.backlog.end(message, State.DAMAGED, message.hasLeft());
     } else {
       bodies.put(message.id(), body);
     }
@@ -149,7 +209,15 @@ final class Window {
 
   boolean hasBatch() {
     Pending first = slots.get(cursor);
-    return first != null && isReady(first);
+    return first != null && isReady(first) && roomFor(first) > 0;
+  }
+
+  /** Returns how many messages may be in the batch that begins with this one. */
+  private long roomFor(Pending first) {
+    int most = StoredMessage.Batch.MAX_ITEMS;
+    return first.backlog.forPattern
+        ? Math.min(most, work.room(slots.size() - (next - cursor)))
+        : most;
   }
 
   void dropBodies() {
@@ -160,7 +228,7 @@ final class Window {
   @Nullable Value release(Now now, Pending message) {
     Value body = bodies.remove(message.id());
     if (!message.hasEnded() && message.remainingMillis(now) <= 0) {
-      backlog.end(message, State.EXPIRED, message.hasLeft());
+      message.backlog.end(message, State.EXPIRED, message.hasLeft());
     }
     if (body == null || message.hasEnded()) {
       return null;
@@ -176,18 +244,20 @@ final class Window {
    */
   StoredMessage.Batch nextBatch(Now now, long token, long ageMillis, int maxBytes) {
     long first = cursor;
-    long series = Objects.requireNonNull(slots.get(first)).id().series();
+    Pending head = Objects.requireNonNull(slots.get(first));
+    long series = head.id().series();
+    long most = roomFor(head);
     long roomBytes = Math.min(maxBytes, MAX_BATCH_BYTES);
     List<StoredMessage.Item> items = new ArrayList<>();
     for (Pending message : slots.tailMap(first).values()) {
       roomBytes -= ITEM_BYTES + message.letter.bytes();
-      boolean fits = roomBytes >= 0 && items.size() < StoredMessage.Batch.MAX_ITEMS;
+      boolean fits = roomBytes >= 0 && items.size() < most;
       if (!items.isEmpty() && !(fits && isReady(message) && message.id().series() == series)) {
         break;
       }
       Value body = release(now, message);
       long deadline = body == null ? 0 : Math.max(0, ageMillis + message.remainingMillis(now));
-      items.add(new StoredMessage.Item(message.id().number(), deadline, message.isRepeat(), body));
+      items.add(new StoredMessage.Item(message.id().number(), deadline, message.isMarked(), body));
     }
     cursor += items.size();
     return new StoredMessage.Batch(token, first, floor(), series, items);
@@ -235,10 +305,19 @@ final class Window {
       return;
     }
     State failure = message.hasEnded() ? message.state() : State.EXPIRED;
-    backlog.end(
+    delivered += verdict == Verdict.HANDLED ? 1 : 0;
+    message.backlog.end(
         message,
         verdict == Verdict.HANDLED ? State.DELIVERED : failure,
         verdict != Verdict.SKIPPED || message.isRepeat());
+  }
+
+  /** A receiver that gives no verdicts has confirmed a message, which may have been given back. */
+  void handleDelivered(Pending message) {
+    if (backlogs.contains(message.backlog) && message.state() != State.DELIVERED) {
+      delivered++;
+      message.backlog.end(message, State.DELIVERED, true);
+    }
   }
 
   /** For receivers that give no verdicts: drops ended messages, and returns the first other one. */

@@ -127,6 +127,10 @@ public final class EventJson {
               .put("priority", JsonNames.ofNullable(message.priority()))
               .put("redelivered", message.redelivered())
               .put("body", message.body());
+      String storedId = Comms.storedId(message);
+      if (storedId != null) {
+        fields.put("storedId", storedId);
+      }
       String via = Comms.via(message);
       return via == null ? fields : fields.put("via", via);
     }

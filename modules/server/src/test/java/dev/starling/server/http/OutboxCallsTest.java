@@ -85,6 +85,16 @@ class OutboxCallsTest {
   }
 
   @Test
+  void aMessageForAPatternHasItsIdInTheInbox() {
+    try (ServedNode node = start()) {
+      String id = store(node, order("*@*", 1));
+      Await.until("it arrives", () -> !node.get("inbox").isEmpty());
+      assertEquals(List.of(id), node.get("inbox").findValuesAsString("storedId"));
+      assertEquals(List.of("*@*"), node.get("outbox").findValuesAsString("to"));
+    }
+  }
+
+  @Test
   void refusalsNameTheirCause() {
     String order = order(ABSENT, 1);
     try (ServedNode node = new ServedNode(it -> it)) {

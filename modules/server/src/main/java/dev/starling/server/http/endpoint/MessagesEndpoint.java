@@ -20,6 +20,10 @@ record MessagesEndpoint(NodeHandle node) implements Endpoint {
     fields.put("priority", JsonNames.ofNullable(message.priority()));
     fields.put("redelivered", message.redelivered());
     fields.put("body", message.body());
+    String storedId = Comms.storedId(message);
+    if (storedId != null) {
+      fields.put("storedId", storedId);
+    }
     String via = Comms.via(message);
     if (via != null) {
       fields.put("via", via);

@@ -61,10 +61,8 @@ final class Waiting implements FairQueue.Item {
     MessageReceived again =
         new MessageReceived(
             message.atMillis(), message.number(), from(), message.priority(), true, message.body());
-    String via = RecordNotes.VIA.get(message);
-    if (via != null) {
-      RecordNotes.VIA.put(again, via);
-    }
+    RecordNotes.VIA.copy(message, again);
+    RecordNotes.STORED_ID.copy(message, again);
     return again;
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.notes;
 
+import dev.starling.core.outbox.LetterId;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public final class RecordNotes<V> {
   /** The neighbor that has relayed a message or a publication. */
   public static final RecordNotes<String> VIA = new RecordNotes<>();
+
+  /** The id that a received message has in the outbox of its sender. */
+  public static final RecordNotes<LetterId> STORED_ID = new RecordNotes<>();
 
   /** The absent subscribers of a receipt. */
   public static final RecordNotes<List<String>> ABSENT = new RecordNotes<>();
@@ -53,6 +57,14 @@ public final class RecordNotes<V> {
       notes.remove(gone);
     }
     notes.put(new Identity(instance, collected), note);
+  }
+
+  /** Gives a copy the note of its original, if that has one. */
+  public void copy(Record original, Record copy) {
+    V note = get(original);
+    if (note != null) {
+      put(copy, note);
+    }
   }
 
   /** Returns the note of this very instance; null if it has none. */

@@ -85,15 +85,22 @@ public final class OutboxView implements Outbox, OutboxListing {
   }
 
   private void check(String node, Value message, Duration lifetime) {
-    if (!isName.test(node)) {
+    if (!isName.test(node) && !isPatternOfAddresses(node)) {
       throw new IllegalArgumentException(
-          "node: \"" + node + "\"; accepted: a full node name, name@host");
+          "node: \""
+              + node
+              + "\"; accepted: a full node name, name@host, or a pattern such as base@*");
     }
     if (lifetime.compareTo(Duration.ofMillis(1)) < 0 || lifetime.compareTo(MAX_LIFETIME) > 0) {
       throw new IllegalArgumentException(
           "lifetime: " + lifetime + "; accepted: 1 ms to " + MAX_LIFETIME.toDays() + " days");
     }
     Objects.requireNonNull(message, "message");
+  }
+
+  /** Other patterns are valid names themselves, but a host with a colon must be an IPv6 address. */
+  private boolean isPatternOfAddresses(String node) {
+    return Stream.of("0", ":0").anyMatch(any -> isName.test(node.replace("*", any)));
   }
 
   private CompletionStage<String> store(

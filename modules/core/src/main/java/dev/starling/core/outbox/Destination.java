@@ -1,0 +1,77 @@
+package dev.starling.core.outbox;
+
+import dev.starling.core.api.OutboxMessage.State;
+import dev.starling.core.port.Now;
+
+/** The messages that are addressed to one name, or to one pattern. */
+abstract sealed class Destination permits Sender, PatternSender {
+  /** For how long a verdict can still make the last outcome more exact. */
+  private static final long LINGER_NANOS = 86_400_000_000_000L;
+
+  final String to;
+  final Backlog backlog;
+
+  /** Has it pumped at the end of the input. */
+  final Runnable wake;
+
+  private long neededNanos;
+  private long progressNanos;
+
+  Destination(Now now, String to, long series, OutboxStore store, Dates dates, Runnable wake) {
+    this.to = to;
+    this.backlog = new Backlog(now, to, series, store, dates);
+    this.wake = wake;
+    this.neededNanos = now.nanos();
+    this.progressNanos = now.nanos();
+  }
+
+  /** A message that has left was canceled, or has expired. */
+  abstract void withdraw(Now now, Pending message);
+
+  abstract boolean hasPath();
+
+  /** Called about once a second. */
+  abstract void tick(Now now);
+
+  /** Ends a pending message without a verdict. */
+  final void giveUp(Now now, Pending message, State state) {
+    backlog.end(message, state, message.hasLeft());
+    if (message.hasLeft()) {
+      withdraw(now, message);
+    }
+    wake.run();
+  }
+
+  /** Ends the messages that have expired since the last tick, and notes a stall. */
+  final void age(Now now, boolean needed, boolean progress) {
+    neededNanos = needed ? now.nanos() : neededNanos;
+    backlog.markClocks(now);
+    backlog.expired(now).forEach(message -> giveUp(now, message, State.EXPIRED));
+    if (progress || !waitsForReceiver()) {
+      progressNanos = now.nanos();
+    }
+    wake.run();
+  }
+
+  /** Returns for how long reachable receivers have handled nothing, although messages wait. */
+  final long stalledNanos(Now now) {
+    return now.nanos() - progressNanos;
+  }
+
+  final boolean waitsForReceiver() {
+    return hasPath() && !backlog.isEmpty() && !backlog.isHeld();
+  }
+
+  final boolean waitsForPath() {
+    return !hasPath() && !backlog.isEmpty();
+  }
+
+  /** Returns whether no message would be lost with it. */
+  boolean isDispensable() {
+    return backlog.isEmpty() && !backlog.isStoring();
+  }
+
+  final boolean isOver(Now now) {
+    return isDispensable() && now.nanos() - neededNanos >= LINGER_NANOS;
+  }
+}

@@ -1,0 +1,155 @@
+package dev.starling.core.outbox;
+
+import dev.starling.core.port.Now;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outbox for a pattern. It lends its backlog to the {@link Sender} of one matching node at a
+ * time, because a receiver keeps only one session for each sending node.
+ */
+final class PatternSender extends Destination {
+  private static final int MAX_STALLED = 64;
+
+  /** Where the outcomes are that earlier receivers have caused. */
+  private enum Outcomes {
+    IN_MEMORY,
+    SYNCING,
+    ON_DISK
+  }
+
+  private final OutboxStore store;
+  private final ReceiverChoice choice;
+  private final BiFunction<Now, String, Sender> senders;
+  private final Patience patience = new Patience();
+
+  /** The receivers that have stalled, the latest last. */
+  private final List<String> stalled = new ArrayList<>();
+
+  private @Nullable Sender receiver;
+  private Outcomes outcomes = Outcomes.ON_DISK;
+  private boolean choiceDue = true;
+  private boolean matched;
+  private long delivered;
+
+  PatternSender(
+      Now now,
+      String pattern,
+      long series,
+      OutboxStore store,
+      Dates dates,
+      ReceiverChoice choice,
+      BiFunction<Now, String, Sender> senders,
+      Runnable wake) {
+    super(now, pattern, series, store, dates, wake);
+    this.store = store;
+    this.choice = choice;
+    this.senders = senders;
+  }
+
+  /** A node has connected or disconnected. */
+  void handlePathsChanged() {
+    choiceDue = true;
+    wake.run();
+  }
+
+  void pump(Now now) {
+    if (receiver != null && !choice.mayReceive(to, receiver.to)) {
+      release(now);
+    }
+    if (choiceDue && !backlog.isEmpty() && outcomes != Outcomes.SYNCING) {
+      choiceDue = false;
+      if (receiver == null || !hasPath() || isStalled()) {
+        change(now);
+      }
+    }
+    if (receiver != null) {
+      receiver.wake.run();
+    }
+  }
+
+  private boolean isStalled() {
+    return receiver != null && patience.isOver(receiver.window.firstBytes());
+  }
+
+  /** Keeps the present receiver if there is no other, so that its session can continue. */
+  private void change(Now now) {
+    String next = choice.choose(now, to, receiver == null ? null : receiver.to, stalled);
+    matched = next != null;
+    if (next == null) {
+      return;
+    }
+    release(now);
+    if (outcomes == Outcomes.ON_DISK) {
+      receiver = senders.apply(now, next);
+      receiver.borrow(now, backlog);
+      delivered = receiver.window.delivered();
+    } else {
+      syncOutcomes();
+    }
+  }
+
+  /**
+   * A receiver refuses what precedes a message that it has handled. So a message that its
+   * predecessor has confirmed must not be pending again after a power cut.
+   */
+  private void syncOutcomes() {
+    outcomes = Outcomes.SYNCING;
+    store.sync(
+        refusal -> {
+          outcomes = refusal == null ? Outcomes.ON_DISK : Outcomes.IN_MEMORY;
+          if (refusal == null) {
+            handlePathsChanged();
+          }
+        });
+  }
+
+  /** Takes the messages back from the present receiver. */
+  void release(Now now) {
+    if (receiver == null) {
+      return;
+    }
+    stalled.remove(receiver.to);
+    if (isStalled()) {
+      stalled.add(receiver.to);
+    }
+    if (stalled.size() > MAX_STALLED) {
+      stalled.remove(0);
+    }
+    patience.handleChange(isStalled());
+    receiver.giveBack(now, backlog);
+    receiver = null;
+    outcomes = Outcomes.IN_MEMORY;
+  }
+
+  @Override
+  void tick(Now now) {
+    boolean progress = false;
+    if (receiver != null) {
+      progress = receiver.window.delivered() > delivered;
+      delivered = receiver.window.delivered();
+      Window.Blocker blocker = receiver.window.blocker();
+      if (progress || (blocker != null && blocker.message().backlog.equals(backlog))) {
+        patience.handleProgress();
+      } else if (waitsForReceiver()) {
+        patience.handleWaited();
+      }
+    }
+    choiceDue = true;
+    age(now, !backlog.isEmpty(), progress);
+  }
+
+  @Override
+  void withdraw(Now now, Pending message) {
+    if (receiver != null) {
+      receiver.withdraw(now, message);
+    }
+  }
+
+  @Override
+  boolean hasPath() {
+    return receiver == null ? matched : choice.hasPath(receiver.to);
+  }
+}
