@@ -90,6 +90,7 @@ class SwarmCoreTest {
                     "leaves",
                     "pace",
                     "bundles",
+                    "compact",
                     "surveys"))),
         bench.sentTo(B));
   }

@@ -6,6 +6,7 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.message.Lane;
 import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.Message;
+import dev.starling.core.port.LinkWriter;
 import dev.starling.core.port.LinkWriter.Format;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Pace;
@@ -88,7 +89,11 @@ public final class LinkScheduler implements Protocol, Links {
       return;
     }
     remove(peer.node());
-    Link link = new Link(now, peer, transport.writer(peer.node(), peer.format()), shared);
+    LinkWriter writer = transport.writer(peer.node(), peer.format());
+    if (peer.readsShortFrames()) {
+      writer.shortenFrames();
+    }
+    Link link = new Link(now, peer, writer, shared);
     links.put(peer.node(), link);
     if (link.format != Format.BEAM) {
       link.handleConfirms(now);

@@ -76,6 +76,8 @@ public enum Feature {
   PACE,
   /** Reads bundles of messages, and confirms their bytes. */
   BUNDLES,
+  /** Reads bundles in short frames, and the packed forms of {@link StoredMessage}. */
+  COMPACT,
   /** Repeats the number of a {@linkplain OverlayMessage.StateRequest#survey survey}. */
   SURVEYS;
 

@@ -121,6 +121,7 @@ final class Reception {
         verdicts,
         ageMillis,
         clockMillis,
-        blocked(now));
+        blocked(now),
+        false);
   }
 }

@@ -8,6 +8,7 @@ import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.message.StoredMessage;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.LinkWriter.Format;
 import java.util.Set;
@@ -81,12 +82,22 @@ public final class Session implements LinkPeer {
     if (feature != null && features != null && !supports(feature)) {
       return null;
     }
+    if (feature == Feature.LEAVES
+        && message instanceof StoredMessage stored
+        && supports(Feature.COMPACT)) {
+      return stored.toPacked();
+    }
     if (message instanceof OverlayMessage.Range range && supports(Feature.PACKED_RANGES)) {
       return range.toPacked();
     }
     return message instanceof OverlayMessage.Changes changes && supports(Feature.PACKED)
         ? changes.toPacked()
         : message;
+  }
+
+  @Override
+  public boolean readsShortFrames() {
+    return supports(Feature.COMPACT);
   }
 
   @Override

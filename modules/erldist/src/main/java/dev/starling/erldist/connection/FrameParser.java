@@ -4,6 +4,7 @@ import dev.starling.erldist.bytes.MemoryBudget;
 import dev.starling.erldist.codec.TermDecoder;
 import dev.starling.erldist.codec.TermFormatException;
 import dev.starling.erldist.codec.TermLimits;
+import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import io.netty.buffer.ByteBuf;
@@ -20,6 +21,15 @@ import org.jspecify.annotations.Nullable;
 final class FrameParser {
   static final int LENGTH_BYTES = 4;
   static final int PASS_THROUGH = 'p';
+
+  /** Begins a frame with the control message of all later short frames. */
+  static final int KEEP = 'K';
+
+  /** Begins a short frame, whose other bytes are a binary. */
+  static final int SHORT = 'B';
+
+  /** Limits both, which are thus too small to be skipped for lack of memory. */
+  static final int MAX_SHORT_BYTES = 16 * 1024;
 
   /** Approximate memory of one element of a tuple, list or map, in bytes. */
   private static final int ELEMENT_BYTES = 32;
@@ -122,7 +132,9 @@ final class FrameParser {
       // Limiting the writer index to the end of the frame avoids allocating a slice for each frame.
       in.writerIndex(end);
       try {
-        if (!frameWithSameHead(in, stream)) {
+        if (in.getByte(in.readerIndex()) == SHORT) {
+          shortFrame(in.skipBytes(1), stream);
+        } else if (!frameWithSameHead(in, stream)) {
           frame(in, stream);
         }
       } finally {
@@ -130,6 +142,19 @@ final class FrameParser {
       }
     }
     return 0;
+  }
+
+  private static void shortFrame(ByteBuf in, Stream stream) throws FrameException {
+    TupleTerm control = stream.head().kept;
+    if (control == null || in.readableBytes() > MAX_SHORT_BYTES) {
+      throw new FrameException(
+          "a short frame before its control message, or of more than "
+              + MAX_SHORT_BYTES
+              + " bytes");
+    }
+    byte[] bytes = new byte[in.readableBytes()];
+    in.readBytes(bytes);
+    stream.sink().message(control, BinaryTerm.wrap(bytes));
   }
 
   /** The fast path. Returns false if the frame needs the complete parser. */
@@ -152,6 +177,13 @@ final class FrameParser {
     }
     if (type == Ledger.RECEIPT && in.readableBytes() == Long.BYTES) {
       stream.sink().receipt(in.readLong());
+      return;
+    }
+    if (type == KEEP && in.readableBytes() <= MAX_SHORT_BYTES) {
+      stream.head().kept = control(in, start, false);
+      if (in.isReadable()) {
+        throw trailing(in.readableBytes(), in.readerIndex() - start);
+      }
       return;
     }
     int header = in.isReadable() ? in.readUnsignedByte() : -1;

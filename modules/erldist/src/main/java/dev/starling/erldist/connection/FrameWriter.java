@@ -1,6 +1,8 @@
 package dev.starling.erldist.connection;
 
 import dev.starling.erldist.codec.TermEncoder;
+import dev.starling.erldist.term.BinaryTerm;
+import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import io.netty.buffer.ByteBuf;
@@ -50,6 +52,11 @@ final class FrameWriter {
    * the second time. Successive messages from one sender to one receiver have equal heads.
    */
   private byte @Nullable [] lastHead;
+
+  private @Nullable Pid shortSender;
+
+  /** What the peer keeps as the control message of short frames. */
+  private TupleTerm keptControl = TupleTerm.EMPTY;
 
   private @Nullable ByteBuf batch;
   private int nextBatchBytes = SMALLEST_BATCH_BYTES;
@@ -115,12 +122,39 @@ final class FrameWriter {
     }
   }
 
+  void shortenBinaries(Pid sender) {
+    shortSender = sender;
+  }
+
+  /** Returns false if the message needs an ordinary frame. */
+  private boolean encodeShort(TupleTerm control, @Nullable Term payload, ByteBuf out) {
+    if (shortSender == null
+        || !(payload instanceof BinaryTerm binary)
+        || binary.length() > FrameParser.MAX_SHORT_BYTES) {
+      return false;
+    }
+    int length = checkedLength(1L + binary.length());
+    if (!control.equals(keptControl)) {
+      if (!shortSender.equals(SignalSender.of(control))) {
+        return false;
+      }
+      int start = out.writerIndex();
+      encoder.append(control, out.writeInt(0).writeByte(FrameParser.KEEP));
+      out.setInt(start, checkedLength(out.writerIndex() - start - FrameParser.LENGTH_BYTES));
+      keptControl = control;
+    }
+    out.writeInt(length).writeByte(FrameParser.SHORT).writeBytes(binary.toByteBuffer());
+    return true;
+  }
+
   void message(TupleTerm control, @Nullable Term payload) {
     ByteBuf out = batch();
     int start = out.writerIndex();
     boolean complete = false;
     try {
-      encode(control, payload, out);
+      if (!encodeShort(control, payload, out)) {
+        encode(control, payload, out);
+      }
       complete = true;
     } finally {
       if (!complete) {

@@ -21,6 +21,9 @@ final class ReceivedHead {
   private int length;
   private TupleTerm control = TupleTerm.EMPTY;
 
+  /** The control message of short frames; null until the peer has sent one. */
+  @Nullable TupleTerm kept;
+
   /** Returns the cached control message. */
   TupleTerm control() {
     return control;

@@ -399,6 +399,11 @@ final class TcpConnection implements Connection, PacedConnection {
   }
 
   @Override
+  public void shortenBinaries(Pid sender) {
+    outbound.writer().shortenBinaries(sender);
+  }
+
+  @Override
   public void allowSilence(Duration silence) {
     allowedSilenceNanos = silence.toNanos();
   }

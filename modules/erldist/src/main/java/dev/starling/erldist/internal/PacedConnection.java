@@ -57,6 +57,9 @@ public interface PacedConnection {
    */
   void announceExit();
 
+  /** From now on, small binaries of a process leave in short frames, which the peer must know. */
+  void shortenBinaries(Pid sender);
+
   /** The peer must not be dialed. The connection still resumes if the peer dials. */
   void leaveDialsToPeer();
 }

@@ -194,6 +194,11 @@ public final class Bundles {
     }
 
     @Override
+    public void shortenFrames() {
+      terms.shortenFrames();
+    }
+
+    @Override
     public void setSlow(boolean slow) {
       terms.setSlow(slow);
       if (!ended) {

@@ -160,6 +160,13 @@ final class TermWriter implements LinkWriter {
   }
 
   @Override
+  public void shortenFrames() {
+    if (connection instanceof PacedConnection paced) {
+      paced.shortenBinaries(senders.of(Lane.SIGNAL).pid());
+    }
+  }
+
+  @Override
   public void setSlow(boolean next) {
     slow = next;
   }

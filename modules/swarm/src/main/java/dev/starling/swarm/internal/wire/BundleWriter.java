@@ -40,7 +40,10 @@ public final class BundleWriter {
   /** A bundle with less room is ended, instead of beginning a message with a tiny piece. */
   private static final int MIN_PIECE_BYTES = 512;
 
-  /** About the size of the control message and frame that Erlang's protocol adds to a bundle. */
+  /**
+   * About the size of the control message and frame that Erlang's protocol adds to a bundle. A
+   * short frame counts the same, as an estimate of the packet around it.
+   */
   public static final int ENVELOPE_BYTES = 60;
 
   /**

@@ -62,6 +62,10 @@ public final class OutboxCodec {
   }
 
   private static void encodeBatch(StoredMessage.Batch batch, FieldWriter out) {
+    if (batch.packed()) {
+      PackedOutbox.write(batch, out);
+      return;
+    }
     out.put("token", batch.token());
     out.put("position", batch.position());
     out.put("floor", batch.floor());
@@ -101,6 +105,9 @@ public final class OutboxCodec {
   }
 
   private static StoredMessage.Batch batch(FieldReader in) throws FieldException {
+    if (in.get(PackedOutbox.KEY) != null) {
+      return PackedOutbox.batch(in);
+    }
     return new StoredMessage.Batch(
         in.integer("token"),
         in.integer("position"),
@@ -132,6 +139,10 @@ public final class OutboxCodec {
   }
 
   private static void encodeAnswer(StoredMessage.Answer answer, FieldWriter out) {
+    if (answer.packed()) {
+      PackedOutbox.write(answer, out);
+      return;
+    }
     out.put("session", answer.session());
     out.put("token", answer.token());
     out.put("ask", answer.ask());
@@ -154,6 +165,9 @@ public final class OutboxCodec {
   }
 
   private static StoredMessage.Answer answer(FieldReader in) throws FieldException {
+    if (in.get(PackedOutbox.KEY) != null) {
+      return PackedOutbox.answer(in);
+    }
     Map<Long, Verdict> verdicts = new HashMap<>();
     for (Verdict verdict : Verdict.values()) {
       integers(FieldWriter.atom(verdict).name(), in).forEach(each -> verdicts.put(each, verdict));
@@ -169,7 +183,8 @@ public final class OutboxCodec {
         in.integer("clock"),
         in.get("blocked") == null
             ? null
-            : new StoredMessage.Blocked(in.integer("blocked"), in.text("reason")));
+            : new StoredMessage.Blocked(in.integer("blocked"), in.text("reason")),
+        false);
   }
 
   private static void putIntegers(String key, List<Long> integers, FieldWriter out) {

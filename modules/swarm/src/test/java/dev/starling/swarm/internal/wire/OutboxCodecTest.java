@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
@@ -18,6 +19,11 @@ import dev.starling.core.message.StoredMessage.Batch;
 import dev.starling.core.message.StoredMessage.Item;
 import dev.starling.core.message.StoredMessage.Verdict;
 import dev.starling.core.outbox.Letter;
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.BinaryTerm;
+import dev.starling.erldist.term.ListTerm;
+import dev.starling.erldist.term.Term;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -43,10 +49,56 @@ class OutboxCodecTest {
   void theReasonOfABlockIsOneShortLine() {
     StoredMessage.Blocked blocked = new StoredMessage.Blocked(3, "a\n" + "b".repeat(999));
     assertEquals("a?" + "b".repeat(198), blocked.reason());
-    Message answer = relayed(new Answer(7, 9, 2, 3, 2, Map.of(), 40, 0, blocked));
+    Message answer = relayed(new Answer(7, 9, 2, 3, 2, Map.of(), 40, 0, blocked, false));
     assertEquals(new MessageCodec.Known(answer), receive(answer));
     assertInstanceOf(
-        MessageCodec.Malformed.class, receive(new Answer(7, 9, 2, 2, 2, Map.of(), 40, 0, blocked)));
+        MessageCodec.Malformed.class,
+        receive(new Answer(7, 9, 2, 2, 2, Map.of(), 40, 0, blocked, false)));
+  }
+
+  @Test
+  void packedFormsAreShortAndHaveTheSameContent() throws Exception {
+    Item far = new Item(1L << 40, 7_776_000_000L, true, Value.of(7));
+    for (StoredMessage message :
+        List.of(
+            new Batch(-9, 300, 200, Long.MIN_VALUE, List.of(far, new Item(2, 0, true, null), GO)),
+            new Answer(-7, Long.MAX_VALUE, 2, 300, 200, Map.of(), 40, 1_795_358_138_000L),
+            new Answer(7, 9, 2, 3, 2, Map.of(), 4_000, 0))) {
+      assertEquals(new MessageCodec.Known(message), receive(message.toPacked()));
+      MessageBytesTest.assertSameAsWithTerms(message.toPacked());
+      assertTrue(bytes(message.toPacked()).length < 0.7 * bytes(message).length);
+    }
+    for (Message example : EXAMPLES.values()) {
+      assertEquals(new MessageCodec.Known(example), receive(((StoredMessage) example).toPacked()));
+    }
+  }
+
+  private static byte[] bytes(Message message) {
+    return TermBuffer.encode(MessageCodec.encode(message));
+  }
+
+  @Test
+  void damagedPackedFormsAreRefused() {
+    for (int length = 0; length < 200; length++) {
+      byte[] numbers = new byte[length];
+      for (int filler : new int[] {0, -1}) {
+        Arrays.fill(numbers, (byte) filler);
+        Term withoutBodies = new ListTerm(List.of(BinaryTerm.of(numbers)));
+        assertFalse(isValid("outbox_batch", withoutBodies));
+        assertEquals(filler == 0 && length >= 21, isValid("outbox_answer", BinaryTerm.of(numbers)));
+      }
+    }
+    assertFalse(isValid("outbox_batch", new ListTerm(List.of())));
+    assertFalse(isValid("outbox_answer", Atom.OK));
+    assertFalse(
+        receive(new Batch(9, 1, 1, 5, Collections.nCopies(65, GO), true))
+            instanceof MessageCodec.Known);
+  }
+
+  private static boolean isValid(String kind, Term packed) {
+    TermBuffer out = new TermBuffer().encoded(MessageWriter.HEAD).term(Atom.of(kind));
+    Term message = OutboxCodec.toTerm(out.map(1).term(Atom.of("p")).term(packed).toArray());
+    return MessageCodec.receive(message, 0) instanceof MessageCodec.Known;
   }
 
   @Test
