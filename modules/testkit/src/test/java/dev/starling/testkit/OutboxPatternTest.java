@@ -15,12 +15,14 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.StoredMessage;
 import dev.starling.swarm.Comms;
 import dev.starling.swarm.Outbox;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.host.ClientInbox;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -131,6 +133,60 @@ class OutboxPatternTest {
     swarm.node(VAN).comms().send(C, Value.of(4), Priority.CRITICAL);
     fleet.await(() -> handled.size() == 4);
     assertNull(Comms.storedId(handled.get(3)));
+  }
+
+  @Test
+  void aPowerCutAfterAChangeOfTheBaseLeavesTrueOutcomes() {
+    List<String> ids = List.of(send(1), send(2), send(3));
+    ClientInbox first = inbox(A);
+    fleet.await(() -> first.peek(9).size() == 3);
+    listen(B);
+    fleet.pass(15);
+    first.delete(first.read(1).get(0).id());
+    swarm.advance(Duration.ofMillis(100));
+    swarm.kill(A);
+    fleet.await(() -> handled.size() == 2);
+    swarm.cutPower(VAN);
+    swarm.start(VAN);
+    drain();
+    ids.forEach(id -> assertEquals(State.DELIVERED, outbox().outcome(id).orElseThrow().state()));
+  }
+
+  @Test
+  @Tag("full")
+  void aPatternFindsItsBaseAtTheLimitOfReceivers() {
+    String id = send(1);
+    fleet.result(
+        IntStream.range(0, 4_095)
+            .mapToObj(i -> outbox().send("off" + i + "@*", i, DAY))
+            .toList()
+            .get(4_094));
+    assertEquals(OutboxException.Reason.FULL, fleet.refusal(outbox().send("more@*", 1, DAY)));
+    listen(A);
+    fleet.await(() -> outbox().outcome(id).orElseThrow().state() == State.DELIVERED);
+    sendMany("more@*", 1);
+  }
+
+  @Test
+  void neighborsExchangePackedForms() {
+    listen(A);
+    List<StoredMessage> sent = new ArrayList<>();
+    for (String node : List.of(VAN, A)) {
+      fleet
+          .world
+          .requireProcess(node)
+          .lose(
+              (to, message) -> {
+                if (message instanceof StoredMessage stored) {
+                  sent.add(stored);
+                }
+                return false;
+              });
+    }
+    send(1);
+    drain();
+    assertTrue(sent.size() >= 4);
+    assertEquals(sent.stream().map(StoredMessage::toPacked).toList(), sent);
   }
 
   @Test
