@@ -5,7 +5,6 @@ import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Shows the messages on which their receivers keep failing, at most one for each receiver. */
@@ -15,7 +14,8 @@ final class BlockedMessages {
 
   private final Problems problems;
   private final Map<String, LetterId> byReceiver = new HashMap<>();
-  private final Map<LetterId, String> reasons = new ConcurrentHashMap<>();
+  private final Map<LetterId, String> reasons = new HashMap<>();
+  private volatile Map<LetterId, String> published = Map.of();
 
   BlockedMessages(Problems problems) {
     this.problems = problems;
@@ -41,8 +41,15 @@ final class BlockedMessages {
     }
   }
 
+  /** Lets other threads see the updates so far. */
+  void publish() {
+    if (!reasons.equals(published)) {
+      published = Map.copyOf(reasons);
+    }
+  }
+
   /** Returns null unless the message blocks. Thread-safe. */
   @Nullable String reason(LetterId id) {
-    return reasons.get(id);
+    return published.get(id);
   }
 }

@@ -380,6 +380,7 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
               }
             });
     over.forEach(each -> remove(now, each));
+    problems.blocked.publish();
   }
 
   private void answer(Now now) {
