@@ -191,6 +191,24 @@ class OutboxStoreTest {
   }
 
   @Test
+  void aClockThatIsSetBackAfterAStopExpiresNothing() {
+    fleet.swarm.add("relay@hill");
+    fleet.swarm.start(BASE, TRUCK, "relay@hill");
+    fleet.pass(10);
+    fleet.swarm.stepClock(BASE, DAY.multipliedBy(16));
+    fleet.pass(10);
+    var unused = fleet.outbox().send(BASE, GO, DAY.multipliedBy(2));
+    fleet.pass(1);
+    fleet.swarm.nodes().forEach(fleet.swarm::cutPower);
+    fleet.world.skip(DAY);
+    fleet.swarm.start(BASE);
+    fleet.swarm.stepClock(BASE, DAY.multipliedBy(-11));
+    fleet.pass(5);
+    fleet.listen(BASE);
+    assertEquals(List.of("go"), fleet.drain());
+  }
+
+  @Test
   void aDamagedJournalIsReportedAndItsBodiesAreKept() {
     start(1 << 20, 100);
     for (int i = 0; i < 5; i++) {

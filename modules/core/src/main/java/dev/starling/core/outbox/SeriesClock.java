@@ -56,6 +56,9 @@ final class SeriesClock {
   /** Whether the wall clock was set since a stop that is not settled. */
   private boolean corrected;
 
+  /** By how much the wall clock was set in this process. */
+  private long steppedMillis;
+
   private boolean awaitsClocks;
   private boolean inDoubt;
   private boolean doubtTold;
@@ -147,6 +150,7 @@ final class SeriesClock {
     long stepMillis = dates.clockMillis(now) - runningMillis(now) - startClockMillis;
     boolean wasSet = Math.abs(stepMillis) >= SwarmTime.STEP_MILLIS;
     startClockMillis += wasSet ? stepMillis : 0;
+    steppedMillis += wasSet ? stepMillis : 0;
     corrected |= !isSettled() && !agree(stepMillis, 0);
     awaitsClocks = phase == Phase.ASSUMED && dates.awaitsMoreClocks(now);
     OptionalLong confirmed = dates.confirmedMillis(now);
@@ -209,7 +213,11 @@ final class SeriesClock {
     startAgeMillis += unprovenMillis;
     unprovenMillis = 0;
     if (corrected && dates.isOwnClockTheOnlyOne(now)) {
-      inDoubt |= !ageTo(now, now.epochMillis());
+      // A clock that has counted the stop, and was then set back, proves no longer stop.
+      inDoubt |=
+          phase == Phase.COUNTED && steppedMillis < 0
+              ? !agree(now.epochMillis() - originMillis, ageMillis(now))
+              : !ageTo(now, now.epochMillis());
     }
     inDoubt |= phase == Phase.ASSUMED && dates.isReceiverLater(now);
   }
