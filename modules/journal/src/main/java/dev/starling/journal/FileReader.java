@@ -22,6 +22,7 @@ final class FileReader {
   private final FileName name;
   private final FileWindow source;
   private final Records.@Nullable Sink sink;
+  private final ByteBuffer context = ByteBuffer.allocate(Format.CONTEXT_BYTES);
   private int records;
   private final List<Repair> repairs = new ArrayList<>();
   private long position;
@@ -241,10 +242,9 @@ final class FileReader {
       return fault("a record of at least " + Format.RECORD_HEADER_BYTES + " bytes");
     }
     int index = records;
-    ByteBuffer header = source.at(position, Format.RECORD_HEADER_BYTES);
-    int length = header.getInt(0);
+    int length = source.intAt(position);
     int bytes = Format.contentsBytes(length);
-    if (bytes >= 0 && bytes <= left && header.getInt(4) == index && isValid(position)) {
+    if (bytes >= 0 && bytes <= left && source.intAt(position + 4) == index && isValid(position)) {
       take(length, source.at(position + Format.RECORD_HEADER_BYTES, bytes));
       return null;
     }
@@ -282,11 +282,10 @@ final class FileReader {
    * file.
    */
   private boolean isValid(long offset) throws IOException {
-    int contents = Format.contentsBytes(source.at(offset, Integer.BYTES).getInt(0));
+    int contents = Format.contentsBytes(source.intAt(offset));
     ByteBuffer record = source.at(offset, Format.RECORD_HEADER_BYTES + contents);
-    ByteBuffer context =
-        Format.context(name.kind(), name.generation(), record.getInt(0), record.getInt(4));
-    return Format.checksum(context, record.slice(Format.RECORD_HEADER_BYTES, contents))
+    Format.context(context, name.kind(), name.generation(), record.getInt(0), record.getInt(4));
+    return Format.checksum(context, record.position(Format.RECORD_HEADER_BYTES))
         == record.getLong(8);
   }
 

@@ -44,10 +44,20 @@ final class FileWindow {
    * until the next call.
    */
   ByteBuffer at(long position, int length) throws IOException {
+    int offset = offsetOf(position, length);
+    return window.slice(offset, length);
+  }
+
+  int intAt(long position) throws IOException {
+    int offset = offsetOf(position, Integer.BYTES);
+    return window.getInt(offset);
+  }
+
+  private int offsetOf(long position, int length) throws IOException {
     if (position < start || position + length > start + window.limit()) {
       fill(position, length);
     }
-    return window.slice((int) (position - start), length);
+    return (int) (position - start);
   }
 
   private void fill(long position, int length) throws IOException {

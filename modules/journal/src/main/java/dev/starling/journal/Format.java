@@ -21,6 +21,7 @@ final class Format {
   static final int VERSION = 1;
   static final int HEADER_BYTES = 32;
   static final int RECORD_HEADER_BYTES = 16;
+  static final int CONTEXT_BYTES = 17;
   static final int END_LENGTH = -1;
   static final int END_BYTES = RECORD_HEADER_BYTES + Long.BYTES;
 
@@ -66,8 +67,19 @@ final class Format {
    * written.
    */
   static ByteBuffer context(FileKind kind, long generation, int length, int index) {
-    ByteBuffer context = ByteBuffer.allocate(17);
-    return context.put((byte) kind.code()).putLong(generation).putInt(length).putInt(index).flip();
+    return context(ByteBuffer.allocate(CONTEXT_BYTES), kind, generation, length, index);
+  }
+
+  /** Writes the context into a buffer of {@link #CONTEXT_BYTES}, and returns that. */
+  static ByteBuffer context(
+      ByteBuffer target, FileKind kind, long generation, int length, int index) {
+    return target
+        .clear()
+        .put((byte) kind.code())
+        .putLong(generation)
+        .putInt(length)
+        .putInt(index)
+        .flip();
   }
 
   /**
