@@ -2,6 +2,7 @@ package dev.starling.app;
 
 import dev.starling.app.cli.Cli;
 import dev.starling.app.demo.NodeWithParent;
+import dev.starling.swarm.Swarm;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -9,6 +10,10 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -16,24 +21,25 @@ import java.util.Map;
  * Loads the classes that the commands use, and exits. The build runs it with {@code
  * -XX:DumpLoadedClassList} to create a class data archive, which halves the startup time. It uses
  * only free ports on the loopback interface, if {@code ERL_EPMD_PORT} names one, and creates a
- * cookie file in {@code HOME}.
+ * cookie file and a folder in {@code HOME}.
  *
  * <p>A second node joins and is killed, because a node that replaces a dead leader should not have
- * to load classes first.
+ * to load classes first. Then a vehicle restarts with TLS and a data directory, and reports to its
+ * base.
  */
 public final class WarmUp {
   private static final int ATTEMPTS = 100;
   private static final int PAUSE_MILLIS = 100;
+
+  private static final String BASE = "base@127.0.0.1";
+  private static final String VEHICLE = "vehicle@127.0.0.1";
 
   private WarmUp() {}
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
     String http = freeHttpAddress();
     String gossipPort = freeUdpPort();
-    String[] node = node("first@127.0.0.1", gossipPort, http);
-    Thread runner = new Thread(() -> Main.main(node), "node");
-    runner.setDaemon(true);
-    runner.start();
+    startHere(() -> Main.main(node("first@127.0.0.1", gossipPort, http)));
     if (!awaitOutput(http, "topology", "")) {
       System.exit(1);
     }
@@ -41,7 +47,70 @@ public final class WarmUp {
     // Without multicast the nodes do not meet. The archive is useful even so.
     boolean joined = awaitOutput(http, "nodes", "healthy");
     second.destroyForcibly().waitFor();
-    System.exit(!joined || awaitOutput(http, "nodes", "down") ? 0 : 1);
+    if (joined && !awaitOutput(http, "nodes", "down")) {
+      System.exit(1);
+    }
+    try {
+      runFleet(
+          Files.createTempDirectory(Path.of(System.getenv().getOrDefault("HOME", ".")), "fleet"));
+    } catch (IOException | RuntimeException e) {
+      System.err.println("the archive will lack the classes of a vehicle: " + e);
+    }
+    System.exit(0);
+  }
+
+  private static void runFleet(Path folder) throws IOException, InterruptedException {
+    if (Cli.commandLine(Map.of()).execute("certs", "127.0.0.1", "--dir", folder.toString()) != 0) {
+      throw new IOException("there is no certificate");
+    }
+    Files.writeString(folder.resolve("rights"), BASE + " all\n" + VEHICLE + " send-own\n");
+    try (Swarm earlier =
+        Swarm.builder()
+            .name(VEHICLE)
+            .leaf(true)
+            .swarmName("fleet")
+            .dataDirectory(folder.resolve(VEHICLE))
+            .start()) {
+      earlier
+          .map("state", String.class, String.class)
+          .put("fuel", "40")
+          .toCompletableFuture()
+          .join();
+      earlier.outbox().send(BASE, "parked", Duration.ofDays(1)).toCompletableFuture().join();
+    }
+    String baseHttp = freeHttpAddress();
+    int port = freeTcpPort();
+    startInFleet(folder, BASE, "--http=" + baseHttp, "--dist-port=" + port);
+    awaitOutput(baseHttp, "topology", "");
+    String http = freeHttpAddress();
+    startInFleet(
+        folder, VEHICLE, "--http=" + http, "--strict", "--leaf", "--bases=127.0.0.1:" + port);
+    if (awaitOutput(http, "outbox list --outcome delivered", BASE)) {
+      awaitOutput(http, "outbox send " + BASE + " {\"fuel\":40} --key first", "");
+    }
+  }
+
+  private static void startInFleet(Path folder, String name, String... options) {
+    List<String> node =
+        new ArrayList<>(
+            List.of(
+                "node",
+                "--name=" + name,
+                "--swarm=fleet",
+                "--strategy=none",
+                "--data-dir=" + folder.resolve(name),
+                "--rights-file=" + folder.resolve("rights"),
+                "--tls-cert=" + folder.resolve("127.0.0.1.pem"),
+                "--tls-key=" + folder.resolve("127.0.0.1-key.pem"),
+                "--tls-ca=" + folder.resolve("ca.pem")));
+    node.addAll(List.of(options));
+    startHere(() -> Cli.commandLine(Map.of()).execute(node.toArray(String[]::new)));
+  }
+
+  private static void startHere(Runnable node) {
+    Thread runner = new Thread(node, "node");
+    runner.setDaemon(true);
+    runner.start();
   }
 
   private static String[] node(String name, String gossipPort, String http) {
@@ -66,7 +135,7 @@ public final class WarmUp {
       int exitCode =
           Cli.commandLine(Map.of())
               .setOut(new PrintWriter(out))
-              .execute(command, "--url", "http://" + http);
+              .execute((command + " --url http://" + http).split(" "));
       if (exitCode == 0 && out.toString().contains(text)) {
         return true;
       }
@@ -75,8 +144,12 @@ public final class WarmUp {
   }
 
   private static String freeHttpAddress() throws IOException {
+    return "127.0.0.1:" + freeTcpPort();
+  }
+
+  private static int freeTcpPort() throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "127.0.0.1:" + socket.getLocalPort();
+      return socket.getLocalPort();
     }
   }
 

@@ -1,7 +1,9 @@
 package dev.starling.beam;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -71,5 +74,28 @@ class ClassArchiveTest {
         Files.readAllLines(log).stream()
             .filter(line -> line.startsWith("dev.starling.app.Main "))
             .toList());
+  }
+
+  @Test
+  @Tag("long")
+  void theTrainingLoadsTheClassesOfAVehicle(@TempDir Path folder) throws IOException {
+    Path list = folder.resolve("classes");
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    ProcessBuilder training =
+        new ProcessBuilder(
+            java,
+            "-XX:TieredStopAtLevel=1",
+            "-XX:DumpLoadedClassList=" + list,
+            "-cp",
+            JAR + "",
+            "dev.starling.app.WarmUp");
+    training.environment().put("HOME", folder.toString());
+    training.environment().put("ERL_EPMD_PORT", Integer.toString(Ports.free()));
+    Command.run(training, BOUND);
+
+    String classes = Files.readString(list);
+    for (String name : List.of("ssl/Finished", "journal/FileReader", "outbox/Reception")) {
+      assertTrue(classes.contains(name), name);
+    }
   }
 }
