@@ -5,6 +5,7 @@ import static dev.starling.testkit.OutboxFleet.BASE;
 import static dev.starling.testkit.OutboxFleet.DAY;
 import static dev.starling.testkit.OutboxFleet.TRUCK;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -116,6 +117,26 @@ class OutboxSpaceTest {
     assertEquals(3_500, offer(3_500, 10));
     fleet.drain();
     assertTrue(fleet.outbox().outcome(id).isPresent());
+  }
+
+  @Test
+  void aSettingThatLetsTheDiskFillIsAProblemBeforeItIsFull() {
+    fleet.swarm.configure(BASE, node -> node.outboxLimit(1 << 30));
+    start();
+    for (int round = 0; round < 2; round++) {
+      assertEquals(100, offer(100, 10_000));
+      assertFalse(fleet.hasProblem("outbox-fills-disk"));
+      assertEquals(150, offer(150, 10_000));
+      assertTrue(fleet.hasProblem("outbox-fills-disk"));
+      if (round == 1) {
+        fleet.restartBase();
+        fleet.await(() -> fleet.hasProblem("outbox-fills-disk"));
+      }
+      fleet.listen(TRUCK);
+      fleet.drain();
+      fleet.await(() -> !fleet.hasProblem("outbox-fills-disk"));
+      fleet.swarm.leave(TRUCK);
+    }
   }
 
   @Test

@@ -58,11 +58,11 @@ class StoredOutboxTest {
   /** Only simulated nodes can have their clocks in that year. */
   @Test
   void aReceiverGetsTheBodiesThatItHasNotHandled() throws IOException {
-    assertEquals(List.of("waiting"), deliver(List.of("base", "truck")));
-    assertEquals(List.of("unconfirmed again", "waiting"), deliver(List.of("base")));
+    assertEquals(List.of("waiting"), deliver("outbox-1/", List.of("base", "truck")));
+    assertEquals(List.of("unconfirmed again", "waiting"), deliver("outbox-1/", List.of("base")));
   }
 
-  private static List<String> deliver(List<String> restored) throws IOException {
+  private static List<String> deliver(String version, List<String> restored) throws IOException {
     List<String> offered = new ArrayList<>();
     Handlers handlers =
         new Handlers() {
@@ -87,7 +87,7 @@ class StoredOutboxTest {
     world.add("base@yard", "truck@yard");
     world.skip(Duration.ofDays(23_001));
     for (String node : restored) {
-      world.disks().outboxFolder(node + "@yard").restore(filesOf("outbox-1/" + node));
+      world.disks().outboxFolder(node + "@yard").restore(filesOf(version + node));
     }
     world.healAll();
     world.advance(Duration.ofSeconds(10));
@@ -109,6 +109,32 @@ class StoredOutboxTest {
       }
       assertEquals(ids.subList(1, 3), outbox.pending().stream().map(OutboxMessage::id).toList());
     }
+  }
+
+  /** The third fixture has 1,040 outcomes, of which the first 32 are packed. */
+  @Test
+  void packedOutcomesKeepAllTheirFieldsAndKeys() throws Exception {
+    Path directory = copy("outbox-3/base");
+    try (Nodes nodes = new Nodes()) {
+      Outbox outbox = nodes.start("base", node -> node.dataDirectory(directory)).swarm().outbox();
+      for (int i = 1; i <= 1_040; i++) {
+        String id = (i % 5 == 0 ? "b-" : "a-") + i;
+        boolean arrived = i % 3 != 0;
+        var state = arrived ? OutboxMessage.State.DELIVERED : OutboxMessage.State.CANCELED;
+        assertEquals(
+            new OutboxMessage(
+                id, "truck@yard", i % 7, 3_787_200_050_000L + i, 604_800_000L - i, state, arrived),
+            outbox.outcome(id).orElseThrow());
+      }
+      var repeat = outbox.send("truck@yard", Value.of("go"), Duration.ofDays(1), "order");
+      assertEquals("a-2", repeat.toCompletableFuture().join());
+    }
+  }
+
+  /** Its file of bodies is empty, as after a power cut. */
+  @Test
+  void aBodyIsReadFromItsCopy() throws IOException {
+    assertEquals(List.of("copied again"), deliver("outbox-3/", List.of("base")));
   }
 
   @Test

@@ -118,6 +118,15 @@ final class Backlog {
     return count;
   }
 
+  boolean hasRestored() {
+    return all.size() > (own.byNumber.isEmpty() ? 0 : 1);
+  }
+
+  /** Makes the outcomes so far durable without delay. */
+  void sync() {
+    store.sync(refusal -> {});
+  }
+
   boolean isStoring() {
     return unstored > 0;
   }

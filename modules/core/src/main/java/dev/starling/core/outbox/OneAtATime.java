@@ -65,6 +65,7 @@ final class OneAtATime implements Carrier {
     message.handleSessionEnded();
     if (outcome.equals(SendOutcome.DELIVERED)) {
       backlog.end(message, State.DELIVERED, true);
+      backlog.sync(); // This receiver would not recognize a repeat.
       patienceNanos = FIRST_PATIENCE_NANOS;
     } else {
       patienceNanos = Math.min(2 * patienceNanos, MAX_PATIENCE_NANOS);

@@ -139,6 +139,9 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
       makeRoomForReceiver(now);
     }
     Sender sender = senderTo(now, node);
+    if (sender.isReady(now)) {
+      Objects.requireNonNull(store).expectDeparture();
+    }
     LetterId id =
         sender.backlog.add(
             now,

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The disk of an outbox. No method blocks. Changes become durable in the order of the calls. Only
  * {@link #add} can be refused; all others wait until the disk works again. Each callback is a later
- * input of the core.
+ * input of the core. Deliveries and what was handled may wait a few seconds for another sync.
  */
 public interface OutboxStore {
   /** Told whether a change is durable. */
@@ -60,6 +60,12 @@ public interface OutboxStore {
 
   /** Stores a new message together with its key, if it has one. */
   void add(Letter letter, Value body, @Nullable LetterKey key, ClockMark clock, Stored done);
+
+  /**
+   * Says that the receiver of the next {@link #add} is ready, so that its sync can also note that
+   * the message may leave.
+   */
+  default void expectDeparture() {}
 
   /** Notes that messages may leave, and then reads their bodies. Damaged ones are missing. */
   void take(List<LetterId> ids, Consumer<Map<LetterId, Value>> done);

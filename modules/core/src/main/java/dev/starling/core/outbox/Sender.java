@@ -179,6 +179,11 @@ final class Sender {
     return path == null && !backlog.isEmpty();
   }
 
+  /** Returns whether only a backlog could keep a new message from leaving at once. */
+  boolean isReady(Now now) {
+    return carrier instanceof Session session && session.isOpen(now) && !backlog.hasRestored();
+  }
+
   private boolean isIdle() {
     return backlog.isEmpty() && window.isEmpty();
   }

@@ -78,6 +78,11 @@ final class Session implements Carrier {
     return isAskDue(now) || hasBatch();
   }
 
+  /** Returns whether a batch could leave without an ask. */
+  boolean isOpen(Now now) {
+    return phase == Phase.SENDING && now.elapsedNanos() - answeredNanos <= STALE_NANOS;
+  }
+
   private boolean hasBatch() {
     return phase == Phase.SENDING && window.hasBatch();
   }

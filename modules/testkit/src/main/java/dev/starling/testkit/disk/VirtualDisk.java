@@ -50,6 +50,7 @@ public final class VirtualDisk implements Storage {
   private boolean readOnly;
   private boolean shortWrites;
   private long operations;
+  private long syncs;
   private long cutAt = Long.MAX_VALUE;
   private long readOnlyAt = Long.MAX_VALUE;
   private long failAt = Long.MAX_VALUE;
@@ -67,6 +68,11 @@ public final class VirtualDisk implements Storage {
   /** Returns the number of operations so far. */
   public long operations() {
     return operations;
+  }
+
+  /** Returns how often files were synced. */
+  public long syncs() {
+    return syncs;
   }
 
   /**
@@ -358,6 +364,7 @@ public final class VirtualDisk implements Storage {
         inode.failToForce();
       }
       act(Operation.FORCE, inode::force);
+      syncs++;
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.starling.swarm.internal.outbox.OutboxLimits;
 import dev.starling.testkit.disk.PowerCut;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
 
 /** Runs the store of one process's outbox on a virtual disk, in place of its thread. */
 final class VirtualOutbox implements OutboxDisk.Worker {
@@ -36,9 +37,21 @@ final class VirtualOutbox implements OutboxDisk.Worker {
     world.eventQueue().after(delay.toNanos() + directory.latencyNanos(), () -> run(task));
   }
 
+  /** No virtual time can pass during a read. The next task notices a power cut. */
+  @Override
+  public void runForReader(Runnable task, CountDownLatch done) {
+    if (isRunning()) {
+      task.run();
+    }
+  }
+
+  private boolean isRunning() {
+    return world.process(host) != null && directory.starts == start;
+  }
+
   private void run(Runnable task) {
     try {
-      if (world.process(host) != null && directory.starts == start) {
+      if (isRunning()) {
         task.run();
         var unused = directory.outbox.list(); // The store takes a power cut for any other error.
       }

@@ -3,6 +3,7 @@ package dev.starling.swarm.internal.outbox;
 import dev.starling.journal.Storage;
 import dev.starling.journal.StorageFile;
 import dev.starling.swarm.internal.outbox.Change.Place;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import java.util.TreeMap;
 import java.util.function.IntSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * fails. A file is deleted when no pending message has its body in it, unless it is marked to be
  * kept because of damage.
  */
-final class BodyFiles {
+final class BodyFiles implements Closeable {
   private static final Pattern NAME =
       Pattern.compile("bodies-([1-9]\\d{0,17})(\\.damaged|\\.cut)?");
   private static final String DAMAGED = ".damaged";
@@ -44,6 +44,8 @@ final class BodyFiles {
 
   /** The newest file; null if the next body begins another. */
   private @Nullable StorageFile growing;
+
+  private boolean unsynced;
 
   BodyFiles(Storage storage, IntSupplier fileBytes) {
     this.storage = storage;
@@ -128,8 +130,12 @@ final class BodyFiles {
     return kept;
   }
 
-  /** Writes bodies, and returns their places once they are durable. */
-  List<Place> write(List<byte[]> bodies) throws IOException {
+  /**
+   * Writes bodies, and returns their places.
+   *
+   * @param copies whether the places get copies, which saves the sync
+   */
+  List<Place> write(List<byte[]> bodies, boolean copies) throws IOException {
     StorageFile file = growing;
     if (file == null
         || file.size() >= fileBytes.getAsInt()
@@ -140,15 +146,28 @@ final class BodyFiles {
     ByteBuffer all = ByteBuffer.allocate(bodies.stream().mapToInt(body -> body.length).sum());
     List<Place> places = new ArrayList<>();
     for (byte[] body : bodies) {
-      places.add(new Place(newest, start + all.position(), body.length, checksum(body)));
+      places.add(
+          new Place(
+              newest, start + all.position(), body.length, checksum(body), copies ? body : null));
       all.put(body);
     }
     sizes.put(newest, (long) start + all.position());
     for (all.flip(); all.hasRemaining(); ) {
       file.write(all);
     }
-    file.force();
+    unsynced = true;
+    if (!copies) {
+      sync();
+    }
     return places;
+  }
+
+  /** Makes the growing file durable. */
+  void sync() throws IOException {
+    if (growing != null && unsynced) {
+      growing.force();
+      unsynced = false;
+    }
   }
 
   private StorageFile begin() throws IOException {
@@ -163,7 +182,16 @@ final class BodyFiles {
   /** Returns the bodies at some places, except for those that are damaged. */
   Map<Place, byte[]> read(List<Place> places) throws IOException {
     Map<Place, byte[]> bodies = new HashMap<>();
-    for (List<Place> inOne : places.stream().collect(Collectors.groupingBy(Place::file)).values()) {
+    Map<Long, List<Place>> byFile = new HashMap<>();
+    for (Place place : places) {
+      byte[] copy = place.copy();
+      if (copy == null) {
+        byFile.computeIfAbsent(place.file(), file -> new ArrayList<>()).add(place);
+      } else {
+        bodies.put(place, copy);
+      }
+    }
+    for (List<Place> inOne : byFile.values()) {
       String name = name(inOne.get(0).file());
       if (storage.size(name) >= 0) {
         try (StorageFile file = storage.open(name, Storage.Mode.READ)) {
@@ -236,7 +264,8 @@ final class BodyFiles {
   }
 
   /** Ends the growing file. */
-  void close() throws IOException {
+  @Override
+  public void close() throws IOException {
     StorageFile file = growing;
     growing = null;
     if (file != null) {

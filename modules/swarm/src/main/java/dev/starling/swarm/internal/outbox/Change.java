@@ -41,8 +41,16 @@ sealed interface Change {
   /** What this node has handled as a receiver. */
   record Received(Handled handled) implements Change {}
 
-  /** Where a body is, and its CRC-32C. */
-  record Place(long file, int offset, int length, int checksum) {
-    static final Place NONE = new Place(0, 0, 0, 0);
+  /** Older outcomes in a snapshot. */
+  record Packed(OutcomeBlock block) implements Change {}
+
+  /**
+   * Where a body is, and its CRC-32C.
+   *
+   * @param copy the body itself, if its file was not synced
+   */
+  @SuppressWarnings("ArrayRecordComponent") // Never changed, and a place is compared with itself.
+  record Place(long file, int offset, int length, int checksum, byte @Nullable [] copy) {
+    static final Place NONE = new Place(0, 0, 0, 0, null);
   }
 }

@@ -1,15 +1,12 @@
 package dev.starling.swarm.internal.outbox;
 
-import dev.starling.core.api.OutboxException;
 import dev.starling.core.api.OutboxMessage.State;
 import dev.starling.core.outbox.Handled;
-import dev.starling.core.outbox.Letter;
 import dev.starling.core.outbox.LetterId;
 import dev.starling.core.outbox.LetterKey;
 import dev.starling.core.outbox.OutboxStore;
 import dev.starling.core.outbox.OutboxStore.ClockMark;
 import dev.starling.swarm.internal.outbox.Change.Row;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -36,8 +33,11 @@ final class Index {
 
   private final Usage usage;
   private final OrderedRows pending = new OrderedRows();
-  private final OrderedRows ended = new OrderedRows();
+  private final Outcomes ended = new Outcomes();
+
+  /** Those of pending messages. */
   private final Map<LetterKey, LetterId> keys = new TreeMap<>(Keys.ORDER);
+
   private final Map<Long, ClockMark> clocks = new HashMap<>();
   private final Map<Handled.Key, Handled> handled = new LinkedHashMap<>();
 
@@ -45,6 +45,7 @@ final class Index {
   private final Map<Long, Long> liveBytes = new HashMap<>();
 
   private final Map<State, Long> outcomes = new EnumMap<>(State.class);
+  private long copiedBytes;
   private int longestName;
   private long lostRecords;
 
@@ -69,41 +70,49 @@ final class Index {
       handled.remove(received.handled().key());
       handled.put(received.handled().key(), received.handled());
       trim(handled, Handled.MAX_SERIES);
+    } else if (change instanceof Change.Packed packed) {
+      ended.add(packed.block());
+      ended.keep(usage.maxOutcomes());
     }
   }
 
   private void put(Row row) {
     LetterId id = row.letter().id();
     longestName = Math.max(longestName, row.letter().to().length());
-    if (row.key() != null && find(id) == null) {
-      keys.put(row.key(), id);
-    }
     Row before = pending.get(id);
     if (row.state() == State.PENDING) {
-      pending.put(row, 0);
+      if (row.key() != null && before == null) {
+        keys.put(row.key(), id);
+      }
+      pending.put(row);
       count(row, 1);
     } else {
-      outcomes.merge(row.state(), before == null ? 0L : 1L, Long::sum);
-      ended.put(row, pending.position(id));
-      pending.remove(id);
+      end(row, before != null);
     }
     if (before != null) {
       count(before, -1);
     }
-    while (row.state() != State.PENDING && ended.size() > usage.maxOutcomes()) {
-      forget(ended.stream().findFirst().orElseThrow());
-    }
   }
 
-  private void forget(Row row) {
-    ended.remove(row.letter().id());
+  private void end(Row row, boolean wasPending) {
+    LetterId id = row.letter().id();
+    long position = wasPending ? 0 : ended.position(id);
+    if (position > 0) {
+      ended.replace(position, row);
+      return;
+    }
+    outcomes.merge(row.state(), wasPending ? 1L : 0L, Long::sum);
+    ended.add(row, pending.position(id));
+    ended.keep(usage.maxOutcomes());
+    pending.remove(id);
     if (row.key() != null) {
-      keys.remove(row.key(), row.letter().id());
+      keys.remove(row.key(), id);
     }
   }
 
   private void count(Row row, int sign) {
     usage.count(row.letter(), sign);
+    copiedBytes += row.place().copy() == null ? 0 : (long) sign * row.place().length();
     liveBytes.merge(row.place().file(), (long) sign * row.place().length(), Long::sum);
     liveBytes.remove(row.place().file(), 0L);
   }
@@ -114,21 +123,9 @@ final class Index {
     }
   }
 
-  /** Returns why each of these new messages does not fit behind the others, if it does not. */
-  synchronized Map<LetterId, OutboxException> refusals(List<Letter> letters) {
-    Map<LetterId, OutboxException> refusals = new HashMap<>();
-    List<Letter> fitting = new ArrayList<>();
-    for (Letter letter : letters) {
-      OutboxException refusal = usage.refusal(letter);
-      if (refusal == null) {
-        usage.count(letter, 1);
-        fitting.add(letter);
-      } else {
-        refusals.put(letter.id(), refusal);
-      }
-    }
-    fitting.forEach(letter -> usage.count(letter, -1));
-    return refusals;
+  /** Lets new messages try whether they fit, which no reader must see. Returns whether all do. */
+  synchronized boolean admit(Intake intake) {
+    return intake.admit(usage);
   }
 
   synchronized @Nullable Row find(LetterId id) {
@@ -139,7 +136,7 @@ final class Index {
   /** Returns the message that has a key, whatever its content is. */
   synchronized @Nullable Row find(LetterKey key) {
     LetterId id = keys.get(key);
-    return id == null ? null : find(id);
+    return id == null ? ended.get(key) : pending.get(id);
   }
 
   /**
@@ -149,14 +146,13 @@ final class Index {
    * @throws IllegalArgumentException if the place of {@code after} is not known
    */
   synchronized Stream<Row> list(boolean isPending, @Nullable LetterId after) {
-    OrderedRows rows = isPending ? pending : ended;
     // Outcomes are forgotten in their order, so all that are left come after a forgotten one.
     long start = after == null ? 0 : isPending ? pendingPosition(after) : ended.position(after);
-    long last = rows.lastPosition();
+    long last = isPending ? pending.lastPosition() : ended.lastPosition();
     return Stream.iterate(
-            part(rows, start, last),
+            part(isPending, start, last),
             part -> !part.rows().isEmpty(),
-            part -> part(rows, part.end(), last))
+            part -> part(isPending, part.end(), last))
         .flatMap(part -> part.rows().stream());
   }
 
@@ -171,10 +167,16 @@ final class Index {
 
   private record Part(List<Row> rows, long end) {}
 
-  private synchronized Part part(OrderedRows rows, long after, long last) {
-    List<Row> some = rows.between(after, last).limit(PART_ROWS).toList();
-    return new Part(
-        some, some.isEmpty() ? last : rows.position(some.get(some.size() - 1).letter().id()));
+  private synchronized Part part(boolean isPending, long after, long last) {
+    List<Row> some =
+        isPending
+            ? pending.between(after, last).limit(PART_ROWS).toList()
+            : ended.between(after, last, PART_ROWS);
+    if (some.isEmpty()) {
+      return new Part(some, last);
+    }
+    LetterId id = some.get(some.size() - 1).letter().id();
+    return new Part(some, isPending ? pending.position(id) : ended.position(id));
   }
 
   synchronized List<Row> oldest(int limit) {
@@ -185,7 +187,7 @@ final class Index {
     return Map.of(
         "outbox_messages", (long) pending.size(),
         "outbox_bytes", usage.bytes(),
-        "outbox_used_percent", usage.percent());
+        "outbox_used_percent", usage.percent(outcomeBytes()));
   }
 
   /**
@@ -218,6 +220,20 @@ final class Index {
   /** Keeps as many outcomes as were loaded, except for those beyond an earlier limit. */
   void keepLoadedOutcomes(int earlierLimit) {
     usage.keepOutcomes(Math.min(ended.size(), earlierLimit));
+  }
+
+  /** Returns whether a given limit has let the outbox take more than the disk can spare. */
+  boolean crowdsDisk(boolean didBefore) {
+    return usage.ignoresDisk() && usage.crowdsDisk(outcomeBytes(), didBefore);
+  }
+
+  private long outcomeBytes() {
+    return ended.snapshotBytes(RECORD_BYTES + longestName);
+  }
+
+  /** Returns the size of the bodies that are also in the heap and the journal. */
+  long copiedBytes() {
+    return copiedBytes;
   }
 
   int keptOutcomes() {
@@ -258,8 +274,11 @@ final class Index {
 
   /** Returns about the size of a snapshot with some more messages. */
   long snapshotBytes(int more) {
-    long records = (long) more + pending.size() + ended.size() + handled.size() + clocks.size();
-    return records * (RECORD_BYTES + longestName) + keys.size() * KEY_BYTES;
+    long records = (long) more + pending.size() + handled.size() + clocks.size();
+    return records * (RECORD_BYTES + longestName)
+        + keys.size() * KEY_BYTES
+        + copiedBytes
+        + outcomeBytes();
   }
 
   /** Returns records that give this state. They are encoded one at a time. */
@@ -268,7 +287,7 @@ final class Index {
         .keySet()
         .retainAll(
             pending.stream().map(row -> row.letter().id().series()).collect(Collectors.toSet()));
-    List<Change> all = new ArrayList<>(ended.stream().toList());
+    List<Change> all = ended.snapshot();
     handled.values().forEach(each -> all.add(new Change.Received(each)));
     clocks.values().forEach(each -> all.add(new Change.Clock(each)));
     pending.stream().forEach(all::add);

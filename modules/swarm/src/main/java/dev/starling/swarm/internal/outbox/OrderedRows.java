@@ -22,14 +22,12 @@ final class OrderedRows {
 
   private static final class Slot {
     final long position;
-    final long formerPosition;
 
     /** Null once it is removed. */
     @Nullable Row row;
 
-    Slot(long position, long formerPosition) {
+    Slot(long position) {
       this.position = position;
-      this.formerPosition = formerPosition;
     }
   }
 
@@ -62,17 +60,11 @@ final class OrderedRows {
     return slot == null ? 0 : slot.position;
   }
 
-  /** Returns the position that a row had in the list that it came from; 0 if that is unknown. */
-  long formerPosition(LetterId id) {
-    Slot slot = byId.get(id);
-    return slot == null ? 0 : slot.formerPosition;
-  }
-
   /** Adds a row at the end, or replaces it in its position. */
-  void put(Row row, long formerPosition) {
+  void put(Row row) {
     Slot slot = byId.get(row.letter().id());
     if (slot == null) {
-      slot = new Slot(++lastPosition, formerPosition);
+      slot = new Slot(++lastPosition);
       slots.add(slot);
       byId.put(row.letter().id(), slot);
     }
@@ -104,7 +96,7 @@ final class OrderedRows {
   }
 
   private int indexBehind(long position) {
-    return Math.abs(Collections.binarySearch(slots, new Slot(position, 0), BY_POSITION) + 1);
+    return Math.abs(Collections.binarySearch(slots, new Slot(position), BY_POSITION) + 1);
   }
 
   private Stream<Row> rows(int from, int to) {

@@ -30,9 +30,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -51,6 +51,8 @@ public final class OutboxDisk implements OutboxStore {
       new Problems.Cause(Problem.Kind.DISK, "outbox-full");
   private static final Problems.Cause DAMAGED =
       new Problems.Cause(Problem.Kind.DISK, "outbox-damaged");
+  private static final Problems.Cause CROWDING =
+      new Problems.Cause(Problem.Kind.DISK, "outbox-fills-disk");
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   /** After so many retries, a body is damaged if it cannot be read right after a write. */
@@ -59,6 +61,9 @@ public final class OutboxDisk implements OutboxStore {
   /** Runs tasks one at a time, where they may block. */
   public interface Worker {
     void runAfter(Duration delay, Runnable task);
+
+    /** Runs a task, and keeps the caller until {@code done} opens, but only for a short time. */
+    void runForReader(Runnable task, CountDownLatch done);
   }
 
   private interface Step {
@@ -71,6 +76,7 @@ public final class OutboxDisk implements OutboxStore {
   private final Requests requests = new Requests();
   private final LongSupplier usableBytes;
   private final Worker worker;
+  private final Deferral deferral;
   private final AtomicLong retries = new AtomicLong();
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private Consumer<BiConsumer<SwarmCore, Now>> inputs = input -> {};
@@ -86,6 +92,10 @@ public final class OutboxDisk implements OutboxStore {
   private boolean failing;
 
   private boolean retrying;
+  private boolean crowding;
+
+  /** Whether the receiver of the next message is ready. Only the event loop uses it. */
+  private boolean departureExpected;
 
   /** Creates an empty store, which first touches the disk when it has something to write. */
   public OutboxDisk(Storage storage, LongSupplier usableBytes, OutboxLimits limits, Worker worker) {
@@ -94,6 +104,7 @@ public final class OutboxDisk implements OutboxStore {
     this.files = new OutboxFiles(storage, index);
     this.usableBytes = usableBytes;
     this.worker = worker;
+    this.deferral = new Deferral(worker, this::schedule);
   }
 
   /**
@@ -112,6 +123,9 @@ public final class OutboxDisk implements OutboxStore {
       OutboxManager outbox, Now now, Handlers handlers, Consumer<BiConsumer<SwarmCore, Now>> loop) {
     inputs = loop;
     outbox.start(now, this, index.begin(), handlers);
+    if (index.crowdsDisk(false)) {
+      worker.runAfter(Duration.ZERO, this::reportSpace);
+    }
     if (loss.isCut()) {
       worker.runAfter(Duration.ZERO, this::reportCut);
       schedule();
@@ -158,8 +172,50 @@ public final class OutboxDisk implements OutboxStore {
   /** Notices what others have done to the disk. A task for the worker. */
   void inspect() {
     index.follow(usableBytes.getAsLong());
+    reportSpace();
     if (damaged && attempt(() -> damaged = files.hasDamagedFiles()) == null && !damaged) {
       inputs.accept((core, now) -> core.problems().solved(DAMAGED, directory));
+    }
+  }
+
+  private void reportSpace() {
+    if (crowding == index.crowdsDisk(crowding)) {
+      return;
+    }
+    crowding = !crowding;
+    if (crowding) {
+      String text =
+          "the outbox takes more than its disk can spare, and outbox-limit lets it fill the rest,"
+              + " which would stop writes of shared data; free space, cancel messages, remove the"
+              + " limit, or make the node strict";
+      lasts(CROWDING, directory, text);
+    } else {
+      inputs.accept((core, now) -> core.problems().solved(CROWDING, directory));
+    }
+  }
+
+  /** Brings deferred outcomes into the index for a reader. Not for the event loop. */
+  void catchUp() {
+    CountDownLatch written = deferral.watch();
+    if (written.getCount() > 0) {
+      worker.runForReader(this::writeDeferred, written);
+      written.countDown(); // A disk that hangs delays only one read.
+    }
+  }
+
+  private void writeDeferred() {
+    CountDownLatch written = deferral.beginRound();
+    Round round = requests.nextChanges();
+    if (attempt(() -> files.write(List.copyOf(round.changes().values()))) != null) {
+      requests.repeat(round);
+    }
+    release(written);
+    schedule();
+  }
+
+  private static void release(@Nullable CountDownLatch readers) {
+    if (readers != null) {
+      readers.countDown();
     }
   }
 
@@ -170,8 +226,14 @@ public final class OutboxDisk implements OutboxStore {
   @Override
   public void add(
       Letter letter, Value body, @Nullable LetterKey key, ClockMark clock, Stored done) {
-    requests.add(new Addition(letter, body, key, clock, done));
+    requests.add(new Addition(letter, body, key, clock, departureExpected, done));
+    departureExpected = false;
     schedule();
+  }
+
+  @Override
+  public void expectDeparture() {
+    departureExpected = true;
   }
 
   @Override
@@ -183,7 +245,9 @@ public final class OutboxDisk implements OutboxStore {
   @Override
   public void end(LetterId id, State state, boolean mayHaveArrived) {
     requests.put(id, new Change.Status(id, state, mayHaveArrived));
-    schedule();
+    if (state != State.DELIVERED || !deferral.defersOutcome()) {
+      schedule();
+    }
   }
 
   @Override
@@ -195,7 +259,9 @@ public final class OutboxDisk implements OutboxStore {
   @Override
   public void note(Handled handled) {
     requests.put(handled.key(), new Change.Received(handled));
-    schedule();
+    if (!deferral.defersNote()) {
+      schedule();
+    }
   }
 
   @Override
@@ -212,7 +278,8 @@ public final class OutboxDisk implements OutboxStore {
 
   private void work() {
     scheduled.set(false);
-    if (!perform(requests.next()) && !retrying) {
+    CountDownLatch written = deferral.beginRound();
+    if (!perform(requests.next(), written) && !retrying) {
       retrying = true;
       worker.runAfter(
           RETRY,
@@ -226,19 +293,21 @@ public final class OutboxDisk implements OutboxStore {
       reportDamage(unrepaired);
       unrepaired = null;
     }
+    reportSpace();
     if (requests.hasAdditions()) {
       schedule();
     }
   }
 
   /** Returns false if work is left for another attempt. */
-  private boolean perform(Round round) {
+  private boolean perform(Round round, @Nullable CountDownLatch written) {
     Map<LetterId, OutboxException> refusals = new HashMap<>();
     List<Change> changes = new ArrayList<>(round.changes().values());
-    String failure = attempt(() -> changes.addAll(writeBodies(round.additions(), refusals)));
+    String failure = attempt(() -> admit(round.additions(), changes, refusals));
     refuse(round, refusals, Reason.DISK, failure);
     round.takings().forEach(taking -> changes.addAll(marksOf(taking)));
     failure = attempt(() -> files.write(changes));
+    release(written);
     refuse(round, refusals, Reason.UNCERTAIN, failure);
     answer(round, refusals, failure == null ? null : refusal(Reason.DISK, failure));
     if (failure != null) {
@@ -281,36 +350,24 @@ public final class OutboxDisk implements OutboxStore {
     }
   }
 
-  /** Returns the records of the messages whose bodies are durable, and refuses the others. */
-  private List<Change> writeBodies(List<Addition> all, Map<LetterId, OutboxException> refusals)
+  /** Adds the records of the messages that fit to the changes, and refuses the others. */
+  private void admit(
+      List<Addition> additions, List<Change> changes, Map<LetterId, OutboxException> refusals)
       throws IOException {
     index.follow(usableBytes.getAsLong());
-    refusals.putAll(index.refusals(all.stream().map(Addition::letter).toList()));
-    List<Addition> fitting = new ArrayList<>();
-    List<byte[]> bodies = new ArrayList<>();
-    for (Addition each : all) {
-      byte[] body = OutboxCodec.toBytes(ValueCodec.toExactTerm(each.body()));
-      if (body.length > Letter.MAX_BYTES) {
-        String text = "the body has " + body.length + " bytes; accepted: " + Letter.MAX_BYTES;
-        refusals.put(each.letter().id(), new OutboxException(Reason.TOO_LARGE, text));
-      } else if (!refusals.containsKey(each.letter().id())) {
-        fitting.add(each);
-        bodies.add(body);
-      }
+    if (additions.isEmpty()) {
+      return;
     }
-    return fitting.isEmpty() ? List.of() : recordsOf(fitting, files.writeBodies(bodies));
-  }
-
-  /** The clocks come first, since a crash may keep only the first records. */
-  private static List<Change> recordsOf(List<Addition> additions, List<Place> places) {
-    Map<Long, Change> clocks = new LinkedHashMap<>();
-    additions.forEach(each -> clocks.put(each.clock().series(), new Change.Clock(each.clock())));
-    List<Change> records = new ArrayList<>(clocks.values());
-    for (int i = 0; i < additions.size(); i++) {
-      Addition each = additions.get(i);
-      records.add(new Row(each.letter(), State.PENDING, false, places.get(i), each.key()));
+    Intake intake = new Intake(additions, refusals);
+    if (!index.admit(intake) && !changes.isEmpty()) {
+      // Deferred outcomes may free the space.
+      files.write(changes);
+      changes.clear();
+      var unused = attempt(files::tidy); // The end of the round reports a failure.
+      index.follow(usableBytes.getAsLong());
+      index.admit(intake);
     }
-    return records;
+    changes.addAll(intake.writeBodies(files));
   }
 
   private List<Change.Status> marksOf(Taking taking) {
@@ -417,6 +474,7 @@ public final class OutboxDisk implements OutboxStore {
         files.write(List.copyOf(last));
       }
     } finally {
+      release(deferral.beginRound());
       files.close();
     }
   }

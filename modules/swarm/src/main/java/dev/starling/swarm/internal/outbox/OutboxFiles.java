@@ -22,6 +22,15 @@ final class OutboxFiles {
   /** A file of bodies has the size of so many steps of the reserve. */
   private static final int RESERVE_STEPS = 64;
 
+  /** Writing so many bytes twice wears a card less than a sync does. */
+  private static final int COPIED_ROUND_BYTES = 8 << 10;
+
+  /** Copies stay in the heap until their messages end. */
+  private static final int MAX_COPIED_BYTES = 256 << 10;
+
+  /** A start reads the whole log, so it grows beyond this only beside a large snapshot. */
+  private static final int LOG_BYTES = 1 << 20;
+
   /**
    * What a start has missed in the journal.
    *
@@ -137,12 +146,25 @@ final class OutboxFiles {
     unfinished = false;
   }
 
-  /** Makes bodies durable, if space is left for a snapshot and for all outcomes. */
-  List<Place> writeBodies(List<byte[]> all) throws IOException {
+  /**
+   * Writes bodies, if space is left for a snapshot and for all outcomes. They are durable once
+   * their places are.
+   *
+   * @param leaving whether they will probably be delivered in a moment
+   */
+  List<Place> writeBodies(List<byte[]> all, boolean leaving) throws IOException {
+    long bytes = 0;
+    for (byte[] body : all) {
+      bytes += body.length;
+    }
+    boolean copies =
+        leaving
+            && bytes <= COPIED_ROUND_BYTES
+            && index.copiedBytes() + bytes <= Math.min(MAX_COPIED_BYTES, index.fileBytes() / 4);
     usable();
     try {
-      reserve.hold(3 * index.snapshotBytes(all.size()));
-      return bodies.write(all);
+      reserve.hold(3 * (index.snapshotBytes(all.size()) + (copies ? bytes : 0)));
+      return bodies.write(all, copies);
     } catch (IOException e) {
       bodies.close();
       throw e;
@@ -172,7 +194,7 @@ final class OutboxFiles {
     outcomeLimit.update(index.keptOutcomes(), index.maxOutcomes());
     bodies.keepOnly(index.liveBytes().keySet());
     if (inheritedBytes + open.logBytes()
-        > Math.max(index.fileBytes(), 2 * index.snapshotBytes(0))) {
+        > Math.max(Math.min(LOG_BYTES, index.fileBytes()), 2 * index.snapshotBytes(0))) {
       checkpoint(open);
     }
     Optional<Long> wasteful = bodies.wasteful(index.liveBytes());
@@ -187,7 +209,9 @@ final class OutboxFiles {
     Map<Place, byte[]> read = readBodies(rows);
     rows.stream().filter(row -> !read.containsKey(row.place())).forEach(this::preserve);
     Iterator<Place> places =
-        writeBodies(rows.stream().map(Row::place).filter(read::containsKey).map(read::get).toList())
+        writeBodies(
+                rows.stream().map(Row::place).filter(read::containsKey).map(read::get).toList(),
+                false)
             .iterator();
     List<Row> moved = new ArrayList<>();
     for (Row row : rows) {
@@ -205,8 +229,8 @@ final class OutboxFiles {
   }
 
   void close() throws IOException {
-    try {
-      bodies.close();
+    try (bodies) {
+      bodies.sync(); // Earlier releases do not read the copies.
     } finally {
       if (journal != null) {
         journal.close();

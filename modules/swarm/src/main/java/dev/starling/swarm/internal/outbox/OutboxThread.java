@@ -7,16 +7,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Runs the store in the folder {@code outbox} of a data directory. Its thread starts on demand. */
-public final class OutboxThread implements AutoCloseable {
+public final class OutboxThread implements OutboxDisk.Worker, AutoCloseable {
   private static final System.Logger LOG = System.getLogger("dev.starling.swarm");
   private static final long CLOSE_SECONDS = 10;
   private static final long INSPECTION_SECONDS = 5;
+  private static final long READER_MILLIS = 250;
 
   static final String FOLDER = "outbox";
 
@@ -33,7 +35,7 @@ public final class OutboxThread implements AutoCloseable {
             DirectoryStorage.at(directory),
             () -> usableBytes(directory),
             OutboxLimits.forHeap(Runtime.getRuntime().maxMemory()).withLimit(limitBytes, strict),
-            this::runAfter);
+            this);
   }
 
   /**
@@ -81,7 +83,18 @@ public final class OutboxThread implements AutoCloseable {
     return thread;
   }
 
-  private void runAfter(Duration delay, Runnable task) {
+  @Override
+  public void runForReader(Runnable task, CountDownLatch done) {
+    runAfter(Duration.ZERO, task);
+    try {
+      var unused = done.await(READER_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Override
+  public void runAfter(Duration delay, Runnable task) {
     keepInspecting();
     Runnable logged =
         () -> {

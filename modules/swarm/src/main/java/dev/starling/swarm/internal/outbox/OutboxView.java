@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class OutboxView implements Outbox, OutboxListing {
   private final CoreAccess loop;
   private final Index index;
+  private final Runnable catchUp;
   private final PendingCalls calls;
   private final Predicate<String> isName;
 
@@ -56,6 +57,7 @@ public final class OutboxView implements Outbox, OutboxListing {
     this.isName = isName;
     this.loop = loop;
     this.index = disk == null ? new Index(OutboxLimits.forHeap(Long.MAX_VALUE)) : disk.index();
+    this.catchUp = disk == null ? () -> {} : disk::catchUp;
     this.calls = calls;
     this.unstored = loop.backlog().another();
   }
@@ -187,6 +189,7 @@ public final class OutboxView implements Outbox, OutboxListing {
     if (limit < 0) {
       throw new IllegalArgumentException("limit: " + limit + "; accepted: 0 or more");
     }
+    catchUp.run();
     return index.oldest(limit).stream().map(Change.Row::toMessage).toList();
   }
 
@@ -196,6 +199,7 @@ public final class OutboxView implements Outbox, OutboxListing {
     if (after != null && last == null) {
       throw new IllegalArgumentException("the parameter after is not the id of a stored message");
     }
+    catchUp.run();
     return index
         .list(state == State.PENDING, last)
         .filter(row -> row.state() == state)
@@ -204,6 +208,7 @@ public final class OutboxView implements Outbox, OutboxListing {
 
   @Override
   public Optional<OutboxMessage> outcome(String id) {
+    catchUp.run();
     return find(id).map(Change.Row::toMessage);
   }
 
@@ -220,7 +225,8 @@ public final class OutboxView implements Outbox, OutboxListing {
       return result;
     }
     Letter letter = row.get().letter();
-    OutboxStore.Stored done = refusal -> complete(result, outcome(id), refusal);
+    OutboxStore.Stored done =
+        refusal -> complete(result, find(id).map(Change.Row::toMessage), refusal);
     if (!loop.input((core, now) -> core.outbox().cancel(now, letter.to(), letter.id(), done))) {
       calls.fail(result);
     }
@@ -242,11 +248,13 @@ public final class OutboxView implements Outbox, OutboxListing {
 
   /** Returns the size of the outbox, by metric name. */
   public Map<String, Long> gauges() {
+    catchUp.run();
     return index.gauges();
   }
 
   /** Returns how many messages have ended since the start, by metric name. */
   public Map<String, Long> counters() {
+    catchUp.run();
     return Map.of(
         "outbox_delivered", index.outcomes(State.DELIVERED),
         "outbox_expired", index.outcomes(State.EXPIRED),

@@ -20,9 +20,14 @@ final class Requests {
   /** New messages of about this size share one sync. */
   private static final long ROUND_BYTES = 1 << 20;
 
-  /** A new message. */
+  /** A new message, and whether its receiver is ready for it. */
   record Addition(
-      Letter letter, Value body, @Nullable LetterKey key, ClockMark clock, Stored done) {}
+      Letter letter,
+      Value body,
+      @Nullable LetterKey key,
+      ClockMark clock,
+      boolean isExpected,
+      Stored done) {}
 
   /** Messages that are about to leave, and how often the store had retried when it was asked. */
   record Taking(List<LetterId> ids, Consumer<Map<LetterId, Value>> done, long retriesBefore) {}
@@ -71,6 +76,13 @@ final class Requests {
     changes = new LinkedHashMap<>();
     takings.clear();
     syncs.clear();
+    return round;
+  }
+
+  /** Returns a round that answers nobody. */
+  synchronized Round nextChanges() {
+    Round round = new Round(changes, List.of(), List.of(), List.of());
+    changes = new LinkedHashMap<>();
     return round;
   }
 

@@ -12,8 +12,13 @@ final class Usage {
   /** A receiver may have this multiple of the free space, so that some is left for the others. */
   private static final int SHARE = 9;
 
-  /** About what a message or an outcome takes in the snapshot, the log and the reserve. */
+  /**
+   * About what a message, or at most an outcome, takes in the snapshot, the log and the reserve.
+   */
   private static final int RECORDS_BYTES = 640;
+
+  /** A snapshot, a log of twice its size, and the reserve. */
+  private static final int SNAPSHOTS_ON_DISK = 6;
 
   /** Half of the space stays free for shared data and other programs, but no more than this. */
   private static final long MAX_SPARED_BYTES = 256L << 20;
@@ -89,9 +94,31 @@ final class Usage {
   }
 
   private long maxDiskBytes() {
-    return limits.followsDisk()
-        ? Math.max(spaceBytes / 2, spaceBytes - MAX_SPARED_BYTES)
-        : OutboxLimits.UNLIMITED_BYTES;
+    return limits.followsDisk() ? spare(spaceBytes) : OutboxLimits.UNLIMITED_BYTES;
+  }
+
+  private static long spare(long spaceBytes) {
+    return Math.max(spaceBytes / 2, spaceBytes - MAX_SPARED_BYTES);
+  }
+
+  boolean ignoresDisk() {
+    return !limits.followsDisk();
+  }
+
+  /**
+   * Returns whether messages and outcomes take more than the disk can spare. Once they do, they
+   * must shrink by a tenth.
+   *
+   * @param outcomeBytes what the outcomes take in a snapshot
+   */
+  boolean crowdsDisk(long outcomeBytes, boolean didBefore) {
+    long ofOutcomes = SNAPSHOTS_ON_DISK * outcomeBytes;
+    long most = spare(spaceBytes + ofOutcomes);
+    return total.diskBytes() + ofOutcomes > (didBefore ? most - most / 10 : most);
+  }
+
+  boolean hasBacklog(String receiver) {
+    return of(receiver).diskBytes() > LIGHT_BYTES;
   }
 
   /** Counts a message with the sign 1, and takes that back with -1. */
@@ -158,8 +185,11 @@ final class Usage {
     return total.bytes();
   }
 
-  long percent() {
-    long ofDisk = 100 * total.diskBytes() / Math.max(1, maxDiskBytes());
+  /** Returns how near the first limit is. If the disk sets none, its whole space is one. */
+  long percent(long outcomeBytes) {
+    long ofOutcomes = ignoresDisk() ? SNAPSHOTS_ON_DISK * outcomeBytes : 0;
+    long most = ignoresDisk() ? spaceBytes + ofOutcomes : maxDiskBytes();
+    long ofDisk = 100 * (total.diskBytes() + ofOutcomes) / Math.max(1, most);
     long ofBytes = Math.max(ofDisk, 100 * total.bytes() / limits.maxBytes());
     return Math.min(100, Math.max(100 * total.messages() / limits.maxMessages(), ofBytes));
   }

@@ -3,7 +3,8 @@
  * files hold the bodies.
  *
  * <p><b>Invariant.</b> The {@code Index} changes only after the journal has synced the change, and
- * the journal names a body only after that is synced. So all that users read survives a power cut.
+ * the journal names a body only after that is synced, or together with a copy of it. So all that
+ * users read survives a power cut.
  */
 @NullMarked
 package dev.starling.swarm.internal.outbox;
