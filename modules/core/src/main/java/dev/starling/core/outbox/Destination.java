@@ -30,6 +30,9 @@ abstract sealed class Destination permits Sender, PatternSender {
 
   abstract boolean hasPath();
 
+  /** Returns whether only a backlog could keep a new message from leaving at once. */
+  abstract boolean isReady(Now now);
+
   /** Called about once a second. */
   abstract void tick(Now now);
 

@@ -62,6 +62,7 @@ final class OneAtATime implements Carrier {
     message.handleSessionEnded();
     if (outcome.equals(SendOutcome.DELIVERED)) {
       window.handleDelivered(message);
+      message.backlog.sync(); // This receiver would not recognize a repeat.
       patienceNanos = FIRST_PATIENCE_NANOS;
     } else {
       patienceNanos = Math.min(2 * patienceNanos, MAX_PATIENCE_NANOS);

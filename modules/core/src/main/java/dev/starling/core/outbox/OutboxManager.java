@@ -173,6 +173,9 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
           Reason.FULL, "the outbox is full: messages wait for " + MAX_RECEIVERS + " other nodes");
     }
     Destination sender = destination(now, node);
+    if (sender.isReady(now)) {
+      Objects.requireNonNull(store).expectDeparture();
+    }
     LetterId id =
         sender.backlog.add(
             now,

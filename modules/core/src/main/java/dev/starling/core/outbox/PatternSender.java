@@ -152,4 +152,9 @@ final class PatternSender extends Destination {
   boolean hasPath() {
     return receiver == null ? matched : choice.hasPath(receiver.to);
   }
+
+  @Override
+  boolean isReady(Now now) {
+    return receiver != null && receiver.isReady(now) && !backlog.hasRestored();
+  }
 }

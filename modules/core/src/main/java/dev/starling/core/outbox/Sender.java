@@ -181,6 +181,11 @@ final class Sender extends Destination {
     return path != null;
   }
 
+  @Override
+  boolean isReady(Now now) {
+    return carrier instanceof Session session && session.isOpen(now) && !backlog.hasRestored();
+  }
+
   private boolean isIdle() {
     return window.isEmpty() && !window.hasBacklog() && !recalling;
   }
