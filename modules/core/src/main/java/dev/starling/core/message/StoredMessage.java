@@ -35,6 +35,11 @@ public sealed interface StoredMessage extends CommsMessage.Stored {
     handler.handle(this);
   }
 
+  /** Returns this message for a neighbor with {@link Feature#COMPACT}. Decoding undoes that. */
+  default StoredMessage toPacked() {
+    return this;
+  }
+
   /** What a receiver has done with a message. In all cases, it starts no handler for it later. */
   enum Verdict {
     /** Its handlers have returned. */
@@ -72,12 +77,22 @@ public sealed interface StoredMessage extends CommsMessage.Stored {
    * @param floor the sender has the verdicts of all lower positions
    * @param series the first part of the ids of all items
    */
-  record Batch(long token, long position, long floor, long series, List<Item> items)
+  record Batch(long token, long position, long floor, long series, List<Item> items, boolean packed)
       implements StoredMessage {
     public static final int MAX_ITEMS = 64;
 
     public Batch {
       items = List.copyOf(items);
+    }
+
+    /** Creates a batch that any receiver reads. */
+    public Batch(long token, long position, long floor, long series, List<Item> items) {
+      this(token, position, floor, series, items, false);
+    }
+
+    @Override
+    public Batch toPacked() {
+      return new Batch(token, position, floor, series, items, true);
     }
 
     /** Returns the size of all bodies. */
@@ -115,6 +130,20 @@ public sealed interface StoredMessage extends CommsMessage.Stored {
   record Item(long number, long deadlineMillis, boolean again, @Nullable Value body) {}
 
   /**
+   * A message on which the receiver's program keeps failing.
+   *
+   * @param reason becomes a short line of printable ASCII, since the sender logs and shows it
+   */
+  record Blocked(long position, String reason) {
+    private static final int MAX_CHARACTERS = 200;
+
+    public Blocked {
+      reason =
+          reason.substring(0, Math.min(reason.length(), MAX_CHARACTERS)).replaceAll("[^ -~]", "?");
+    }
+  }
+
+  /**
    * The state of a session at the receiver.
    *
    * @param token a random number of the receiver. It changes whenever that state is lost
@@ -132,10 +161,44 @@ public sealed interface StoredMessage extends CommsMessage.Stored {
       long concluded,
       Map<Long, Verdict> verdicts,
       long ageMillis,
-      long clockMillis)
+      long clockMillis,
+      @Nullable Blocked blocked,
+      boolean packed)
       implements StoredMessage {
     public Answer {
-      verdicts = Collections.unmodifiableMap(new TreeMap<>(verdicts));
+      verdicts =
+          verdicts.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(verdicts));
+    }
+
+    /** Creates the answer of a session in which no message blocks. */
+    public Answer(
+        long session,
+        long token,
+        long ask,
+        long accepted,
+        long concluded,
+        Map<Long, Verdict> verdicts,
+        long ageMillis,
+        long clockMillis) {
+      this(session, token, ask, accepted, concluded, verdicts, ageMillis, clockMillis, null, false);
+    }
+
+    /** Only the usual answer has a packed form. */
+    @Override
+    public Answer toPacked() {
+      return verdicts.isEmpty() && blocked == null
+          ? new Answer(
+              session,
+              token,
+              ask,
+              accepted,
+              concluded,
+              verdicts,
+              ageMillis,
+              clockMillis,
+              null,
+              true)
+          : this;
     }
 
     @Override
@@ -146,6 +209,9 @@ public sealed interface StoredMessage extends CommsMessage.Stored {
       verdicts.keySet().forEach(position -> check.range("verdicts", position, 1, accepted));
       check.range("age", ageMillis, 0, MessageCheck.MARGIN_MILLIS);
       check.clock("clock", clockMillis);
+      if (blocked != null) {
+        check.range("blocked", blocked.position(), concluded + 1, accepted);
+      }
     }
 
     @Override

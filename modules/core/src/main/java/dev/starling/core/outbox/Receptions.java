@@ -155,6 +155,7 @@ final class Receptions {
       LetterId id = new LetterId(known.key().series(), item.number());
       offers.put(event.number(), new Offer(reception, position, id, bytes, deadlineNanos));
       reception.handleOffered(position, event.number());
+      handlers.identify(event, id);
       handlers.offer(event, deadlineNanos);
     }
   }
@@ -167,6 +168,16 @@ final class Receptions {
   @Nullable LetterId idOf(long number) {
     Offer offer = offers.get(number);
     return offer == null ? null : offer.id();
+  }
+
+  void handleFailure(Now now, long number, String reason) {
+    Offer offer = offers.get(number);
+    if (offer != null
+        && offer
+            .reception()
+            .handleFailure(now, new StoredMessage.Blocked(offer.position(), reason))) {
+      unanswered.add(offer.reception());
+    }
   }
 
   void handleVerdict(long number, Verdict verdict) {

@@ -35,7 +35,7 @@ final class Session implements Carrier {
   }
 
   /** The first ask that has no answer, and the last position that was sent before it. */
-  private record Question(long number, long sentUpTo) {}
+  private record Question(long number, long sentUpTo, long atNanos) {}
 
   private final long id;
   private final String to;
@@ -67,6 +67,10 @@ final class Session implements Carrier {
     return token == 0 && asks > 1;
   }
 
+  boolean wasAnswered() {
+    return token != 0;
+  }
+
   @Override
   public boolean pump(Now now, OutboxChannel.Path path) {
     if (phase == Phase.SENDING && now.elapsedNanos() - answeredNanos > STALE_NANOS) {
@@ -76,6 +80,11 @@ final class Session implements Carrier {
       window.fill(path.hop().equals(to) ? MAX_BYTES : MAX_RELAYED_BYTES, wake);
     }
     return isAskDue(now) || hasBatch();
+  }
+
+  /** Returns whether a batch could leave without an ask. */
+  boolean isOpen(Now now) {
+    return phase == Phase.SENDING && now.elapsedNanos() - answeredNanos <= STALE_NANOS;
   }
 
   private boolean hasBatch() {
@@ -103,7 +112,7 @@ final class Session implements Carrier {
 
   private StoredMessage.Ask ask(Now now) {
     asks++;
-    question = question == null ? new Question(asks, window.sentUpTo()) : question;
+    question = question == null ? new Question(asks, window.sentUpTo(), now.nanos()) : question;
     withdrawing = false;
     askNanos = now.elapsedNanos() + pauseNanos;
     pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
@@ -133,7 +142,10 @@ final class Session implements Carrier {
       // Earlier readings end here, since the receiver's clock may have stood still in a standby.
       answeredAgeNanos = answer.ageMillis() * 1_000_000;
       lost = accepted < question.sentUpTo();
-      progress |= phase == Phase.ASKING;
+      if (phase == Phase.ASKING) {
+        progress = true;
+        window.work.handleRoundTrip(now.nanos() - question.atNanos());
+      }
       question = null;
       phase = Phase.SENDING;
     }

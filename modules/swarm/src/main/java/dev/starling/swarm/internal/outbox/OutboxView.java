@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,8 +37,10 @@ import org.jspecify.annotations.Nullable;
 public final class OutboxView implements Outbox, OutboxListing {
   private final CoreAccess loop;
   private final Index index;
+  private final Runnable catchUp;
   private final PendingCalls calls;
   private final Predicate<String> isName;
+  private final Function<LetterId, @Nullable String> whyBlocked;
 
   /** Not that of the loop, so that no fresh message waits for the outbox's disk. */
   private final Backlog unstored;
@@ -52,10 +55,16 @@ public final class OutboxView implements Outbox, OutboxListing {
    * @param isName whether a node can have a name; simulated ones need no host
    */
   public OutboxView(
-      CoreAccess loop, @Nullable OutboxDisk disk, PendingCalls calls, Predicate<String> isName) {
+      CoreAccess loop,
+      @Nullable OutboxDisk disk,
+      PendingCalls calls,
+      Predicate<String> isName,
+      Function<LetterId, @Nullable String> whyBlocked) {
+    this.whyBlocked = whyBlocked;
     this.isName = isName;
     this.loop = loop;
     this.index = disk == null ? new Index(OutboxLimits.forHeap(Long.MAX_VALUE)) : disk.index();
+    this.catchUp = disk == null ? () -> {} : disk::catchUp;
     this.calls = calls;
     this.unstored = loop.backlog().another();
   }
@@ -78,15 +87,22 @@ public final class OutboxView implements Outbox, OutboxListing {
   }
 
   private void check(String node, Value message, Duration lifetime) {
-    if (!isName.test(node)) {
+    if (!isName.test(node) && !isPatternOfAddresses(node)) {
       throw new IllegalArgumentException(
-          "node: \"" + node + "\"; accepted: a full node name, name@host");
+          "node: \""
+              + node
+              + "\"; accepted: a full node name, name@host, or a pattern such as base@*");
     }
     if (lifetime.compareTo(Duration.ofMillis(1)) < 0 || lifetime.compareTo(MAX_LIFETIME) > 0) {
       throw new IllegalArgumentException(
           "lifetime: " + lifetime + "; accepted: 1 ms to " + MAX_LIFETIME.toDays() + " days");
     }
     Objects.requireNonNull(message, "message");
+  }
+
+  /** Other patterns are valid names themselves, but a host with a colon must be an IPv6 address. */
+  private boolean isPatternOfAddresses(String node) {
+    return Stream.of("0", ":0").anyMatch(any -> isName.test(node.replace("*", any)));
   }
 
   private CompletionStage<String> store(
@@ -187,6 +203,7 @@ public final class OutboxView implements Outbox, OutboxListing {
     if (limit < 0) {
       throw new IllegalArgumentException("limit: " + limit + "; accepted: 0 or more");
     }
+    catchUp.run();
     return index.oldest(limit).stream().map(Change.Row::toMessage).toList();
   }
 
@@ -196,6 +213,7 @@ public final class OutboxView implements Outbox, OutboxListing {
     if (after != null && last == null) {
       throw new IllegalArgumentException("the parameter after is not the id of a stored message");
     }
+    catchUp.run();
     return index
         .list(state == State.PENDING, last)
         .filter(row -> row.state() == state)
@@ -204,6 +222,7 @@ public final class OutboxView implements Outbox, OutboxListing {
 
   @Override
   public Optional<OutboxMessage> outcome(String id) {
+    catchUp.run();
     return find(id).map(Change.Row::toMessage);
   }
 
@@ -220,11 +239,18 @@ public final class OutboxView implements Outbox, OutboxListing {
       return result;
     }
     Letter letter = row.get().letter();
-    OutboxStore.Stored done = refusal -> complete(result, outcome(id), refusal);
+    OutboxStore.Stored done =
+        refusal -> complete(result, find(id).map(Change.Row::toMessage), refusal);
     if (!loop.input((core, now) -> core.outbox().cancel(now, letter.to(), letter.id(), done))) {
       calls.fail(result);
     }
     return result;
+  }
+
+  @Override
+  public @Nullable String whyBlocked(OutboxMessage message) {
+    LetterId id = message.state() == State.PENDING ? LetterId.parse(message.id()) : null;
+    return id == null ? null : whyBlocked.apply(id);
   }
 
   /**
@@ -242,11 +268,13 @@ public final class OutboxView implements Outbox, OutboxListing {
 
   /** Returns the size of the outbox, by metric name. */
   public Map<String, Long> gauges() {
+    catchUp.run();
     return index.gauges();
   }
 
   /** Returns how many messages have ended since the start, by metric name. */
   public Map<String, Long> counters() {
+    catchUp.run();
     return Map.of(
         "outbox_delivered", index.outcomes(State.DELIVERED),
         "outbox_expired", index.outcomes(State.EXPIRED),
