@@ -215,7 +215,7 @@ final class SeriesClock {
     if (corrected && dates.isOwnClockTheOnlyOne(now)) {
       // A clock that has counted the stop, and was then set back, proves no longer stop.
       inDoubt |=
-          phase == Phase.COUNTED && steppedMillis < 0
+          (phase == Phase.COUNTED && steppedMillis < 0)
               ? !agree(now.epochMillis() - originMillis, ageMillis(now))
               : !ageTo(now, now.epochMillis());
     }
