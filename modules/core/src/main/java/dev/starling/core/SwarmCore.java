@@ -10,6 +10,8 @@ import dev.starling.core.dial.Connector;
 import dev.starling.core.dial.DialReports;
 import dev.starling.core.dial.PathProblems;
 import dev.starling.core.label.LabelExchange;
+import dev.starling.core.leaf.LeafProblems;
+import dev.starling.core.leaf.ProblemReporter;
 import dev.starling.core.leaf.Rosters;
 import dev.starling.core.lifecycle.JournalStatus;
 import dev.starling.core.lifecycle.LastMessages;
@@ -23,6 +25,7 @@ import dev.starling.core.message.Lane;
 import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.message.ProblemMessage;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.RosterMessage;
 import dev.starling.core.message.SessionMessage;
@@ -97,6 +100,7 @@ import org.jspecify.annotations.Nullable;
 public final class SwarmCore implements Timed {
   private final Problems problems = new Problems();
   private final MemoryWarning memoryWarning = new MemoryWarning(problems);
+  private final LeafProblems leafProblems;
   private final DiscoveryStatus discovery;
   private final Connector connector;
   private final PathProblems paths;
@@ -177,6 +181,7 @@ public final class SwarmCore implements Timed {
                   monitorEvents.add(event);
                   events.emit(event);
                 }));
+    this.leafProblems = new LeafProblems(monitor.members());
     this.paces = new Paces(monitor, links, peers, problems);
     this.paths =
         new PathProblems(
@@ -387,6 +392,9 @@ public final class SwarmCore implements Timed {
    * topics need labels and messages, and the links send what all others have left.
    */
   private void listProtocols() {
+    if (peers.isLeaf()) {
+      protocols.add(new ProblemReporter(problems, links::send));
+    }
     protocols
         .add(sessions)
         .add(monitor)
@@ -410,6 +418,7 @@ public final class SwarmCore implements Timed {
         .add(topology, TopologyMessage.class, topology::handleMessage)
         .add(durability)
         .add(problems)
+        .add(leafProblems, ProblemMessage.class, leafProblems::handleMessage)
         .add(links, LinkMessage.class, links::handleMessage)
         .requireAllReaders();
   }
@@ -580,6 +589,11 @@ public final class SwarmCore implements Timed {
   /** Returns the lasting problems of this node. */
   public Problems problems() {
     return problems;
+  }
+
+  /** Returns the problems that leaves have reported to this node. */
+  public LeafProblems leafProblems() {
+    return leafProblems;
   }
 
   /**

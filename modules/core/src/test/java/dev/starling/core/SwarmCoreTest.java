@@ -88,6 +88,7 @@ class SwarmCoreTest {
                     "labels",
                     "relabel",
                     "leaves",
+                    "problems",
                     "pace",
                     "bundles",
                     "surveys"))),

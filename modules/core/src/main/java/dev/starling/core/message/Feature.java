@@ -72,6 +72,8 @@ public enum Feature {
    * were confirmed, so these may be synced to the disk later.
    */
   LEAVES,
+  /** Reads the {@linkplain ProblemMessage problems} of its leaves. */
+  PROBLEMS,
   /** Keeps to the pace of a leaf or of a crowded channel, and needs no ticks then. */
   PACE,
   /** Reads bundles of messages, and confirms their bytes. */

@@ -17,6 +17,7 @@ public sealed interface Message
         TopologyMessage,
         ViewMessage,
         LabelMessage,
+        ProblemMessage,
         RosterMessage,
         LockMessage,
         LinkMessage {

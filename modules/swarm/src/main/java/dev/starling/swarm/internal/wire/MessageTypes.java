@@ -23,6 +23,7 @@ public final class MessageTypes {
                   TopologyCodec.TYPES,
                   ViewCodec.TYPES,
                   LabelCodec.TYPES,
+                  ProblemCodec.TYPES,
                   RosterCodec.TYPES,
                   LockCodec.TYPES,
                   LinkCodec.TYPES)

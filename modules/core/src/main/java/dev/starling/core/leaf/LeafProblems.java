@@ -1,0 +1,168 @@
+package dev.starling.core.leaf;
+
+import dev.starling.core.api.Problem;
+import dev.starling.core.message.LeafPace;
+import dev.starling.core.message.ProblemMessage;
+import dev.starling.core.monitor.MembershipView;
+import dev.starling.core.port.Greeting;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerListener;
+import dev.starling.core.port.Timed;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the leaves of this node have reported about themselves. It is only shown, and never enters
+ * this node's own problems.
+ *
+ * <p>A report outlasts its connection, since a vehicle in trouble may be out of range. But nothing
+ * would renew that of a leaf that has gone to another base, so it is hidden then.
+ */
+public final class LeafProblems implements PeerListener, Timed {
+  /** Reports are read at most so often, and only the newest one of each leaf. */
+  private static final long GAP_NANOS = Duration.ofSeconds(1).toNanos();
+
+  /** A leaf that says nothing for so long on a new connection has no problems. */
+  private static final long RENEWAL_NANOS = 2 * ProblemReporter.SETTLING_NANOS;
+
+  /**
+   * The problems of one leaf, dated by the clock of this node.
+   *
+   * @param more how many further ones it has
+   */
+  public record Reported(List<Problem> problems, int more) {}
+
+  private record Connection(long sinceNanos, LeafPace pace) {}
+
+  /** The last report of a leaf. */
+  private static final class Kept {
+    final Connection connection;
+    final ProblemMessage message;
+    final long receivedMillis;
+    long reachedNanos;
+    boolean isElsewhere;
+
+    /** Null until the message is read. */
+    @Nullable Reported reported;
+
+    Kept(Now now, Connection connection, ProblemMessage message) {
+      this.connection = connection;
+      this.message = message;
+      this.receivedMillis = now.epochMillis();
+      this.reachedNanos = now.nanos();
+    }
+
+    Reported read() {
+      if (reported == null) {
+        reported =
+            new Reported(
+                message.entries().stream().map(this::problem).toList(), (int) message.more());
+      }
+      return reported;
+    }
+
+    private Problem problem(ProblemMessage.Entry entry) {
+      return new Problem(
+          receivedMillis - entry.ageMillis(),
+          entry.kind(),
+          PlainLine.of(entry.subject(), ProblemMessage.MAX_SUBJECT_BYTES),
+          PlainLine.of(entry.text(), ProblemMessage.MAX_TEXT_BYTES));
+    }
+  }
+
+  private final MembershipView members;
+  private final Map<String, Connection> connections = new HashMap<>();
+  private final Map<String, Kept> reports = new HashMap<>();
+  private Map<String, Reported> shown = Map.of();
+  private boolean waits;
+  private long dueNanos;
+
+  public LeafProblems(MembershipView members) {
+    this.members = members;
+  }
+
+  /** Returns the leaves that have problems. Immutable. */
+  public Map<String, Reported> all() {
+    return shown;
+  }
+
+  @Override
+  public void handleGreeted(Now now, Greeting greeting) {
+    LeafPace pace = greeting.hello().leaf();
+    if (pace == null) {
+      reports.remove(greeting.node());
+    } else {
+      connections.putIfAbsent(greeting.node(), new Connection(now.nanos(), pace.capped()));
+    }
+  }
+
+  /** Takes a report, unless its sender is no leaf. */
+  public void handleMessage(Now now, String from, ProblemMessage message) {
+    Connection connection = connections.get(from);
+    if (connection != null) {
+      reports.put(from, new Kept(now, connection, message));
+      if (!waits) {
+        waits = true;
+        dueNanos = now.nanos() + GAP_NANOS;
+      }
+    }
+  }
+
+  @Override
+  public void handleDisconnected(Now now, String node) {
+    Connection ended = connections.remove(node);
+    Kept report = reports.get(node);
+    if (ended != null && report != null && !ended.equals(report.connection)) {
+      reports.remove(node); // The contacts of a parked vehicle may all be short.
+    }
+  }
+
+  @Override
+  public long untilNextNanos(Now now) {
+    return waits ? dueNanos - now.nanos() : Long.MAX_VALUE;
+  }
+
+  @Override
+  public void advance(Now now) {
+    if (untilNextNanos(now) > 0) {
+      return;
+    }
+    reports.entrySet().removeIf(each -> hasEnded(now, each.getKey(), each.getValue()));
+    Map<String, Reported> next = new HashMap<>();
+    reports.forEach(
+        (node, report) -> {
+          locate(now, node, report);
+          if (!report.isElsewhere) {
+            next.put(node, report.read());
+          }
+        });
+    shown = Collections.unmodifiableMap(next);
+    waits = !reports.isEmpty();
+    dueNanos = now.nanos() + GAP_NANOS;
+  }
+
+  private boolean hasEnded(Now now, String node, Kept report) {
+    Connection current = connections.get(node);
+    return report.message.entries().isEmpty()
+        || (current == null
+            ? !members.isMember(node)
+            : !current.equals(report.connection)
+                && now.nanos() - current.sinceNanos() >= RENEWAL_NANOS);
+  }
+
+  /** If a leaf is healthy long after its last answer here, another base vouches for it. */
+  private void locate(Now now, String node, Kept report) {
+    if (members.isReachable(node) && report.connection.equals(connections.get(node))) {
+      report.reachedNanos = now.nanos();
+      report.isElsewhere = false;
+    } else if (now.nanos() - report.reachedNanos
+        >= report.connection.pace().downAfter().toNanos()) {
+      report.isElsewhere |=
+          members.isLive(node) && !members.isSuspect(node) && !members.isReachable(node);
+    }
+  }
+}
