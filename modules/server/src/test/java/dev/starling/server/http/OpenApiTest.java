@@ -204,7 +204,7 @@ class OpenApiTest {
   private void outbox() throws Exception {
     String order = "{\"to\":\"off@127.0.0.3\",\"body\":null,\"lifetimeMs\":3600000}";
     String path = "outbox/" + field("id", call(201, "POST outbox", order));
-    get("outbox", path);
+    get("outbox", path, "node");
     call(200, "DELETE " + path, "");
     call(404, "GET outbox/none", "");
     call(201, "POST outbox", order.replace("off@127.0.0.3", ServedNode.NAME));

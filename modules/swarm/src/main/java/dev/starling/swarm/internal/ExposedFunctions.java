@@ -6,6 +6,7 @@ import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.ErlangException;
 import dev.starling.erldist.node.ErrorClass;
 import dev.starling.erldist.node.RemoteCall;
+import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.swarm.RemoteFunction;
@@ -62,6 +63,17 @@ final class ExposedFunctions {
     this.node = node;
     this.permissions = permissions;
     this.executor = executor;
+    declineProcessInfo();
+  }
+
+  /** The dashboards of others ask every node. That is no mistake if it has no HTTP interface. */
+  private void declineProcessInfo() {
+    node.registerFunction(
+        HostedNode.SERVER_MODULE,
+        HostedNode.PROCESS_INFO,
+        call -> {
+          throw new ErlangException(ErrorClass.ERROR, Atom.of("undef"));
+        });
   }
 
   Subscription expose(String module, String function, RemoteFunction implementation) {
@@ -80,7 +92,12 @@ final class ExposedFunctions {
     return subscriptions.add(
         () -> {
           if (ended.compareAndSet(false, true)) {
-            node.unregisterFunction(module, function, ErlNode.ANY_ARITY);
+            if (module.equals(HostedNode.SERVER_MODULE)
+                && function.equals(HostedNode.PROCESS_INFO)) {
+              declineProcessInfo();
+            } else {
+              node.unregisterFunction(module, function, ErlNode.ANY_ARITY);
+            }
             names.remove(name);
           }
         });

@@ -1,5 +1,7 @@
 package dev.starling.swarm.internal;
 
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Problem;
@@ -12,6 +14,7 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.leaf.LeafProblems;
 import dev.starling.core.lifecycle.LastMessages;
 import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.message.LabelKind;
@@ -69,6 +72,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -548,6 +552,11 @@ public final class SwarmNode implements Swarm, HostedNode {
   public Map<String, Long> gauges() {
     Map<String, Long> gauges = new TreeMap<>(loop.gauges());
     gauges.putAll(parts.outbox.gauges());
+    gauges.put(
+        "leaf_problems",
+        loop.leafProblems().values().stream()
+            .mapToLong(each -> each.problems().size() + each.more())
+            .sum());
     gauges.put("topic_subscriptions", parts.topics.subscriptions());
     gauges.put("locks_held", views.locks.held() + parts.beamViews.locks.held());
     gauges.put("locks_waiting", views.locks.waiting() + parts.beamViews.locks.waiting());
@@ -557,6 +566,27 @@ public final class SwarmNode implements Swarm, HostedNode {
   @Override
   public List<Problem> problems() {
     return loop.problems();
+  }
+
+  @Override
+  public List<Problem> problemsOf(String node) {
+    LeafProblems.Reported report = loop.leafProblems().get(node);
+    return report == null ? List.of() : report.problems();
+  }
+
+  @Override
+  public int moreProblemsOf(String node) {
+    LeafProblems.Reported report = loop.leafProblems().get(node);
+    return report == null ? 0 : report.more();
+  }
+
+  @Override
+  public long stampLeadMillis() {
+    CompletableFuture<Long> lead = new CompletableFuture<>();
+    return loop.input(
+            (core, now) -> lead.complete(core.time().millisForWrites(now) - now.epochMillis()))
+        ? lead.completeOnTimeout(0L, 1, TimeUnit.SECONDS).join()
+        : 0;
   }
 
   @Override

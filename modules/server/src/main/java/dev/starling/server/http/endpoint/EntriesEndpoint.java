@@ -1,12 +1,16 @@
 package dev.starling.server.http.endpoint;
 
+import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
+import dev.starling.core.api.OverlaySnapshot;
+import dev.starling.crdt.HybridClock;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.Query;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.HostedNode;
 import dev.starling.swarm.internal.host.Mirroring;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -44,21 +48,26 @@ record EntriesEndpoint(NodeHandle node) implements Endpoint {
     String next = position == null ? null : position.text();
     paging.link(exchange, next, "kind");
     Overlay overlay = swarm.overlay();
+    OverlaySnapshot stored = overlay.snapshot();
+    boolean hasEntities =
+        page.items().stream().anyMatch(item -> item.kind() == Listing.Kind.ENTITY);
+    long leadMillis = hasEntities && swarm instanceof HostedNode self ? self.stampLeadMillis() : 0;
     return new Entries(
-        page.items().stream().map(EntriesEndpoint::fields).toList(),
+        page.items().stream().map(item -> fields(item, stored, leadMillis)).toList(),
         next,
         new Counts(
             overlay.size(OverlayKind.ENTITY),
             overlay.size(OverlayKind.WAYPOINT),
             overlay.size(OverlayKind.ANNOTATION),
-            overlay.snapshot().size()));
+            stored.size()));
   }
 
   private record Entries(List<Map<String, Object>> entries, @Nullable String next, Counts counts) {}
 
   private record Counts(int entities, int waypoints, int annotations, int all) {}
 
-  private static Map<String, Object> fields(Listing.Item item) {
+  private static Map<String, Object> fields(
+      Listing.Item item, OverlaySnapshot stored, long leadMillis) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("kind", JsonNames.of(item.kind()));
     if (item.kind().isNamed()) {
@@ -68,6 +77,12 @@ record EntriesEndpoint(NodeHandle node) implements Endpoint {
       fields.put(item.kind() == Listing.Kind.COUNTER ? "name" : "id", item.key());
     }
     fields.put("value", item.value());
+    if (item.kind() == Listing.Kind.ENTITY) {
+      var write = stored.store().write(new OverlayKey(OverlayKind.ENTITY, item.key()));
+      if (write != null) {
+        fields.put("writtenAt", HybridClock.millisOf(write.stamp()) - leadMillis);
+      }
+    }
     return fields;
   }
 }

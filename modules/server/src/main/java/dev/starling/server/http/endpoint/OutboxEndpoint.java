@@ -1,7 +1,6 @@
 package dev.starling.server.http.endpoint;
 
 import dev.starling.core.api.OutboxException;
-import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.OutboxMessage.State;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Value;
@@ -10,65 +9,32 @@ import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.HttpMethod;
 import dev.starling.server.http.transport.HttpStatus;
-import dev.starling.server.http.transport.Query;
 import dev.starling.server.internal.JsonNames;
-import dev.starling.server.json.Json;
 import dev.starling.server.json.JsonValueReader;
-import dev.starling.server.json.JsonValueWriter;
 import dev.starling.swarm.Outbox;
-import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.Swarm;
-import dev.starling.swarm.internal.host.OutboxListing;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.core.JsonGenerator;
 
 /** Stores, lists and cancels the messages of the outbox. */
-@SuppressWarnings("deprecation") // Json is deprecated only for applications.
 record OutboxEndpoint(NodeHandle node) {
   static final String PATH = "/api/v1/outbox";
   private static final JsonValueReader READER = JsonValueReader.ofMessages();
-  private static final String OUTCOME = "outcome";
-  private static final List<String> LIST_PARAMETERS =
-      Stream.concat(Stream.of(OUTCOME), Paging.PARAMETERS.stream()).toList();
-
-  /** A search ends its page after so many messages. */
-  private static final int MAX_EXAMINED = 20_000;
 
   /** Shorter than the time that commands wait for an answer. */
   private static final int DISK_TIMEOUT_SECONDS = 8;
 
-  private static Map<String, Object> fields(Outbox outbox, OutboxMessage message) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("id", message.id());
-    fields.put("to", message.to());
-    fields.put("bytes", message.bytes());
-    fields.put("acceptedAt", message.acceptedAtMillis());
-    fields.put("lifetimeMs", message.lifetimeMillis());
-    fields.put("outcome", JsonNames.of(message.state()));
-    fields.put("mayHaveArrived", message.mayHaveArrived());
-    String blocked = outbox instanceof OutboxListing listing ? listing.whyBlocked(message) : null;
-    if (blocked != null) {
-      fields.put("blocked", blocked);
-    }
-    return fields;
-  }
-
   List<Endpoint> all() {
     return List.of(
         new Route(HttpMethod.POST, PATH, List.of(MessageFields.LIFETIME), this::send),
-        new Route(HttpMethod.GET, PATH, LIST_PARAMETERS, this::list),
-        new Route(HttpMethod.GET, PATH + "/{id}", List.of(), this::show),
+        new Route(HttpMethod.GET, PATH, OutboxReading.LIST_PARAMETERS, this::list),
+        new Route(HttpMethod.GET, PATH + "/{id}", List.of(OutboxReading.BODY_BYTES), this::show),
         new Route(HttpMethod.DELETE, PATH + "/{id}", List.of(), this::cancel));
   }
 
@@ -115,66 +81,19 @@ record OutboxEndpoint(NodeHandle node) {
     }
   }
 
-  /** A limit without other parameters may exceed that of a page. */
   private void list(Exchange exchange) {
-    Query query = new Query(exchange);
-    State state = query.choice(OUTCOME, State.PENDING);
-    int limit = query.number("limit", Integer.MAX_VALUE, Integer.MAX_VALUE);
-    boolean selects =
-        LIST_PARAMETERS.stream()
-            .anyMatch(name -> !name.equals("limit") && exchange.queryParam(name) != null);
-    if (!(outbox() instanceof OutboxListing listing)) {
-      if (selects) {
-        throw new ApiError(HttpStatus.CONFLICT, "This outbox only lists its pending messages.");
-      }
-      write(exchange, outbox().pending(limit).stream());
-    } else if (Paging.isWanted(exchange) && (selects || limit <= PageQuery.MAX_LIMIT)) {
-      Paging paging = Paging.of(exchange);
-      writePage(
-          exchange,
-          paging,
-          WriteRequests.checked(() -> listing.list(state, paging.after())).iterator());
-    } else {
-      write(exchange, listing.list(state, null).limit(limit));
-    }
-  }
-
-  private void writePage(Exchange exchange, Paging paging, Iterator<OutboxMessage> rest) {
-    Outbox outbox = outbox();
-    List<OutboxMessage> page = new ArrayList<>();
-    String last = null;
-    for (int i = 0; i < MAX_EXAMINED && page.size() < paging.limit() && rest.hasNext(); i++) {
-      OutboxMessage message = rest.next();
-      last = message.id();
-      if (last.startsWith(paging.prefix())
-          && (paging.search().isEmpty() || paging.matches(Json.text(fields(outbox, message))))) {
-        page.add(message);
-      }
-    }
-    paging.link(exchange, rest.hasNext() ? last : null, OUTCOME);
-    write(exchange, page.stream());
-  }
-
-  /** Streams the list, since it may be long. */
-  private void write(Exchange exchange, Stream<OutboxMessage> messages) {
-    Outbox outbox = outbox();
-    try (JsonGenerator out =
-        JsonValueWriter.generator(exchange.contentType(Endpoint.JSON).output())) {
-      out.writeStartArray();
-      messages.forEach(message -> out.writeRawValue(Json.text(fields(outbox, message))));
-      out.writeEndArray();
-    }
+    new OutboxReading(exchange, outbox()).list();
   }
 
   private void show(Exchange exchange) {
-    exchange.json(
-        fields(
-            outbox(), outbox().outcome(Route.id(exchange)).orElseThrow(OutboxEndpoint::unknown)));
+    Outbox outbox = outbox();
+    new OutboxReading(exchange, outbox)
+        .show(outbox.outcome(Route.id(exchange)).orElseThrow(OutboxEndpoint::unknown));
   }
 
   private void cancel(Exchange exchange) throws InterruptedException {
     exchange.json(
-        fields(
+        OutboxReading.fields(
             outbox(),
             await(outbox().cancel(Route.id(exchange))).orElseThrow(OutboxEndpoint::unknown)));
   }

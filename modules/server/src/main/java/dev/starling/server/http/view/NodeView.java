@@ -7,6 +7,9 @@ import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.Self;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.Build;
+import dev.starling.swarm.internal.host.HostedNode;
+import dev.starling.swarm.internal.host.OutboxListing;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +38,13 @@ public record NodeView(
 
   /** The pending messages of the outbox. {@code oldestTo} is null if there are none. */
   record OutboxSize(
-      long messages, long bytes, long usedPercent, long oldestMs, @Nullable String oldestTo) {
+      long messages,
+      long bytes,
+      long usedPercent,
+      long oldestMs,
+      @Nullable String oldestTo,
+      List<Absent> absent,
+      boolean enabled) {
     static OutboxSize of(Swarm swarm) {
       Map<String, Long> gauges = swarm.gauges();
       long messages = gauges.getOrDefault("outbox_messages", 0L);
@@ -45,11 +54,38 @@ public record NodeView(
           gauges.getOrDefault("outbox_bytes", 0L),
           gauges.getOrDefault("outbox_used_percent", 0L),
           1_000 * gauges.getOrDefault("outbox_oldest_seconds", 0L),
-          oldest.isEmpty() ? null : oldest.get(0).to());
+          oldest.isEmpty() ? null : oldest.get(0).to(),
+          messages == 0 ? List.of() : Absent.all(swarm),
+          swarm instanceof HostedNode
+              && swarm.outbox() instanceof OutboxListing own
+              && own.isEnabled());
     }
   }
 
-  /** A current problem of this node. */
+  /** A receiver of pending messages that is no member. A pattern of names is none. */
+  record Absent(String node, long pending) {
+    private static final int MAX_LISTED = 4_096;
+
+    static List<Absent> all(Swarm swarm) {
+      Map<String, Long> pending = new HashMap<>(pendingByReceiver(swarm));
+      pending.remove(swarm.self().name());
+      swarm.monitor().all().forEach(member -> pending.remove(member.node()));
+      return pending.entrySet().stream()
+          .filter(each -> !each.getKey().contains("*"))
+          .sorted(Map.Entry.comparingByKey())
+          .limit(MAX_LISTED)
+          .map(each -> new Absent(each.getKey(), each.getValue()))
+          .toList();
+    }
+  }
+
+  static Map<String, Long> pendingByReceiver(Swarm swarm) {
+    return swarm instanceof HostedNode && swarm.outbox() instanceof OutboxListing outbox
+        ? outbox.pendingByReceiver()
+        : Map.of();
+  }
+
+  /** A current problem of this node or of a leaf. */
   record ProblemView(long since, String kind, String subject, String text, String code) {
     static ProblemView of(Problem problem) {
       return new ProblemView(

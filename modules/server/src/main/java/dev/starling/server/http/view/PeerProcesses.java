@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerProcesses {
   private static final String MODULE = HostedNode.SERVER_MODULE;
-  private static final String FUNCTION = "process_info";
+  private static final String FUNCTION = HostedNode.PROCESS_INFO;
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);

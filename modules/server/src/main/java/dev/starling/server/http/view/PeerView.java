@@ -1,10 +1,12 @@
 package dev.starling.server.http.view;
 
 import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.Problem;
 import dev.starling.core.api.Rtt;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.Build;
+import dev.starling.swarm.internal.host.HostedNode;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -34,24 +36,27 @@ public record PeerView(
     @Nullable ProcessInfo process,
     Map<String, String> tags,
     boolean leaf,
-    @Nullable String commit) {
+    @Nullable String commit,
+    List<NodeView.ProblemView> problems,
+    int moreProblems,
+    long pending) {
   /** Returns all other nodes. */
   public static List<PeerView> all(Swarm swarm, PeerProcesses processes) {
     Map<String, String> roles = new HashMap<>();
     swarm.topology().nodes().forEach(node -> roles.put(node.node(), node.role().text()));
     List<NodeHealth> nodes = swarm.monitor().all();
     Map<String, ProcessInfo> known = processes.of(nodes);
+    Map<String, Long> pending = NodeView.pendingByReceiver(swarm);
     return nodes.stream()
         .map(
             health ->
                 of(
+                    swarm,
                     health,
                     roles.get(health.node()),
                     JsonNames.of(swarm.comms().quality(health.node())),
                     known.get(health.node()),
-                    tagsOf(swarm, health.node()),
-                    swarm.monitor().isLeaf(health.node()),
-                    Build.commitOf(swarm, health.node())))
+                    pending.getOrDefault(health.node(), 0L)))
         .toList();
   }
 
@@ -65,13 +70,14 @@ public record PeerView(
   }
 
   private static PeerView of(
+      Swarm swarm,
       NodeHealth health,
       @Nullable String role,
       String quality,
       @Nullable ProcessInfo process,
-      Map<String, String> tags,
-      boolean leaf,
-      @Nullable String commit) {
+      long pending) {
+    String node = health.node();
+    List<Problem> problems = swarm instanceof HostedNode base ? base.problemsOf(node) : List.of();
     Rtt rtt = health.rtt();
     return new PeerView(
         health.node(),
@@ -90,9 +96,12 @@ public record PeerView(
         health.incarnation().isPresent() ? Long.toString(health.incarnation().getAsLong()) : null,
         health.via(),
         process,
-        tags,
-        leaf,
-        commit);
+        tagsOf(swarm, node),
+        swarm.monitor().isLeaf(node),
+        Build.commitOf(swarm, node),
+        problems.stream().map(NodeView.ProblemView::of).toList(),
+        swarm instanceof HostedNode base ? base.moreProblemsOf(node) : 0,
+        pending);
   }
 
   private static @Nullable Double figure(Rtt rtt, long nanos) {

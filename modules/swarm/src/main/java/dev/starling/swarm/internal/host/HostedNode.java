@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.host;
 
+import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.swarm.Subscription;
 import java.util.List;
@@ -11,6 +12,18 @@ import org.jspecify.annotations.Nullable;
 public interface HostedNode {
   /** The module of the functions that HTTP interfaces call by themselves, to show other nodes. */
   String SERVER_MODULE = "starling_server";
+
+  /** Its function that returns the load of a process. */
+  String PROCESS_INFO = "process_info";
+
+  /** Returns the problems that a leaf has reported to this node; none for any other node. */
+  List<Problem> problemsOf(String node);
+
+  /** Returns how many problems of a leaf did not fit into {@link #problemsOf}. */
+  int moreProblemsOf(String node);
+
+  /** Returns how far the timestamps of new writes are ahead of the wall clock; 0 if unknown. */
+  long stampLeadMillis();
 
   /** Returns the commit of this node, or of a member that has greeted it; otherwise null. */
   @Nullable String commitOf(String node);

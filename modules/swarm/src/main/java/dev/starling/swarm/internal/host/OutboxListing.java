@@ -1,11 +1,34 @@
 package dev.starling.swarm.internal.host;
 
 import dev.starling.core.api.OutboxMessage;
+import dev.starling.core.api.Value;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Implemented by the outbox of a node. Thread-safe. */
 public interface OutboxListing {
+  /** Returns whether the node has a data directory, without which it stores no message. */
+  boolean isEnabled();
+
+  /** Returns how many messages are pending for each receiver that has any. */
+  Map<String, Long> pendingByReceiver();
+
+  /** Returns the message with exactly this idempotency key, whatever its state. */
+  Optional<OutboxMessage> withKey(String key);
+
+  /**
+   * Reads bodies from the disk, and changes nothing. Those of ended or damaged messages are
+   * missing.
+   *
+   * @return the bodies by id; fails if too many calls wait for the disk, and never completes once
+   *     the node has ended
+   */
+  CompletableFuture<Map<String, Value>> bodies(List<String> ids);
+
   /** Returns why the receiver keeps failing on a pending message; null if it does not. */
   @Nullable String whyBlocked(OutboxMessage message);
 

@@ -14,6 +14,7 @@ import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.label.LabelExchange;
+import dev.starling.core.leaf.LeafProblems;
 import dev.starling.core.outbox.OutboxManager;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
@@ -209,6 +210,11 @@ public final class CoreLoop implements CoreAccess {
   /** Returns the current problems from the latest snapshot. */
   public List<Problem> problems() {
     return snapshots.problems;
+  }
+
+  /** Returns what leaves have reported, from the latest snapshot. */
+  public Map<String, LeafProblems.Reported> leafProblems() {
+    return snapshots.leafProblems;
   }
 
   /** Returns the state of the discovery strategies from the latest snapshot. */

@@ -11,6 +11,7 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.TopologySnapshot;
+import dev.starling.core.leaf.LeafProblems;
 import dev.starling.core.port.MemberGap;
 import dev.starling.core.port.Now;
 import dev.starling.swarm.internal.events.ProblemLog;
@@ -54,6 +55,7 @@ final class CoreSnapshots {
   volatile long incarnation;
   volatile CoreMetrics metrics;
   volatile List<Problem> problems = List.of();
+  volatile Map<String, LeafProblems.Reported> leafProblems = Map.of();
   volatile List<StrategyStatus> strategies = List.of();
 
   private final String self;
@@ -126,6 +128,7 @@ final class CoreSnapshots {
     incarnation = core.incarnation();
     metrics = new CoreMetrics(core, readiness);
     strategies = core.discovery().strategies();
+    leafProblems = core.leafProblems().all();
     List<Problem> latest = core.problems().all();
     if (latest != problems) {
       problemLog.log(problems, latest);

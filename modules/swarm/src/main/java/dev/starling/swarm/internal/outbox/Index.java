@@ -181,6 +181,10 @@ final class Index {
     return pending.stream().limit(limit).toList();
   }
 
+  synchronized Map<String, Long> pendingByReceiver() {
+    return usage.messagesByReceiver();
+  }
+
   synchronized Map<String, Long> gauges() {
     return Map.of(
         "outbox_messages", (long) pending.size(),

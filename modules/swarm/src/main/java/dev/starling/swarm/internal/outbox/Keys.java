@@ -49,6 +49,12 @@ final class Keys {
     return new LetterKey(name.getLong(), name.getLong(), content.getLong());
   }
 
+  /** Returns what equals each use of a key in {@link #ORDER}. */
+  static LetterKey anyUseOf(String key) {
+    ByteBuffer name = sha256(key.getBytes(UTF_8));
+    return new LetterKey(name.getLong(), name.getLong(), 0);
+  }
+
   private static ByteBuffer sha256(byte[]... parts) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");

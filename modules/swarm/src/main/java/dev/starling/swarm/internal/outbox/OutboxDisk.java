@@ -33,6 +33,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -56,6 +58,9 @@ public final class OutboxDisk implements OutboxStore {
   /** After so many retries, a body is damaged if it cannot be read right after a write. */
   private static final int READ_RETRIES = 120;
 
+  /** So many calls of {@link #peek} may wait for the disk. */
+  private static final int MAX_PEEKS = 32;
+
   /** Runs tasks one at a time, where they may block. */
   public interface Worker {
     void runAfter(Duration delay, Runnable task);
@@ -71,6 +76,7 @@ public final class OutboxDisk implements OutboxStore {
   private final Requests requests = new Requests();
   private final LongSupplier usableBytes;
   private final Worker worker;
+  private final Semaphore peeks = new Semaphore(MAX_PEEKS);
   private final AtomicLong retries = new AtomicLong();
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private Consumer<BiConsumer<SwarmCore, Now>> inputs = input -> {};
@@ -165,6 +171,26 @@ public final class OutboxDisk implements OutboxStore {
 
   Index index() {
     return index;
+  }
+
+  /** Reads pending bodies by id for an operator. Unlike {@link #take}, it marks nothing. */
+  CompletableFuture<Map<String, Value>> peek(List<LetterId> ids) {
+    if (!peeks.tryAcquire()) {
+      return CompletableFuture.failedFuture(new IOException("the disk does not keep up"));
+    }
+    return CompletableFuture.supplyAsync(
+        () -> {
+          peeks.release();
+          List<Row> rows = pendingOf(new Taking(ids, unused -> {}, 0));
+          Map<Place, byte[]> read = files.salvageBodies(rows);
+          Map<String, Value> bodies = new HashMap<>();
+          for (Row row : rows) {
+            bodies.computeIfAbsent(
+                row.letter().id().toString(), id -> decode(read.get(row.place())));
+          }
+          return bodies;
+        },
+        task -> worker.runAfter(Duration.ZERO, task));
   }
 
   @Override

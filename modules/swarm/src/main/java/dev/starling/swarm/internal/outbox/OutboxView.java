@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class OutboxView implements Outbox, OutboxListing {
   private final CoreAccess loop;
   private final Index index;
+  private final @Nullable OutboxDisk disk;
   private final PendingCalls calls;
   private final Predicate<String> isName;
   private final Function<LetterId, @Nullable String> whyBlocked;
@@ -63,6 +64,7 @@ public final class OutboxView implements Outbox, OutboxListing {
     this.isName = isName;
     this.loop = loop;
     this.index = disk == null ? new Index(OutboxLimits.forHeap(Long.MAX_VALUE)) : disk.index();
+    this.disk = disk;
     this.calls = calls;
     this.unstored = loop.backlog().another();
   }
@@ -194,6 +196,29 @@ public final class OutboxView implements Outbox, OutboxListing {
   private <T> void complete(CompletableFuture<T> call, T value, @Nullable OutboxException refusal) {
     loop.afterInput(
         refusal == null ? () -> call.complete(value) : () -> call.completeExceptionally(refusal));
+  }
+
+  @Override
+  public boolean isEnabled() {
+    return disk != null;
+  }
+
+  @Override
+  public Map<String, Long> pendingByReceiver() {
+    return index.pendingByReceiver();
+  }
+
+  @Override
+  public Optional<OutboxMessage> withKey(String key) {
+    return Optional.ofNullable(index.find(Keys.anyUseOf(key))).map(Change.Row::toMessage);
+  }
+
+  @Override
+  public CompletableFuture<Map<String, Value>> bodies(List<String> ids) {
+    if (disk == null || ids.isEmpty()) {
+      return CompletableFuture.completedFuture(Map.of());
+    }
+    return disk.peek(ids.stream().map(LetterId::parse).filter(Objects::nonNull).toList());
   }
 
   @Override

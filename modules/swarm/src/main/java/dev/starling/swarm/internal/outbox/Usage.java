@@ -104,6 +104,12 @@ final class Usage {
     byReceiver.remove(letter.to(), Amount.NONE);
   }
 
+  Map<String, Long> messagesByReceiver() {
+    Map<String, Long> counts = new HashMap<>();
+    byReceiver.forEach((receiver, amount) -> counts.put(receiver, amount.messages()));
+    return counts;
+  }
+
   private Amount of(String receiver) {
     return byReceiver.getOrDefault(receiver, Amount.NONE);
   }
