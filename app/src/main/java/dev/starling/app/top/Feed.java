@@ -13,6 +13,7 @@ import dev.starling.app.top.screen.Text;
 import dev.starling.erldist.internal.Causes;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -95,8 +96,21 @@ final class Feed implements AutoCloseable {
     ApiClient.Response page =
         api.request("GET", "/api/v1/overlay?limit=" + SwarmModel.MAX_PLACES, new byte[0]);
     return new DashboardInput.Places(
-        ModelReader.places(page.body(), System.currentTimeMillis()),
+        ModelReader.places(
+            page.body(),
+            System.currentTimeMillis(),
+            page.body().path("entities").isEmpty() ? Map.of() : ages(api)),
         page.header("Link").contains("rel=\"next\""));
+  }
+
+  /** Returns the milliseconds since each entity was written, by id. */
+  private static Map<String, Long> ages(ApiClient api) throws NotReachableException {
+    try {
+      JsonNode page = api.get("/api/v1/entries?kind=entity&limit=" + SwarmModel.MAX_PLACES);
+      return ModelReader.ages(page, api.get("/api/v1/node"));
+    } catch (ApiException e) {
+      return Map.of(); // An earlier release.
+    }
   }
 
   private void run(Loop loop) {

@@ -74,6 +74,19 @@ class OutboxCommandTest {
   }
 
   @Test
+  void findsAnOrderAndPrintsItsBodyOnRequest() {
+    String id = run("outbox send off@127.0.0.3 {\"go\":1.0} --key a&b").out().strip();
+    run("outbox send other@127.0.0.3 2");
+    Run shown = run("outbox show --bodies " + id);
+    assertTrue(shown.out().matches("ID .* BODY\n.* pending +\\{\"go\":1.0}\n"), shown.out());
+    assertEquals(shown, run("outbox list --bodies --with-key a&b"));
+    assertEquals(shown, run("outbox list --bodies --receiver off@127.0.0.3"));
+    assertEquals(new Run(0, "no message matches\n", ""), run("outbox list --blocked"));
+    run("outbox cancel " + id);
+    assertEquals(run("outbox show " + id), run("outbox list --with-key a&b"));
+  }
+
+  @Test
   void mistakesStoreNothing() {
     assertEquals(ExitCode.USAGE, run("outbox send off@127.0.0.3 {").exitCode());
     assertEquals(ExitCode.USAGE, run("outbox send off@127.0.0.3 1 --lifetime 91d").exitCode());

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
@@ -29,24 +30,43 @@ public final class NodesCommand extends AppCommand {
 
   @Mixin private final TagFilter filter = new TagFilter();
 
+  @Option(
+      names = "--problems",
+      description =
+          "List the nodes in trouble instead: leaves with problems, nodes that are not healthy, and blocked or absent receivers of stored messages.")
+  private boolean troubles;
+
   @Override
   public Integer call() throws NotReachableException, ApiException {
-    JsonNode nodes = matching();
+    JsonNode nodes = troubles ? inTrouble() : matching();
     PrintWriter out = out();
     if (json.isSet()) {
       out.println(nodes);
+    } else if (troubles) {
+      Troubles.print(nodes, ansi(), out);
     } else if (nodes.isEmpty()) {
       out.println(filter.isSet() ? "no other node has these tags" : "no other nodes yet");
     } else {
       print(nodes, out);
     }
     out.flush();
-    if (!json.isSet()) {
+    if (!json.isSet() && !troubles) {
       JsonNode asked = client.client().get("/api/v1/node");
       printOwnCommit(asked, nodes);
+      if (nodes.valueStream().anyMatch(node -> !node.path("problems").isEmpty())) {
+        err().println("some leaves are in trouble; list them with --problems");
+      }
       printProblems(asked.path("problems"));
     }
     return ExitCode.DONE;
+  }
+
+  private JsonNode inTrouble() throws NotReachableException, ApiException {
+    JsonNode asked = client.client().get("/api/v1/node");
+    if (!asked.path("outbox").has("absent")) {
+      throw new ApiException("the node runs an earlier release, which lacks --problems");
+    }
+    return Troubles.of(matching(), asked, !filter.isSet());
   }
 
   private JsonNode matching() throws NotReachableException, ApiException {

@@ -15,13 +15,16 @@ import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.core.api.OutboxMessage.State;
+import dev.starling.server.json.PathId;
 import dev.starling.swarm.Outbox;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,6 +51,9 @@ public final class OutboxCommand extends CommandGroup {
   private static final String OUTBOX = "outbox";
   private static final String PATH = SharedCommand.path(OUTBOX);
   private static final String ID = "The id that outbox send has printed.";
+
+  private static final String ALL_BODIES = "bodyBytes=1000000";
+  private static final String NEEDS_TOKEN = " The token for reading gets none.";
 
   private static final class OutcomeConverter extends EnumNames<State> {
     OutcomeConverter() {
@@ -86,19 +92,43 @@ public final class OutboxCommand extends CommandGroup {
       return exitCode(answer);
     }
 
-    void printTable(Iterable<JsonNode> messages) {
-      TextTable table =
-          new TextTable(ansi(), "ID", "TO", "BYTES", "ACCEPTED", "LIFETIME", "OUTCOME");
+    void printTable(Iterable<JsonNode> messages, boolean withBodies) {
+      List<String> headings =
+          new ArrayList<>(List.of("ID", "TO", "BYTES", "ACCEPTED", "LIFETIME", "OUTCOME"));
+      if (withBodies) {
+        headings.add("BODY");
+      }
+      TextTable table = new TextTable(ansi(), headings.toArray(String[]::new));
       for (JsonNode message : messages) {
-        table.row(
-            message.path("id").asString(),
-            message.path("to").asString(),
-            message.path("bytes").asString(),
-            Instant.ofEpochSecond(message.path("acceptedAt").asLong() / 1_000).toString(),
-            DurationText.format(Duration.ofMillis(message.path("lifetimeMs").asLong())),
-            outcome(message));
+        List<String> cells =
+            new ArrayList<>(
+                List.of(
+                    message.path("id").asString(),
+                    message.path("to").asString(),
+                    message.path("bytes").asString(),
+                    Instant.ofEpochSecond(message.path("acceptedAt").asLong() / 1_000).toString(),
+                    DurationText.format(Duration.ofMillis(message.path("lifetimeMs").asLong())),
+                    outcome(message)));
+        if (withBodies) {
+          cells.add(message.has("body") ? message.get("body").toString() : "-");
+        }
+        table.row(cells.toArray(String[]::new));
       }
       table.print(out());
+      out().flush();
+      for (JsonNode message : messages) {
+        if (message.has("blocked")) {
+          err()
+              .println(
+                  Printable.of(
+                      "%1$s blocks the later messages for %2$s: %3$s; to skip it: starling outbox cancel %1$s"
+                          .formatted(
+                              message.path("id").asString(),
+                              message.path("to").asString(),
+                              message.path("blocked").asString())));
+        }
+      }
+      err().flush();
     }
   }
 
@@ -107,6 +137,14 @@ public final class OutboxCommand extends CommandGroup {
       throws NotReachableException, ApiException {
     if (node.request("GET", PATH + "?limit=1", new byte[0]).header("Link").isEmpty()) {
       throw new ApiException("the node runs an earlier release, whose outbox lacks " + options);
+    }
+  }
+
+  /** An earlier release would ignore the filters, and list other messages. */
+  private static void requireFilters(ApiClient node) throws NotReachableException, ApiException {
+    if (!node.get("/api/v1/node").path("outbox").has("absent")) {
+      throw new ApiException(
+          "the node runs an earlier release, whose outbox lacks --receiver, --with-key, --blocked and --bodies");
     }
   }
 
@@ -209,24 +247,64 @@ public final class OutboxCommand extends CommandGroup {
         description = "pending, delivered, expired, canceled or damaged (default: pending).")
     private @Nullable State outcome;
 
+    @Option(
+        names = "--receiver",
+        paramLabel = "NODE",
+        description = "Only messages for exactly this receiver.")
+    private @Nullable String receiver;
+
+    @Option(
+        names = "--with-key",
+        paramLabel = "KEY",
+        description = "Only the message with this idempotency key, by default with any outcome.")
+    private @Nullable String key;
+
+    @Option(
+        names = "--blocked",
+        description = "Only messages on which their receivers keep failing.")
+    private boolean blocked;
+
+    @Option(names = "--bodies", description = "Print the bodies of pending messages." + NEEDS_TOKEN)
+    private boolean bodies;
+
     @Mixin private final PageOptions page = new PageOptions();
 
     @Override
     JsonNode ask(ApiClient node) throws NotReachableException, ApiException {
-      if (outcome == null && !page.skipsEntries()) {
+      if (filters() || bodies) {
+        requireFilters(node);
+      } else if (outcome == null && !page.skipsEntries()) {
         return node.get(PATH + "?limit=" + page.limit());
       }
       requireKeysAndPages(node, "--outcome, --prefix, --search and --after");
       ArrayNode all = JsonNodeFactory.instance.arrayNode();
       page.read(
           node,
-          PATH + "?outcome=" + outcomeName(),
+          PATH + query(),
           err(),
           messages -> {
             messages.forEach(all::add);
             return messages.size();
           });
       return all;
+    }
+
+    private boolean filters() {
+      return receiver != null || key != null || blocked;
+    }
+
+    private String query() {
+      StringJoiner query = new StringJoiner("&", "?", "");
+      if (key == null || outcome != null) {
+        query.add("outcome=" + outcomeName());
+      }
+      if (key != null) {
+        query.add("key=" + PathId.encode(key));
+      }
+      return query
+          + (receiver == null ? "" : "&to=" + PathId.encode(receiver))
+          + (blocked ? "&blocked=true" : "")
+          + (bodies ? "&" + ALL_BODIES : "");
     }
 
     private String outcomeName() {
@@ -237,9 +315,12 @@ public final class OutboxCommand extends CommandGroup {
     void print(JsonNode answer) {
       if (answer.isEmpty()) {
         out()
-            .println(page.skipsEntries() ? "no message matches" : "no message is " + outcomeName());
+            .println(
+                page.skipsEntries() || filters()
+                    ? "no message matches"
+                    : "no message is " + outcomeName());
       } else {
-        printTable(answer);
+        printTable(answer, bodies);
       }
     }
   }
@@ -251,14 +332,22 @@ public final class OutboxCommand extends CommandGroup {
     @Parameters(paramLabel = "ID", converter = JsonArgument.Id.class, description = ID)
     private String id = "";
 
+    @Option(names = "--bodies", description = "Print its body while it is pending." + NEEDS_TOKEN)
+    private boolean bodies;
+
     @Override
     JsonNode ask(ApiClient node) throws NotReachableException, ApiException {
-      return node.get(SharedCommand.path(OUTBOX, id));
+      String path = SharedCommand.path(OUTBOX, id);
+      if (bodies) {
+        requireFilters(node);
+        path += (path.contains("?") ? "&" : "?") + ALL_BODIES;
+      }
+      return node.get(path);
     }
 
     @Override
     void print(JsonNode answer) {
-      printTable(List.of(answer));
+      printTable(List.of(answer), bodies);
     }
   }
 

@@ -136,13 +136,36 @@ public final class ModelReader {
             .toList());
   }
 
+  /** Returns the milliseconds since each write, from {@code /entries} and {@code /node}. */
+  public static Map<String, Long> ages(JsonNode entries, JsonNode node) {
+    long now = node.path("startedAt").asLong(0) + node.path("uptimeMs").asLong(0);
+    Map<String, Long> ages = new HashMap<>();
+    for (JsonNode entry : entries.path("entries")) {
+      ages.put(
+          entry.path("id").asString(""), Math.max(0, now - entry.path("writtenAt").asLong(now)));
+    }
+    return ages;
+  }
+
   /** Converts the response of {@code /overlay}. */
   public static List<Place> places(JsonNode overlay, long nowMillis) {
+    return places(overlay, nowMillis, Map.of());
+  }
+
+  /** The same with the {@link #ages} of entities. */
+  public static List<Place> places(JsonNode overlay, long nowMillis, Map<String, Long> ages) {
     List<Place> places = new ArrayList<>();
     overlay
         .path("entities")
         .properties()
-        .forEach(e -> places.add(place(Place.Kind.ENTITY, e.getKey(), e.getValue(), nowMillis)));
+        .forEach(
+            e ->
+                places.add(
+                    place(
+                        Place.Kind.ENTITY,
+                        e.getKey(),
+                        e.getValue(),
+                        nowMillis - ages.getOrDefault(e.getKey(), 0L))));
     for (JsonNode waypoint : overlay.path("waypoints")) {
       String id = waypoint.path("id").asString("");
       places.add(place(Place.Kind.WAYPOINT, id, waypoint, nowMillis));
