@@ -108,6 +108,25 @@ final class Scene {
     return new Scene("eagle@10.0.0.1", peers, entities, 0.1, 200);
   }
 
+  /** Returns a base with vehicles, of which {@link StubFleet} makes leaves. */
+  static Scene fleet(int vehicles) {
+    List<Peer> peers = new ArrayList<>();
+    for (int i = 1; i <= vehicles; i++) {
+      String status = i % 400 == 0 ? "down" : i == 555 ? "suspect" : "healthy";
+      peers.add(
+          new Peer(
+              "truck" + i + "@fleet",
+              "starling",
+              status,
+              "observer",
+              "good",
+              20 + i % 25,
+              0,
+              null));
+    }
+    return new Scene("base@10.0.0.1", peers, vehicles, 0.1, vehicles / 50);
+  }
+
   /** Replicas of one service, which share configuration and no positions. */
   static Scene service() {
     List<Peer> peers = new ArrayList<>();

@@ -71,6 +71,19 @@ class ScreenshotsTest {
     assertTrue(Files.size(folder.resolve("dashboard-light.png")) > 10_000);
   }
 
+  @Test
+  void takesScreenshotsOfAFleet() throws Exception {
+    try (StubNode stub = StubFleet.start();
+        Chromium chromium = new Chromium()) {
+      Page page = open(chromium, stub, 1440, 1560, ColorScheme.LIGHT);
+      assertThat(page.locator("#outbox li")).hasCount(3);
+      take(page, "dashboard-fleet");
+      page.locator("#nodes-rows button").first().click();
+      assertThat(page.locator("#drawer .stored li")).hasCount(2);
+      take(page, "dashboard-vehicle");
+    }
+  }
+
   private static Page open(
       Chromium chromium, StubNode stub, int width, int height, ColorScheme colors) {
     Page page = chromium.open(stub.url(), width, height, colors, width < 500 ? 2 : 1);

@@ -9,12 +9,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -46,6 +49,9 @@ final class StubNode implements AutoCloseable {
   /** The answer of {@code /topics}. */
   volatile String topics = "{}";
 
+  /** Answers that replace those of the scene, by path. Each is made from the query. */
+  final Map<String, Function<String, Object>> answers = new ConcurrentHashMap<>();
+
   StubNode(Scene scene) throws IOException {
     this.scene = scene;
     server =
@@ -63,6 +69,10 @@ final class StubNode implements AutoCloseable {
 
   private void answer(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
+    if (answers.containsKey(path)) {
+      json(exchange, answers.get(path).apply(exchange.getRequestURI().getQuery()));
+      return;
+    }
     switch (path) {
       case "/" -> file(exchange, "index.html");
       case "/api/v1/events" -> follow(exchange);

@@ -68,7 +68,12 @@ function safe(target) {
   return `${segments.join("/")}?${[...moved, ...query].join("&")}`;
 }
 
-/** Sends a request and returns the response if its status is OK. Asks for a token until one is accepted. */
+/**
+ * Sends a request and returns the response if its status is OK. Asks for a token until one is accepted.
+ *
+ * @param {string} path
+ * @param {{method?: string, body?: string, headers?: Record<string, string>, signal?: AbortSignal}} options
+ */
 export async function request(path, { method = "GET", body, headers = {}, signal } = {}) {
   for (;;) {
     const used = token;

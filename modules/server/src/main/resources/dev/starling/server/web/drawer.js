@@ -31,7 +31,7 @@ export function show(title, content, onClose = () => {}) {
 
 /** Moves the keyboard focus to the panel. */
 export function focus() {
-  const first = byId("drawer-body").querySelector("input, textarea");
+  const first = [...byId("drawer-body").querySelectorAll("input, textarea")].find((each) => !each.closest("[hidden]"));
   const isForm = byId("drawer-body").dataset.focus === "form";
   (isForm && first ? first : byId("drawer-title")).focus({ preventScroll: true });
 }

@@ -4,6 +4,7 @@ import { getText, write } from "./api.js";
 import { announce, h, setAttribute, setText } from "./dom.js";
 import { alias } from "./format.js";
 import { float, parse, write as toJson } from "./lossless.js";
+import { send } from "./outbox-api.js";
 import { store } from "./store.js";
 import { term } from "./glossary.js";
 
@@ -154,26 +155,63 @@ export function moveForm(mark) {
 
 const PRIORITIES = ["critical", "high", "normal", "low"];
 
+const STORED = ["stored", "critical, stored in the outbox"];
+const LIFETIMES = [[600e3, "10 minutes"], [3600e3, "1 hour"], [86400e3, "1 day"], [7 * 86400e3, "7 days"], [90 * 86400e3, "90 days"]];
+
 export function messageForm(to) {
-  const names = [...store.nodes.keys()];
-  const node = options(h("select", { required: true }), names.map((name) => [name, name]), to ?? names[0]);
-  const priority = options(h("select", {}), PRIORITIES.map((word) => [word, word]), "normal");
+  const canStore = store.hasOutbox();
+  const names = store.fleet().filter((each) => !each.isSelf).map((each) => [each.node, each.node]);
+  const node = options(h("select", { required: !canStore }), [...names, ...(canStore ? [["", "another node…"]] : [])], to);
+  const other = h("input", { type: "text", autocomplete: "off", placeholder: "truck7@fleet" });
+  const priority = options(h("select", {}), [...(canStore ? [STORED] : []), ...PRIORITIES.map((word) => [word, word])]);
   const body = h("textarea", { rows: 3, required: true, spellcheck: false, placeholder: '{"order":"return"}' });
+  const storing = storingFields();
+  const otherField = field("Name", other);
+  const warning = h("p", { class: "hint" }, `It is lost if the receiver stays away.${canStore ? "" : " To store messages, give this node a data directory."}`);
+  const adapt = () => {
+    // Only Starling nodes take stored messages.
+    if (priority.value === "stored" && store.nodes.get(node.value)?.kind === "beam") priority.value = "critical";
+    other.required = node.value === "" && canStore;
+    otherField.hidden = !other.required;
+    warning.hidden = priority.value === "stored";
+    storing.element.hidden = !warning.hidden;
+  };
+  adapt();
+  node.addEventListener("change", adapt);
+  priority.addEventListener("change", adapt);
   return form(
     "message",
     "Send",
     async () => {
-      const answer = await write(
-        "POST",
-        "/messages",
-        `{"to":${JSON.stringify(node.value)},"priority":${JSON.stringify(priority.value)},"body":${jsonOf(body.value)}}`,
-      );
-      return outcomeWords(answer, alias(node.value));
+      const receiver = node.value || other.value.trim();
+      const fields = `"to":${JSON.stringify(receiver)},"body":${jsonOf(body.value)}`;
+      if (priority.value === "stored") return storing.send(fields, receiver);
+      return outcomeWords(await write("POST", "/messages", `{${fields},"priority":"${priority.value}"}`), alias(receiver));
     },
     field("To", node),
+    otherField,
     field(term("priority", "Priority"), priority),
+    warning,
     field("Body", body, "JSON. Anything else is sent as a string."),
+    storing.element,
   );
+}
+
+/** Creates the fields that only a stored message has. A second try after a failure has the same key, so it stores no copy. */
+function storingFields() {
+  const lifetime = options(h("select", {}), LIFETIMES, 86400e3);
+  const key = h("input", { type: "text", maxlength: 255, autocomplete: "off", placeholder: "optional" });
+  let attempt = null;
+  return {
+    element: h("div", { class: "field-row" }, field("Lifetime", lifetime), field("Key", key)),
+    async send(fields, receiver) {
+      if (/[^ -~]/.test(key.value)) throw new Error("A key has only printable ASCII characters.");
+      if (attempt?.fields !== fields) attempt = { fields, key: crypto.getRandomValues(new Uint32Array(4)).join("-") };
+      const { id, warning } = await send(`{${fields},"lifetimeMs":${lifetime.value}}`, key.value.trim() || attempt.key);
+      attempt = null;
+      return warning ? { text: `${id}: ${warning}`, tone: "warn" } : `Stored for ${receiver} as ${id}.`;
+    },
+  };
 }
 
 /** Returns the input if it is valid JSON, otherwise the input as a JSON string. */

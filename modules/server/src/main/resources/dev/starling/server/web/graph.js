@@ -1,16 +1,19 @@
 // Graph of the swarm as this node sees it: this node in the center, with lines to the nodes that it
 // is connected to, and from relays to the nodes behind them.
 
-import { h, keyed, magnification, setAttribute, setText, svg } from "./dom.js";
-import { alias, middle, millis } from "./format.js";
+import { byId, h, keyed, magnification, setAttribute, setText, svg } from "./dom.js";
+import { alias, count, middle, millis } from "./format.js";
 import { place, relayOf } from "./graph-layout.js";
 import { Room } from "./graph-room.js";
 import { store } from "./store.js";
 import { rolePaths } from "./symbols.js";
+import { hasProblems, urgency } from "./trouble.js";
 
 /** With more nodes, only the selected link is labeled. */
 const LABELED_LINKS = 12;
 const LABELED_NODES = 40;
+/** Of more leaves, those in the worst trouble are drawn. */
+const DRAWN_LEAVES = 16;
 /** Relative positions of a label on its link, the best first. */
 const LABEL_AT = [0.56, 0.64, 0.48, 0.72, 0.4, 0.8];
 const LINE_HEIGHT = 15;
@@ -60,7 +63,7 @@ export class Graph {
 
   #draw() {
     const { width, height } = this.#size;
-    const members = store.members();
+    const members = drawnMembers();
     if (width === 0 || members.length === 0) return;
     setAttribute(this.#root, "viewBox", `0 0 ${width} ${height}`);
     const layout = place(members, width, height);
@@ -160,7 +163,8 @@ export class Graph {
       group,
       "class",
       `g-node is-${member.status} role-${role}${isCommander ? " is-commander" : ""}` +
-        `${member.isSelf ? " is-self" : ""}${isSelected ? " is-selected" : ""} kind-${member.kind}`,
+        `${member.isSelf ? " is-self" : ""}${isSelected ? " is-selected" : ""} kind-${member.kind}` +
+        (hasProblems(member) ? " has-problems" : ""),
     );
     setAttribute(group, "transform", `translate(${at.x} ${at.y})`);
     setAttribute(group, "tabindex", member.node === this.#current ? 0 : -1);
@@ -184,7 +188,7 @@ export class Graph {
         : null,
     );
     crown.style.display = isCommander ? "" : "none";
-    const sign = member.status === "suspect" ? "?" : member.status === "down" ? "×" : "";
+    const sign = member.status === "suspect" ? "?" : member.status === "down" ? "×" : hasProblems(member) ? "!" : "";
     badge.style.display = sign ? "" : "none";
     setText(badge.children[1], sign);
     setAttribute(badge, "transform", `translate(${at.r * 0.85} ${at.r * 0.75})`);
@@ -248,6 +252,14 @@ export class Graph {
   }
 }
 
+function drawnMembers() {
+  const members = store.members();
+  const leaves = members.filter((member) => member.leaf && !member.isSelf);
+  const omitted = new Set(leaves.sort((a, b) => urgency(a) - urgency(b)).slice(DRAWN_LEAVES));
+  setText(byId("graph-count"), omitted.size > 0 ? `${DRAWN_LEAVES} of ${count(leaves.length)} leaves` : "");
+  return members.filter((member) => !omitted.has(member));
+}
+
 function linkText(member) {
   const rtt = member.lastRttMs === null ? "" : ` · ${millis(member.link?.rttMs ?? member.lastRttMs)}`;
   return `${member.quality ?? "unknown"}${rtt}`;
@@ -259,6 +271,7 @@ const scaleOfCrown = (at) => Math.max(0.9, at.r / 15);
 function facts(member, isNarrow) {
   const parts = [];
   if (member.status !== "healthy") parts.push(member.status);
+  else if (hasProblems(member)) parts.push("problems");
   const isSaid = isNarrow && (member.isSelf || parts.length > 0 || member.via);
   if (member.role && member.status !== "down" && !isSaid) parts.push(member.leaf ? "leaf" : member.role);
   if (member.kind !== "starling") parts.push(member.kind.toUpperCase());
@@ -271,6 +284,7 @@ function words(member, isCommander) {
   const parts = [member.node, member.status];
   if (member.role) parts.push(member.role);
   if (member.leaf) parts.push("leaf");
+  if (hasProblems(member)) parts.push("with problems");
   if (isCommander) parts.push("current commander");
   if (member.isSelf) parts.push("serves this page");
   else if (member.via) parts.push(`reached via ${member.via}`);

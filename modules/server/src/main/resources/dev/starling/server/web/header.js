@@ -5,6 +5,7 @@ import { byId, h, setAttribute, setText } from "./dom.js";
 import { age, alias, areReplicas, bytes, plural } from "./format.js";
 import { store } from "./store.js";
 import { nodeName, roleIcon } from "./symbols.js";
+import { hasProblems } from "./trouble.js";
 
 /** Further problems are counted, and shown on request. */
 const SHOWN_PROBLEMS = 2;
@@ -102,8 +103,9 @@ function drawVoters(voters, problems) {
 }
 
 function drawCounts() {
-  const counts = { healthy: 0, suspect: 0, down: 0 };
-  for (const member of store.members()) counts[member.status]++;
+  const fleet = store.fleet();
+  const counts = { healthy: 0, suspect: 0, down: 0, absent: 0, problems: fleet.filter(hasProblems).length };
+  for (const member of fleet) counts[member.status]++;
   for (const [status, number] of Object.entries(counts)) {
     setText(byId(`count-${status}`), number);
     byId(`stat-${status}`).hidden = number === 0 && status !== "healthy";

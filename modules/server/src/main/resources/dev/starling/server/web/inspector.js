@@ -6,9 +6,11 @@ import { filterBy } from "./events.js";
 import { age, bitRate, bytes, clock, count, millis, percent, tagTexts } from "./format.js";
 import { messageForm, moveForm, removeForm, roleForm } from "./forms.js";
 import { ageWords, placeWords } from "./map.js";
+import { pendingFor } from "./outbox.js";
 import { activity } from "./overlay.js";
 import { store } from "./store.js";
 import { badge, sparkline } from "./symbols.js";
+import { problemList } from "./trouble.js";
 
 let facts = null;
 let map = null;
@@ -16,7 +18,7 @@ let map = null;
 export function start(tacticalMap) {
   map = tacticalMap;
   store.on(["selection"], open);
-  store.on(["nodes", "topology", "overlay", "traffic"], () => facts?.());
+  store.on(["self", "nodes", "topology", "overlay", "traffic"], () => facts?.());
   document.addEventListener("open", () => requestAnimationFrame(() => requestAnimationFrame(drawer.focus)));
 }
 
@@ -63,7 +65,7 @@ function factList(rows) {
 const NODE_FACTS = [
   ["Name", "node"], ["Status", "status"], ["Role", "role"], ["Kind", ""], ["Tags", "tag"], ["Link", "quality"], ["Via", "via"],
   ["Sending", "sending"], ["Rate", "linkRate"], ["Queue delay", "queueDelay"],
-  ["RTT", "rtt"], ["p50", "p50"], ["p99", "p99"], ["Loss", "loss"], ["Queued", "queue"], ["Sent", "sent"],
+  ["RTT", "rtt"], ["p50", "p50"], ["p99", "p99"], ["Loss", "loss"], ["Pending", "pending"], ["Queued", "queue"], ["Sent", "sent"],
   ["Dropped", "dropped"], ["Last seen", ""], ["Joined", ""], ["Version", ""], ["Running for", ""],
   ["Memory", "memory"], ["Processor", "cpu"], ["Incarnation", "incarnation"],
   ["Birth", "birth"],
@@ -86,11 +88,23 @@ function ofNode(id) {
   const isSelf = store.self?.name === id;
   const isVoter = store.topology?.nodes.some((node) => node.node === id && node.birth !== null);
   const note = h("p", { class: "hint" }, "This node is no longer listed.");
+  const problems = problemList();
+  const stored = section("Stored messages", pendingFor(id));
+  stored.classList.add("first");
+  stored.hidden = true;
+  const chart = h("div", { class: "spark-large" }, spark.element);
   const update = () => {
-    const node = store.members().find((member) => member.node === id);
+    const node = store.fleet().find((member) => member.node === id);
+    problems.set(node);
     note.hidden = Boolean(node);
     if (!node) return;
     status.set(node.status);
+    if (node.pending) stored.hidden = false;
+    chart.hidden = node.rttHistoryMs.length === 0;
+    if (node.status === "absent") {
+      set(NODE_FACTS.map(([label]) => ({ Name: id, Status: status.element, Pending: count(node.pending) })[label]));
+      return;
+    }
     role.set(node.role);
     quality.set(node.quality);
     if (!isSelf) spark.draw(node.rttHistoryMs);
@@ -102,7 +116,8 @@ function ofNode(id) {
       isSelf || node.status === "down" ? null : quality.element, node.via, ...loadFacts(node.link),
       isSelf ? null : h("span", { class: "num" }, `${millis(node.lastRttMs)} (${millis(node.avgRttMs)} on average)`),
       isSelf ? null : millis(node.p50RttMs), isSelf ? null : millis(node.p99RttMs),
-      isSelf ? null : percent(node.loss), node.link ? count(node.link.queued) : null,
+      isSelf ? null : percent(node.loss), store.hasOutbox() && !isSelf ? count(node.pending) : null,
+      node.link ? count(node.link.queued) : null,
       node.link ? count(node.link.sent) : null, node.link ? count(node.link.dropped) : null,
       isSelf ? "serves this page" : node.lastSeenMs ? `${age(store.now() - node.lastSeenMs)} ago` : "never",
       clock(isSelf ? self.startedAt : node.joinedAt),
@@ -113,7 +128,9 @@ function ofNode(id) {
   };
   const content = [
     note,
-    ...(isSelf ? [] : [h("div", { class: "spark-large" }, spark.element)]),
+    problems.element,
+    stored,
+    chart,
     list,
     h("button", { class: "button", type: "button", onclick: () => filterBy(id) }, "Show its events"),
     ...(isSelf ? [] : [section("Send a message", messageForm(id))]),

@@ -3,13 +3,15 @@
 import { getJson, getText } from "./api.js";
 import { announce } from "./dom.js";
 import { alias } from "./format.js";
-import { readFirst } from "./pages.js";
+import { readEntities, readFirst } from "./pages.js";
 import { store, WINDOW } from "./store.js";
 import { follow } from "./stream.js";
 
 const POLL_MS = 1000;
 const METRICS_EVERY = 5;
 const TOPOLOGY_EVERY = 3;
+/** For each thousand entities. */
+const WRITES_EVERY = 10;
 const BACK_OFF_MS = [300, 600, 1200, 2500, 5000, 8000];
 
 /** Event id that means the start of the node. */
@@ -224,6 +226,7 @@ async function pollForever() {
           await readTopology();
         }
         if (round % METRICS_EVERY === 0) await readMetrics();
+        if (round % (WRITES_EVERY * Math.ceil(store.overlay.entities.size / 1000)) === 1) await readWrites();
         if (streamOpen) fine();
         sample();
       } catch (error) {
@@ -235,6 +238,13 @@ async function pollForever() {
     const wait = Math.max(POLL_MS - took, took, soon ? 100 : 200);
     await new Promise((resolve) => setTimeout(resolve, soon ? Math.min(wait, 150) : wait));
   }
+}
+
+/** Corrects the age of positions that have arrived late. */
+async function readWrites() {
+  if (!store.overlay.isPlaced || document.hidden) return;
+  const readAt = store.now();
+  store.overlay.noteWrites(await readEntities(), readAt);
 }
 
 async function readMetrics() {

@@ -15,6 +15,7 @@ import * as lists from "./lists.js";
 import * as live from "./live.js";
 import { summarize, TacticalMap } from "./map.js";
 import * as nodes from "./nodes-table.js";
+import * as outbox from "./outbox.js";
 import { store } from "./store.js";
 import { findMark } from "./find.js";
 
@@ -26,6 +27,7 @@ forms.start(map);
 new Graph(byId("graph"));
 byId("graph-panel").append(legend());
 nodes.start();
+outbox.start();
 data.start();
 events.start();
 charts.start();

@@ -2,7 +2,7 @@
 // them need only a few calls.
 
 import { palette, reducedMotion } from "./dom.js";
-import { coordinate, short } from "./format.js";
+import { age as ageText, coordinate, short } from "./format.js";
 import { digitsOf, roundStep } from "./map-camera.js";
 import { ageMs, freshness, glide, OFFLINE_MS, positionAt, STALE_MS } from "./overlay.js";
 
@@ -144,8 +144,9 @@ function entities(context, camera, scene, colors, labels) {
     const isChosen = isSelected("entity", seen.mark.id);
     if (isChosen) halo(context, seen.px, seen.py, size + 9, colors);
     if (isChosen || inView.length <= MAX_LABELS) {
-      const status = fresh === "offline" ? "offline" : seen.mark.status;
-      const words = status ? `${short(seen.mark.label, LABEL_LENGTH)} · ${status}` : seen.mark.label;
+      const since = fresh === "fresh" ? null : `${ageText(age)} ago`;
+      const notes = [since, fresh === "offline" ? null : seen.mark.status].filter(Boolean);
+      const words = notes.length > 0 ? [short(seen.mark.label, LABEL_LENGTH), ...notes].join(" · ") : seen.mark.label;
       labels.add(seen.px, seen.py, size + 4, words, fresh === "fresh" ? colors.ink : colors["ink-3"], isChosen ? 3 : 0);
     }
   }
@@ -236,7 +237,7 @@ class Labels {
   /** Adds a label for a mark with a radius in pixels. */
   add(px, py, radius, text, color, weight) {
     if (this.#wanted.length < 4 * MAX_LABELS || weight > 1) {
-      this.#wanted.push({ px, py, radius, text: short(text, LABEL_LENGTH + 12), color, weight });
+      this.#wanted.push({ px, py, radius, text: short(text, LABEL_LENGTH + 18), color, weight });
     }
   }
 

@@ -4,15 +4,16 @@ import { byId, h, keyed, setAttribute, setText } from "./dom.js";
 import { age, alias, bitRate, bytes, count, middle, millis, percent, tagTexts } from "./format.js";
 import { store } from "./store.js";
 import { badge, nodeName, sparkline } from "./symbols.js";
+import { causes, troubleWords, urgency } from "./trouble.js";
 
-const STATUS_ORDER = { down: 0, suspect: 1, healthy: 2 };
 const QUALITY_ORDER = { disconnected: 0, poor: 1, degraded: 2, good: 3, excellent: 4 };
 
 const SHOWN_TAGS = 6;
+const SHOWN_ROWS = 200;
 
 const COLUMNS = {
   node: (node) => node.node,
-  status: (node) => STATUS_ORDER[node.status],
+  status: urgency,
   quality: (node) => QUALITY_ORDER[node.quality] ?? -1,
   p50: (node) => -(node.p50RttMs ?? -1),
   p99: (node) => -(node.p99RttMs ?? -1),
@@ -24,7 +25,7 @@ const COLUMNS = {
   dropped: (node) => -(node.link?.dropped ?? -1),
 };
 
-let sortedBy = "node";
+let sortedBy = "status";
 let isReversed = false;
 
 export function start() {
@@ -32,6 +33,12 @@ export function start() {
     button.addEventListener("click", () => {
       isReversed = sortedBy === button.dataset.sort && !isReversed;
       sortedBy = button.dataset.sort;
+      draw();
+    });
+  }
+  for (const link of document.querySelectorAll("[data-filter]")) {
+    link.addEventListener("click", () => {
+      byId("nodes-filter").value = link.dataset.filter;
       draw();
     });
   }
@@ -46,16 +53,18 @@ function draw() {
   }
   const wanted = byId("nodes-filter").value.toLowerCase().trim();
   const figure = COLUMNS[sortedBy];
-  const nodes = store
-    .members()
-    .filter((node) => [node.node, node.status, node.role, node.quality, kindOf(node), node.process?.version, node.commit, ...tagTexts(node)].join(" ").toLowerCase().includes(wanted))
+  const all = store.fleet();
+  const nodes = all
+    .filter((node) => [node.node, node.status, node.role, node.quality, kindOf(node), node.process?.version, node.commit, ...tagTexts(node), ...troubleWords(node)].join(" ").toLowerCase().includes(wanted))
     .sort((a, b) => compare(figure(a), figure(b)) || compare(a.node, b.node));
   if (isReversed) nodes.reverse();
-  keyed(byId("nodes-rows"), nodes, (node) => node.node, create, update);
-  byId("nodes-empty").hidden = nodes.length > 0;
+  keyed(byId("nodes-rows"), nodes.slice(0, SHOWN_ROWS), (node) => node.node, create, update);
+  const shown = Math.min(nodes.length, SHOWN_ROWS);
+  setText(byId("nodes-count"), shown < all.length ? `${shown} of ${count(all.length)}` : "");
+  byId("nodes-empty").hidden = shown > 0 && shown === nodes.length;
   setText(
     byId("nodes-empty"),
-    "No node matches the filter.",
+    shown === 0 ? "No node matches the filter." : `${count(nodes.length - shown)} more are not shown. Use the filter to find them.`,
   );
 }
 
@@ -72,6 +81,8 @@ function create(node) {
     kind: h("span", { class: "kind-tag" }),
     version: h("span", { class: "dim" }),
     tags: h("span", { class: "tags" }),
+    causes: h("span", { class: "causes" }),
+    pending: h("span", { class: "flag", "data-term": "pending" }),
     uptime: h("span", { class: "second", "data-term": "uptime" }),
     heap: h("span", {}),
     cpu: h("span", { class: "second" }),
@@ -99,7 +110,7 @@ function create(node) {
       "th",
       { role: "rowheader", scope: "row", class: "cell-name" },
       name,
-      h("div", { class: "under-name" }, parts.role.element, parts.kind, parts.version, parts.tags),
+      h("div", { class: "under-name" }, parts.role.element, parts.kind, parts.causes, parts.pending, parts.version, parts.tags),
     ),
     h("td", { role: "cell", class: "cell-status" }, parts.status.element, parts.uptime),
     h("td", { role: "cell", class: "cell-quality" }, parts.quality.element, parts.via, parts.overloaded),
@@ -124,6 +135,9 @@ function update(row, node) {
   const isSelected = store.isSelected("node", node.node);
   setAttribute(row, "class", `is-${node.status}${isSelected ? " is-selected" : ""}`);
   parts.status.set(node.status);
+  setText(parts.causes, causes(node));
+  setAttribute(parts.causes, "title", node.problems?.map(({ text }) => text).join("\n"));
+  setText(parts.pending, node.pending ? `${count(node.pending)} pending` : "");
   parts.role.set(node.role);
   parts.role.element.hidden = node.role === null;
   if (node.isSelf) parts.quality.set(null, "this node");

@@ -71,12 +71,20 @@ export class Overlay {
   }
 
   /** Converts an element of /entries. Keeps the time of a value that has not changed. */
-  #read({ kind, id, name, key = "", value }, seenAt) {
+  #read({ kind, id, name, key = "", value, writtenAt }, seenAt) {
     const known = this.get(kind, id ?? idOf(name, key));
-    if (known && JSON.stringify(known.value) === JSON.stringify(value)) return known;
+    if (known && JSON.stringify(known.value) === JSON.stringify(value)) return dated(known, writtenAt);
     const made = KINDS[kind] ? mark(kind, id, value, seenAt, known) : entry(kind, name, key, value, seenAt, known);
     made.isTimeKnown = false;
-    return made;
+    return dated(made, writtenAt);
+  }
+
+  /** Takes the times of writes from elements of /entries, except where an event has come since `readAt`. */
+  noteWrites(entries, readAt) {
+    for (const { id, writtenAt } of entries) {
+      const known = this.entities.get(id);
+      if (known && (known.isDated || known.seenAt < readAt)) dated(known, writtenAt);
+    }
   }
 
   /** Stores an entry, unless it is new and there is no room for it. */
@@ -144,6 +152,11 @@ export class Overlay {
   }
 }
 
+/** Gives an entity the time of its write. An event only tells when it has arrived, which can be hours later. */
+function dated(made, writtenAt) {
+  return writtenAt === undefined ? made : Object.assign(made, { seenAt: writtenAt, isTimeKnown: true, isDated: true });
+}
+
 function idOf(name, key) {
   // Without quotes, the key "b: c" of "a" would be the key "c" of "a: b".
   const first = /^"|: /.test(name) ? JSON.stringify(name) : name;
@@ -184,8 +197,10 @@ function mark(kind, id, value, seenAt, before) {
     isTimeKnown: true,
     /** Whether this is the first change after a quiet time. */
     isNews: !before || seenAt - before.seenAt > QUIET_MS,
+    /** Whether `seenAt` is the time of the write. */
+    isDated: false,
     changedAt(at) {
-      this.seenAt = at;
+      if (!this.isDated) this.seenAt = at;
       this.isTimeKnown = true;
     },
     placed,
@@ -225,7 +240,7 @@ export function glide(mark, now) {
   return part >= 1 ? 1 : part * (2 - part);
 }
 
-/** Returns the time since the last update of an entity: its `last_updated` field, or else its last event. */
+/** Returns the time since the last update of an entity: its `last_updated` field, or else its last write. */
 export function ageMs(mark, now) {
   const stated = mark.value.last_updated;
   const usable =

@@ -60,6 +60,11 @@ export async function readFirst() {
   };
 }
 
+/** Reads the entities that the page keeps. */
+export async function readEntities() {
+  return (await read({ kind: "entity" }, MAX_MARKS, (requests) => requests < MAX_REQUESTS_OF_A_KIND)).entries;
+}
+
 /** The position of the table in a store that is too large to be kept. */
 export class Pager {
   /** The filter, which the node applies. */

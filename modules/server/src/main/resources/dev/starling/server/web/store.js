@@ -70,6 +70,24 @@ class Store {
     return this.topology?.commander ?? null;
   }
 
+  /** Returns whether the node can store messages. */
+  hasOutbox() {
+    return this.self?.outbox?.enabled === true;
+  }
+
+  /** Returns the receivers that keep failing on a stored message. */
+  blocked() {
+    const problems = (this.self?.problems ?? []).filter(({ code }) => code === "outbox-blocked");
+    return new Set(problems.map(({ subject }) => subject.slice(0, subject.lastIndexOf(" ["))));
+  }
+
+  /** Returns the members, and the absent receivers of stored messages. */
+  fleet() {
+    const absent = (this.self?.outbox?.absent ?? []).filter(({ node }) => !this.nodes.has(node));
+    const unknown = { status: "absent", kind: "", role: null, quality: null, loss: null, rttHistoryMs: [] };
+    return [...this.members(), ...absent.map((receiver) => ({ ...unknown, ...receiver }))];
+  }
+
   /** Returns all nodes with their roles, this node first. */
   members() {
     const roles = new Map((this.topology?.nodes ?? []).map((node) => [node.node, node.role]));
@@ -92,8 +110,9 @@ class Store {
         loss: null,
       });
     }
+    const blocked = this.blocked();
     for (const node of this.nodes.values()) {
-      members.push({ ...node, role: node.role ?? roles.get(node.node) ?? null, isSelf: false });
+      members.push({ ...node, role: node.role ?? roles.get(node.node) ?? null, isSelf: false, isBlocked: blocked.has(node.node) });
     }
     return members;
   }

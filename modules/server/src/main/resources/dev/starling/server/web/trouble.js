@@ -1,0 +1,69 @@
+// Which nodes need the attention of an operator, and why.
+
+import { h, keyed, setText } from "./dom.js";
+import { age, plural } from "./format.js";
+import { store } from "./store.js";
+
+/** @typedef {{since: number, kind: string, subject: string, text: string, code: string}} Problem */
+/** @typedef {{node: string, status: string, problems?: Problem[], moreProblems?: number, pending?: number, isBlocked?: boolean}} Member */
+
+/** @param {Member} node */
+export const hasProblems = (node) => Boolean(node.isBlocked || node.problems?.length);
+
+/**
+ * Returns a number that is lower for worse trouble.
+ *
+ * @param {Member} node
+ */
+export function urgency(node) {
+  const isGone = node.status === "down" || node.status === "absent";
+  return [node.isBlocked, hasProblems(node), isGone && node.pending, isGone, node.status === "suspect", true].findIndex(Boolean);
+}
+
+/**
+ * Returns the causes in a few words; empty if there are none.
+ *
+ * @param {Member} node
+ */
+export function causes(node) {
+  const codes = new Set(node.problems?.map(({ code }) => code));
+  return [...(node.isBlocked ? ["blocked"] : []), ...codes].join(", ");
+}
+
+/**
+ * Returns the words by which a filter finds a node in trouble.
+ *
+ * @param {Member} node
+ */
+export function troubleWords(node) {
+  const texts = node.problems?.map(({ subject, text }) => `${subject} ${text}`) ?? [];
+  return [hasProblems(node) ? "with problems" : "", node.pending ? "pending" : "", causes(node), ...texts];
+}
+
+/** Creates the list of what a leaf has reported. */
+export function problemList() {
+  const list = h("ul", {});
+  const note = h("p", { class: "hint" });
+  const element = h("section", { class: "leaf-problems", "aria-label": "Problems of this leaf" }, list, note);
+  return {
+    element,
+    /** @param {Member | undefined} node */
+    set(node) {
+      element.hidden = !node?.problems?.length;
+      if (!node?.problems) return;
+      const create = () => h("li", {}, h("b", {}), h("span", {}));
+      keyed(list, node.problems, (/** @type {Problem} */ each) => node.problems?.indexOf(each), create, updateProblem);
+      const more = node.moreProblems ? `Its log has ${plural(node.moreProblems, "more problem")}. ` : "";
+      setText(note, more + (node.status === "healthy" ? "" : "This is its last report."));
+    },
+  };
+}
+
+/**
+ * @param {HTMLElement} item
+ * @param {Problem} problem
+ */
+function updateProblem(item, { subject, text, since }) {
+  setText(item.children[0], subject);
+  setText(item.children[1], ` ${text} (for ${age(store.now() - since)})`);
+}
