@@ -142,6 +142,14 @@ class LeafProblemsTest {
   }
 
   @Test
+  void aCrowdedChannelCarriesNoReportOfThat() {
+    var crowded = new Problems.Cause(Problem.Kind.PEER, "channel-crowded");
+    on("t2", (core, now) -> core.problems().report(0, crowded, "radio", "slow"));
+    swarm.advance(ofMinutes(1));
+    assertEquals(List.of(), sent);
+  }
+
+  @Test
   void aReportEndsWithItsMember() {
     jam("t2", "door", "stuck");
     swarm.leave("t2");

@@ -33,8 +33,14 @@ final class Troubles {
       asked.path("outbox").path("absent").forEach(node -> all.add(row(node, asked)));
     }
     all.removeIf(node -> node.path("problems").isEmpty() && status(node).equals("healthy"));
-    all.sort(Comparator.comparing(node -> node.path("problems").isEmpty()));
+    all.sort(Comparator.comparingInt(Troubles::rank));
     return JsonNodeFactory.instance.arrayNode().addAll(all);
+  }
+
+  /** Other kinds, such as a base that cannot be reached, can affect the whole fleet at once. */
+  private static int rank(JsonNode node) {
+    List<String> kinds = node.path("problems").findValuesAsString("kind");
+    return kinds.contains("process") || kinds.contains("disk") ? 0 : kinds.isEmpty() ? 2 : 1;
   }
 
   private static JsonNode row(JsonNode node, JsonNode asked) {

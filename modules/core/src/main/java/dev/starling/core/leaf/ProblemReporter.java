@@ -43,6 +43,9 @@ public final class ProblemReporter implements PeerListener, Timed {
   private static final Set<String> OUTAGE_CODES =
       Set.of("quorum", "peer", "candidate", "discovery");
 
+  /** All leaves have it at once, and their reports would crowd the channel further. */
+  private static final String UNREPORTED_CODE = "channel-crowded";
+
   /** What a base knows, and when it may be told more. */
   private static final class Base {
     final long settledNanos;
@@ -120,7 +123,9 @@ public final class ProblemReporter implements PeerListener, Timed {
     if (untilNextNanos(now) > 0) {
       return;
     }
-    List<Problem> current = problems.all();
+    planned = problems.all();
+    List<Problem> current =
+        planned.stream().filter(each -> !each.code().equals(UNREPORTED_CODE)).toList();
     beganNanos.keySet().retainAll(keys(current));
     current.forEach(each -> beganNanos.putIfAbsent(key(each), now.elapsedNanos()));
     long next = Long.MAX_VALUE;
@@ -133,7 +138,6 @@ public final class ProblemReporter implements PeerListener, Timed {
         next = Math.min(next, until);
       }
     }
-    planned = current;
     waits = next != Long.MAX_VALUE;
     dueNanos = now.nanos() + (waits ? next : 0);
   }

@@ -46,6 +46,9 @@ const CLOCK = new Intl.DateTimeFormat("en-GB", {
 
 export const clock = (epochMs) => CLOCK.format(epochMs);
 
+/** Compares names so that truck9 comes before truck10. */
+export const byName = new Intl.Collator("en", { numeric: true }).compare;
+
 const ALIAS_LENGTH = 28;
 
 /** The known nodes by the part of their name before the host. */

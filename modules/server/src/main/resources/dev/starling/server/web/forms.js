@@ -2,7 +2,7 @@
 
 import { getText, write } from "./api.js";
 import { announce, h, setAttribute, setText } from "./dom.js";
-import { alias } from "./format.js";
+import { alias, byName } from "./format.js";
 import { float, parse, write as toJson } from "./lossless.js";
 import { send } from "./outbox-api.js";
 import { store } from "./store.js";
@@ -160,7 +160,7 @@ const LIFETIMES = [[600e3, "10 minutes"], [3600e3, "1 hour"], [86400e3, "1 day"]
 
 export function messageForm(to) {
   const canStore = store.hasOutbox();
-  const names = store.fleet().filter((each) => !each.isSelf).map((each) => [each.node, each.node]);
+  const names = store.fleet().filter((each) => !each.isSelf).map((each) => each.node).sort(byName).map((name) => [name, name]);
   const node = options(h("select", { required: !canStore }), [...names, ...(canStore ? [["", "another node…"]] : [])], to);
   const other = h("input", { type: "text", autocomplete: "off", placeholder: "truck7@fleet" });
   const priority = options(h("select", {}), [...(canStore ? [STORED] : []), ...PRIORITIES.map((word) => [word, word])]);

@@ -1,7 +1,7 @@
 // Sortable and filterable table of all nodes.
 
 import { byId, h, keyed, setAttribute, setText } from "./dom.js";
-import { age, alias, bitRate, bytes, count, middle, millis, percent, tagTexts } from "./format.js";
+import { age, alias, bitRate, byName, bytes, count, middle, millis, percent, tagTexts } from "./format.js";
 import { store } from "./store.js";
 import { badge, nodeName, sparkline } from "./symbols.js";
 import { causes, troubleWords, urgency } from "./trouble.js";
@@ -12,7 +12,7 @@ const SHOWN_TAGS = 6;
 const SHOWN_ROWS = 200;
 
 const COLUMNS = {
-  node: (node) => node.node,
+  node: () => 0, // The name decides all ties.
   status: urgency,
   quality: (node) => QUALITY_ORDER[node.quality] ?? -1,
   p50: (node) => -(node.p50RttMs ?? -1),
@@ -56,7 +56,7 @@ function draw() {
   const all = store.fleet();
   const nodes = all
     .filter((node) => [node.node, node.status, node.role, node.quality, kindOf(node), node.process?.version, node.commit, ...tagTexts(node), ...troubleWords(node)].join(" ").toLowerCase().includes(wanted))
-    .sort((a, b) => compare(figure(a), figure(b)) || compare(a.node, b.node));
+    .sort((a, b) => compare(figure(a), figure(b)) || byName(a.node, b.node));
   if (isReversed) nodes.reverse();
   keyed(byId("nodes-rows"), nodes.slice(0, SHOWN_ROWS), (node) => node.node, create, update);
   const shown = Math.min(nodes.length, SHOWN_ROWS);

@@ -17,7 +17,9 @@ export const hasProblems = (node) => Boolean(node.isBlocked || node.problems?.le
  */
 export function urgency(node) {
   const isGone = node.status === "down" || node.status === "absent";
-  return [node.isBlocked, hasProblems(node), isGone && node.pending, isGone, node.status === "suspect", true].findIndex(Boolean);
+  // Other kinds, such as a base that cannot be reached, can affect the whole fleet at once.
+  const isFaulty = node.problems?.some(({ kind }) => kind === "process" || kind === "disk");
+  return [node.isBlocked, isFaulty, hasProblems(node), isGone && node.pending, isGone, node.status === "suspect", true].findIndex(Boolean);
 }
 
 /**

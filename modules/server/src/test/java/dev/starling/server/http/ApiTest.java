@@ -56,7 +56,8 @@ class ApiTest {
             + " cookies differ\",\"code\":\"peer\"}],"
             + "\"discovery\":[{\"strategy\":\"dns\",\"lastSuccessAt\":6000,\"failure\":\"no"
             + " answer\"}],\"tags\":{},\"leaf\":false,"
-            + "\"outbox\":{\"messages\":0,\"bytes\":0,\"usedPercent\":0,\"oldestMs\":0,\"oldestTo\":null}}",
+            + "\"outbox\":{\"messages\":0,\"bytes\":0,\"usedPercent\":0,\"oldestMs\":0,\"oldestTo\":null,"
+            + "\"absent\":[],\"enabled\":false}}",
         body);
   }
 
@@ -68,11 +69,13 @@ class ApiTest {
         "[{\"node\":\"b@h\",\"kind\":\"starling\",\"status\":\"healthy\",\"avgRttMs\":1.0,"
             + "\"lastRttMs\":0.5,\"p50RttMs\":0.5,\"p99RttMs\":1.5,\"rttHistoryMs\":[1.5,0.5],"
             + "\"loss\":0.25,\"lastSeenMs\":2000,\"joinedAt\":1000,\"role\":\"commander\",\"quality\":\"excellent\","
-            + "\"incarnation\":\"9007199254740993\",\"via\":null,\"process\":null,\"tags\":{},\"leaf\":false,\"commit\":null},"
+            + "\"incarnation\":\"9007199254740993\",\"via\":null,\"process\":null,\"tags\":{},\"leaf\":false,\"commit\":null,"
+            + "\"problems\":[],\"moreProblems\":0,\"pending\":0},"
             + "{\"node\":\"c@h\",\"kind\":\"beam\",\"status\":\"suspect\",\"avgRttMs\":null,"
             + "\"lastRttMs\":null,\"p50RttMs\":null,\"p99RttMs\":null,\"rttHistoryMs\":[],"
             + "\"loss\":1.0,\"lastSeenMs\":1000,\"joinedAt\":1000,\"role\":null,\"quality\":\"disconnected\","
-            + "\"incarnation\":null,\"via\":\"relay@h\",\"process\":null,\"tags\":{},\"leaf\":false,\"commit\":null}]",
+            + "\"incarnation\":null,\"via\":\"relay@h\",\"process\":null,\"tags\":{},\"leaf\":false,\"commit\":null,"
+            + "\"problems\":[],\"moreProblems\":0,\"pending\":0}]",
         api.get("/api/v1/nodes").body());
     String process =
         "\"process\":\\{\"version\":\"1.2.3\",\"uptimeMs\":\\d+,\"heapUsed\":\\d+,\"heapMax\":\\d+,.*\"node\":\"c@h\"";

@@ -85,7 +85,7 @@ class OutboxCallsTest {
   }
 
   @Test
-  void aMessageForAPatternHasItsIdInTheInbox() {
+  void aMessageForAPatternHasItsIdInTheInbox() throws Exception {
     try (ServedNode node = start()) {
       String id = store(node, order("*@*", 1));
       Await.until("it arrives", () -> !node.get("inbox").isEmpty());

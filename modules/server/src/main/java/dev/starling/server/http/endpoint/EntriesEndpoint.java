@@ -48,7 +48,9 @@ record EntriesEndpoint(NodeHandle node) implements Endpoint {
     String next = position == null ? null : position.text();
     paging.link(exchange, next, "kind");
     Overlay overlay = swarm.overlay();
-    OverlaySnapshot stored = overlay.snapshot();
+    // The timestamps in a program's own implementation of Swarm need not be times.
+    OverlaySnapshot stored =
+        swarm instanceof HostedNode ? overlay.snapshot() : OverlaySnapshot.EMPTY;
     boolean hasEntities =
         page.items().stream().anyMatch(item -> item.kind() == Listing.Kind.ENTITY);
     long leadMillis = hasEntities && swarm instanceof HostedNode self ? self.stampLeadMillis() : 0;
@@ -59,7 +61,7 @@ record EntriesEndpoint(NodeHandle node) implements Endpoint {
             overlay.size(OverlayKind.ENTITY),
             overlay.size(OverlayKind.WAYPOINT),
             overlay.size(OverlayKind.ANNOTATION),
-            stored.size()));
+            overlay.snapshot().size()));
   }
 
   private record Entries(List<Map<String, Object>> entries, @Nullable String next, Counts counts) {}
