@@ -78,6 +78,8 @@ public enum Feature {
 
   /** Is a restricted leaf. No other node announces this. */
   RESTRICTED,
+  /** Reads the {@linkplain ProblemMessage problems} of its leaves. */
+  PROBLEMS,
   /** Keeps to the pace of a leaf or of a crowded channel, and needs no ticks then. */
   PACE,
   /** Reads bundles of messages, and confirms their bytes. */
