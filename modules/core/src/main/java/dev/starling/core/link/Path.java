@@ -23,6 +23,9 @@ final class Path {
   /** Marks that arrive as far apart as at this rate had a packet each. */
   private static final double JAMMED_BYTES_PER_SECOND = 50_000;
 
+  /** In a jam, a few small packets between two marks make any faster link look as slow as this. */
+  private static final double FALLEN_BYTES_PER_SECOND = 30_000;
+
   /** Compression pays off from this round trip on, up to that rate. */
   private static final long SLOW_NANOS = 10_000_000;
 
@@ -314,7 +317,9 @@ final class Path {
     double bytesPerSecond = pair.handleConfirmed(number, arrivalNanos, roundTripNanos);
     if (bytesPerSecond > 0) {
       isPairSpoiled = roundTripNanos >= JAM_NANOS && !(isPairSpoiled && isCalm(roundTripNanos));
-      if (!isPairSpoiled || bytesPerSecond < JAMMED_BYTES_PER_SECOND) {
+      boolean wasFaster = capacity.lineBytesPerSecond() >= JAMMED_BYTES_PER_SECOND;
+      if (!isPairSpoiled
+          || bytesPerSecond < (wasFaster ? FALLEN_BYTES_PER_SECOND : JAMMED_BYTES_PER_SECOND)) {
         capacity.setLine(bytesPerSecond);
       }
       window.handleCapacity(bytesPerSecond);
