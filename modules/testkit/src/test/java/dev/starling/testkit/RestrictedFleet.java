@@ -16,6 +16,7 @@ import dev.starling.swarm.internal.disk.JournalRecords;
 import dev.starling.testkit.world.CoreInput;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -30,8 +31,16 @@ abstract class RestrictedFleet {
   static final String TRUCK = "truck1@fleet";
   static final String GRANTS = "to:base@* write:maps/own/* read:maps/limits/*";
 
-  final VirtualSwarm swarm = new VirtualSwarm(1);
+  final VirtualSwarm swarm;
   Rights rights = restricted(GRANTS);
+
+  RestrictedFleet() {
+    this(1);
+  }
+
+  RestrictedFleet(long seed) {
+    swarm = new VirtualSwarm(seed);
+  }
 
   static Rights restricted(String grants) {
     return Rights.parse("base@* all\ntruck*@fleet restricted " + grants + "\nunlisted refuse");
@@ -70,6 +79,22 @@ abstract class RestrictedFleet {
             (core, now) -> core.sessions().handleRights(next));
       }
     }
+  }
+
+  /** Collects the messages of a type that the present process of a node sends from now on. */
+  <T> List<T> sent(String node, Class<T> type) {
+    List<T> all = new ArrayList<>();
+    swarm
+        .world()
+        .requireProcess(node)
+        .lose(
+            (to, message) -> {
+              if (type.isInstance(message)) {
+                all.add(type.cast(message));
+              }
+              return false;
+            });
+    return all;
   }
 
   void settle() {

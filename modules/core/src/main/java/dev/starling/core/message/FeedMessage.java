@@ -162,6 +162,7 @@ public sealed interface FeedMessage extends Message {
    * Lists the next entries of the leaf whose digests differ, in the order of their keys.
    *
    * @param last the last key of this page; null if it reaches to the end
+   * @param hashes if there are none, the base skips the keys up to {@code last} without an answer
    */
   record Page(@Nullable OverlayKey last, LongList hashes) implements Up {
     @Override

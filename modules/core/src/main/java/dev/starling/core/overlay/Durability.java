@@ -270,6 +270,11 @@ public final class Durability implements Disk, Timed {
     return failure != null && recovery == 0 ? nextTryNanos - now.nanos() : Long.MAX_VALUE;
   }
 
+  /** Returns whether anything is stored at all. */
+  public boolean hasJournal() {
+    return journal != null;
+  }
+
   /** Returns how often the journal has failed. */
   public long failures() {
     return failures;

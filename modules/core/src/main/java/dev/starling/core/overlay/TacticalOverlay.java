@@ -590,6 +590,7 @@ public final class TacticalOverlay implements Protocol {
   /** From now on, the store is shared with no member. Call this before the first input. */
   public void writeThrough(Upstream base) {
     upstream = base;
+    replica.expiry().trustNoClock();
   }
 
   /** Returns what takes the writes of this node; null if it is a replica. */

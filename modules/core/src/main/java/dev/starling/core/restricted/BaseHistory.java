@@ -156,7 +156,8 @@ final class BaseHistory {
       if (!covers(mark)) {
         lacks = true;
         expects |=
-            parts.members().hasProcess(mark.node(), mark.creation()) || mayReturn(now, mark.node());
+            (isOrdinary(mark.node()) && parts.members().hasProcess(mark.node(), mark.creation()))
+                || mayReturn(now, mark.node());
       }
     }
     for (Dot last : past(leaf)) {

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 final class Download {
   private static final Problems.Cause LOST = new Problems.Cause(Problem.Kind.STATE, "history-lost");
 
+  /** Pages begin small, so that even a short contact on a narrow link completes one. */
+  private static final int FIRST_PAGE_HASHES = 64;
+
   private final FeedParts parts;
   private final LeafStore store;
   private final Conversion conversion;
@@ -49,6 +52,14 @@ final class Download {
   private Standing standing = Standing.BEHIND;
   private boolean comparing = true;
   private @Nullable String lackOfMemory;
+  private long fullHeapBytes;
+  private int pageHashes = FIRST_PAGE_HASHES;
+  private @Nullable OverlayKey pageEnd;
+
+  /** Whether this comparison continues an earlier one, and so leaves out the first keys. */
+  private boolean resumed;
+
+  private boolean reachedEnd;
   private int resent;
   private int setAside;
 
@@ -101,8 +112,15 @@ final class Download {
     return lackOfMemory;
   }
 
+  /** Returns whether a new feed would bring values that this one has left out. */
+  boolean needsRepeat() {
+    return (resumed && reachedEnd)
+        || (!comparing && parts.store().heapBytes() < fullHeapBytes - fullHeapBytes / 16);
+  }
+
   void handleOpened(Now now, FeedMessage.Opened opened) {
     standing = opened.standing();
+    reportLoss(now);
     Set<Long> differing = new HashSet<>();
     opened.differing().forEach(differing::add);
     keys.removeIf(key -> !differing.contains((long) EntryHash.bucket(key, digests.length)));
@@ -110,7 +128,18 @@ final class Download {
       finish(now, opened.round());
       store.flush(now);
     } else {
+      resume();
       sendPage(now);
+    }
+  }
+
+  /** Otherwise short contacts would be spent on the hashes of the same first keys. */
+  private void resume() {
+    OverlayKey compared = store.comparedKey();
+    if (compared != null) {
+      resumed = true;
+      keys.removeIf(key -> key.compareTo(compared) <= 0);
+      parts.links().send(base.node(), new FeedMessage.Page(compared, LongList.EMPTY));
     }
   }
 
@@ -118,7 +147,7 @@ final class Download {
     page.clear();
     List<Long> hashes = new ArrayList<>();
     OverlayKey last = null;
-    while (!keys.isEmpty() && hashes.size() < FeedMessage.MAX_HASHES) {
+    while (!keys.isEmpty() && hashes.size() < pageHashes) {
       last = keys.remove();
       var write = parts.store().write(last);
       if (write != null) {
@@ -129,21 +158,23 @@ final class Download {
         }
       }
     }
-    parts
-        .links()
-        .send(
-            base.node(),
-            new FeedMessage.Page(keys.isEmpty() ? null : last, LongList.copyOf(hashes)));
+    pageHashes = Math.min(4 * pageHashes, FeedMessage.MAX_HASHES);
+    pageEnd = keys.isEmpty() ? null : last;
+    parts.links().send(base.node(), new FeedMessage.Page(pageEnd, LongList.copyOf(hashes)));
   }
 
   void handleValues(Now now, FeedMessage.Values values) {
     Map<OverlayKey, Item> taken = new LinkedHashMap<>();
     Set<OverlayKey> aside = new LinkedHashSet<>();
     for (Item item : withRemovals(values)) {
-      if (scope.mayRead(item.key())
-          && store.unconfirmed(item.key()) == null
-          && takes(now, item, aside)) {
+      Unconfirmed own = store.unconfirmed(item.key());
+      if (own == null && scope.mayRead(item.key()) && takes(now, item, aside)) {
         taken.put(item.key(), prolonged(item));
+      } else if (own != null
+          && own.isDelayed()
+          && item.value() != null
+          && item.stamp() > own.stamp()) {
+        store.put(store.numbered(own)); // It needs no room to lose.
       }
     }
     store.setAside(aside);
@@ -159,28 +190,33 @@ final class Download {
                   Scope.bytes(item.key(), item.value())
                       > Scope.bytes(item.key(), parts.store().get(item.key())));
       parts.writes().stage(now, taken.values(), false);
+      fullHeapBytes = parts.store().heapBytes();
     }
     if (!taken.isEmpty()) {
       mark(now, values.round());
     }
-    if (standing == Standing.GONE && resent + setAside > 0) {
-      parts
-          .problems()
-          .occurred(
-              now,
-              LOST,
-              "shared data",
-              1,
-              ("%s lacks data that this leaf had, as after the loss or restore of a disk; this leaf sends %s again, and has set aside %s, which \"starling recover\" shows")
-                  .formatted(
-                      base.node(), Plural.of(resent, "value"), Plural.of(setAside, "other")));
-    }
+    reportLoss(now);
     if (values.lacked() != null && keys.isEmpty()) {
       finish(now, values.round());
     } else if (values.lacked() != null) {
+      store.setComparedKey(pageEnd);
       sendPage(now);
     }
     store.flush(now);
+  }
+
+  /** Also if no value differs: removals may be lost, and they have left no trace. */
+  private void reportLoss(Now now) {
+    if (standing == Standing.GONE && !scope.prefixes.isEmpty()) {
+      String text =
+          "%s lacks data that this leaf had, as after the loss or restore of a disk, so removed keys may return. This leaf sends %s again"
+              .formatted(base.node(), Plural.of(resent, "value"));
+      String others =
+          setAside == 0
+              ? ""
+              : ". Those that it may only read (" + setAside + ") " + store.describeAside();
+      parts.problems().occurred(now, LOST, "shared data", 1, text + others);
+    }
   }
 
   /** Adds the keys that the base lacks, as removals that are older than any value. */
@@ -241,9 +277,11 @@ final class Download {
   }
 
   private void finish(Now now, long round) {
-    comparing = false;
+    reachedEnd = true;
+    comparing = resumed;
     page.clear();
-    if (standing != Standing.BEHIND) {
+    store.setComparedKey(null);
+    if (!resumed && standing != Standing.BEHIND) {
       boolean needsMark = standing == Standing.GONE || store.marks().isEmpty();
       standing = Standing.COVERS;
       conversion.finish();

@@ -319,6 +319,9 @@ public final class FeedClient implements Protocol, Upstream {
     if (moving && !host.isHolding()) {
       finishMove(now);
     }
+    if (download != null && download.needsRepeat()) {
+      endFeed();
+    }
     if (mustChoose && !moving) {
       choose(now);
     }
@@ -357,6 +360,7 @@ public final class FeedClient implements Protocol, Upstream {
     }
     if (!host.isHolding()
         && !conversion.isWhole()
+        && parts.peers().may(base.peer.node(), Right.WRITE)
         && (differs || !scope.grants.words().equals(writes.storedGrants()))) {
       conversion.handleGrantsChanged();
       writes.limitTo(now, scope);
@@ -380,6 +384,9 @@ public final class FeedClient implements Protocol, Upstream {
     if (untilLookNanos(now) <= 0) {
       lookedNanos = now.nanos();
       report(now);
+      if (upload != null) {
+        upload.look();
+      }
       if (isOverdue(now)) {
         patienceNanos = Math.min(2 * patienceNanos, MAX_PATIENCE_NANOS);
         endFeed();

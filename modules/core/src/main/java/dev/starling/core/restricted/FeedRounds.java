@@ -98,7 +98,6 @@ final class FeedRounds implements Timed {
   }
 
   void open(String node, Scope scope, FeedMessage.Open open) {
-    close(node);
     requests.put(node, new Request(scope, open));
   }
 
@@ -253,8 +252,10 @@ final class FeedRounds implements Timed {
     }
   }
 
+  /** Keys beyond the size of the store are removed ones, which a comparison finds more cheaply. */
   private int maxWaitingKeys() {
-    return Math.max(FeedMessage.MAX_ITEMS, MAX_WAITING_KEYS / feeds.size());
+    int share = Math.max(FeedMessage.MAX_ITEMS, MAX_WAITING_KEYS / feeds.size());
+    return Math.min(share, stored.size() + FeedMessage.MAX_HASHES);
   }
 
   private void start(Now now, ServedFeed feed) {

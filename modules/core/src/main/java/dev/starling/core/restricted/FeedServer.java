@@ -31,8 +31,24 @@ public final class FeedServer implements PeerListener, Timed {
   private static final long LOOK_NANOS = 1_000_000_000;
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(10);
 
+  /** A comparison reads all keys of a leaf, so further ones under the same offer need a pause. */
+  private static final int PROMPT_OPENS = 4;
+
+  private static final long OPEN_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
+
   /** What a connected leaf was last told, and how many offers it has got. */
-  private record Offered(Scope scope, long count) {}
+  private static final class Offered {
+    final Scope scope;
+    final long count;
+    long opens;
+    long openedNanos;
+    FeedMessage.@Nullable Open waiting;
+
+    Offered(Scope scope, long count) {
+      this.scope = scope;
+      this.count = count;
+    }
+  }
 
   private final FeedParts parts;
   private final long creation;
@@ -90,7 +106,7 @@ public final class FeedServer implements PeerListener, Timed {
     leaves.forEach(
         (node, offered) -> {
           Grants grants = parts.peers().grantsOf(node);
-          if (grants == null || !grants.words().equals(offered.scope().grants.words())) {
+          if (grants == null || !grants.words().equals(offered.scope.grants.words())) {
             rounds().close(node);
             outdated.add(node);
           }
@@ -102,7 +118,7 @@ public final class FeedServer implements PeerListener, Timed {
     Offered before = leaves.remove(node);
     Grants grants = parts.peers().grantsOf(node);
     if (grants != null) {
-      leaves.put(node, new Offered(new Scope(grants), before == null ? 1 : before.count() + 1));
+      leaves.put(node, new Offered(new Scope(grants), before == null ? 1 : before.count + 1));
       parts
           .links()
           .send(
@@ -143,10 +159,13 @@ public final class FeedServer implements PeerListener, Timed {
     }
     ServedFeed feed = rounds().feedOf(from);
     if (message instanceof FeedMessage.Open open
-        && open.offers() == leaf.count()
+        && open.offers() == leaf.count
         && refusal.isEmpty()) {
-      rounds().open(from, leaf.scope(), open);
+      rounds().close(from);
+      leaf.waiting = open;
+      openIfDue(now, from, leaf);
     } else if (message instanceof FeedMessage.Close) {
+      leaf.waiting = null;
       rounds().close(from);
     } else if (feed != null && message instanceof FeedMessage.Writes batch) {
       rounds().write(now, feed, batch);
@@ -154,6 +173,16 @@ public final class FeedServer implements PeerListener, Timed {
       feed.handlePage(page);
     } else if (feed != null && message instanceof FeedMessage.Keep keep) {
       keep(now, feed, keep.ack());
+    }
+  }
+
+  private void openIfDue(Now now, String node, Offered leaf) {
+    if (leaf.waiting != null
+        && (leaf.opens < PROMPT_OPENS || now.nanos() - leaf.openedNanos >= OPEN_PAUSE_NANOS)) {
+      rounds().open(node, leaf.scope, leaf.waiting);
+      leaf.waiting = null;
+      leaf.opens++;
+      leaf.openedNanos = now.nanos();
     }
   }
 
@@ -206,6 +235,7 @@ public final class FeedServer implements PeerListener, Timed {
   private void look(Now now, BaseHistory known) {
     known.look(now);
     mayWrite(now);
+    leaves.forEach((node, leaf) -> openIfDue(now, node, leaf));
     for (ServedFeed feed : rounds().feeds()) {
       if (feed.needsComparison()
           || (feed.standing == Standing.BEHIND

@@ -63,14 +63,19 @@ final class KeyIndex {
    * Visits the readable keys in ascending order, for as long as the visitor returns true.
    *
    * @param after null to begin with the first
+   * @param last null to go on to the end
    */
-  void visit(Scope scope, @Nullable OverlayKey after, Predicate<OverlayKey> visitor) {
+  void visit(
+      Scope scope,
+      @Nullable OverlayKey after,
+      @Nullable OverlayKey last,
+      Predicate<OverlayKey> visitor) {
     for (OverlayKey prefix : scope.prefixes) {
       for (OverlayKey key :
           after == null || after.compareTo(prefix) < 0
               ? keys.tailSet(prefix, true)
               : keys.tailSet(after, false)) {
-        if (!Scope.startsWith(key, prefix)) {
+        if (!Scope.startsWith(key, prefix) || (last != null && key.compareTo(last) > 0)) {
           break;
         } else if (scope.mayRead(key) && !visitor.test(key)) {
           return;

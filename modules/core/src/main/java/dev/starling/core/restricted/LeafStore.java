@@ -1,6 +1,7 @@
 package dev.starling.core.restricted;
 
 import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Item;
@@ -85,6 +86,10 @@ final class LeafStore implements Timed {
 
   List<Unconfirmed> allUnconfirmed() {
     return Stream.concat(ready.values().stream(), delayed.values().stream()).toList();
+  }
+
+  boolean isOfThisProcess(Unconfirmed write) {
+    return write.series() == series;
   }
 
   long lastNumber() {
@@ -182,6 +187,29 @@ final class LeafStore implements Timed {
     if (aside.size() > 0) {
       parts.durability().storeAside(new StateJournal.Superseded(aside.toStore()));
     }
+  }
+
+  /** Tells an operator what {@link #setAside} has done with values. */
+  String describeAside() {
+    return parts.durability().hasJournal()
+        ? "are set aside, and \"starling recover --restore\" writes them again"
+        : "are lost, because this leaf has no data directory";
+  }
+
+  /** Returns the key up to which an interrupted comparison has come; null if there is none. */
+  @Nullable OverlayKey comparedKey() {
+    List<Value> fields = Notes.fields(parts.store().get(Notes.COMPARED.key()));
+    return fields.isEmpty()
+        ? null
+        : new OverlayKey(OverlayKind.valueOf(Notes.text(fields, 0)), Notes.text(fields, 1));
+  }
+
+  void setComparedKey(@Nullable OverlayKey key) {
+    OverlayKey note = Notes.COMPARED.key();
+    change(
+        key == null
+            ? Item.removal(note, 0)
+            : Notes.item(note, 0, List.of(Value.of(key.kind().name()), Value.of(key.id()))));
   }
 
   void flush(Now now) {

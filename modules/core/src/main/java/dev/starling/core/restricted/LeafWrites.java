@@ -155,11 +155,12 @@ final class LeafWrites {
               FORBIDDEN,
               "shared data",
               1,
-              ("the rights of its base forbid %s of this leaf, such as that of %s. The values are set aside; correct the grants,"
-                      + " then \"starling recover --restore\" writes them again. Removals must be repeated")
+              ("the rights of its base forbid %s of this leaf, such as that of %s. Correct the grants, and repeat"
+                      + " any removals. The values %s")
                   .formatted(
                       Plural.of(erased.size(), "unconfirmed write"),
-                      Scope.describe(erased.iterator().next())));
+                      Scope.describe(erased.iterator().next()),
+                      store.describeAside()));
     }
     parts
         .store()

@@ -26,6 +26,8 @@ enum Notes {
   FORMAT('F'),
   GRANTS('G'),
   MARKS('M'),
+  /** On the leaf: how far an unfinished comparison has come. */
+  COMPARED('C'),
   /** On the leaf: a write that no base has confirmed. */
   UNCONFIRMED('U');
 
@@ -61,6 +63,7 @@ enum Notes {
     return FORMAT.includes(key)
         || GRANTS.includes(key)
         || MARKS.includes(key)
+        || COMPARED.includes(key)
         || UNCONFIRMED.includes(key);
   }
 

@@ -89,6 +89,7 @@ final class ServedFeed {
     index.visit(
         scope,
         null,
+        null,
         key -> {
           var write = parts.store().write(key);
           if (write != null) {
@@ -169,11 +170,18 @@ final class ServedFeed {
   }
 
   void handlePage(FeedMessage.Page next) {
-    if (page == null && !differing.isEmpty()) {
+    if (page == null && next.last() != null && next.hashes().size() == 0) {
+      skipTo(next.last());
+    } else if (page == null && !differing.isEmpty()) {
       page = next;
       next.hashes().forEach(unmatched::add);
       parts.links().wake(node, Lane.STATE);
     }
+  }
+
+  /** Never goes back, so all pages together visit each key once. */
+  private void skipTo(OverlayKey key) {
+    cursor = cursor == null || cursor.compareTo(key) < 0 ? key : cursor;
   }
 
   /** Returns the next values of a stored round. Changes and a comparison share each message. */
@@ -206,10 +214,8 @@ final class ServedFeed {
     index.visit(
         scope,
         cursor,
+        last,
         key -> {
-          if (last != null && key.compareTo(last) > 0) {
-            return false;
-          }
           cursor = key;
           var write =
               differing.get(EntryHash.bucket(key, open.digests().size())) ? store.write(key) : null;
@@ -226,6 +232,8 @@ final class ServedFeed {
     page = null;
     if (last == null) {
       differing.clear();
+    } else {
+      skipTo(last);
     }
     return lacked;
   }

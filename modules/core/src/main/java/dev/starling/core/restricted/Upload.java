@@ -65,6 +65,13 @@ final class Upload {
     roomBytes = bytes;
   }
 
+  /** Lets those delayed writes go that have expired, and so need no room any more. */
+  void look() {
+    if (roomBytes == null) {
+      roomBytes = 0L;
+    }
+  }
+
   void sendNext(Now now) {
     acks.ask(base);
     if (awaitsAnswer() || parts.durability().refusal(now) != null) {
@@ -153,12 +160,14 @@ final class Upload {
         store.put(write.delayed(neededBytes));
       }
     }
+    // A vehicle that never runs for long would collect more series than a base remembers.
+    boolean mayRepeat = store.isOfThisProcess(sent.get(0));
     sent.clear();
     roomBytes = written.roomBytes();
-    if (written.delayed().isEmpty()) {
+    if (mayRepeat && written.delayed().isEmpty()) {
       store.flushLater(now);
     } else {
-      store.flush(now); // After further batches, the base would take them for repeats.
+      store.flush(now); // After further batches, the base would take delayed writes for repeats.
     }
   }
 }

@@ -107,6 +107,7 @@ public final class Expiry {
   private int members;
   private int swarmSize;
   private long lagNanos;
+  private boolean trustsNoClock;
   private final Map<OverlayKey, Deadline> deadlines = new HashMap<>();
   private final TreeSet<Deadline> byRemoval = new TreeSet<>(Expiry::compare);
 
@@ -135,6 +136,11 @@ public final class Expiry {
    */
   public void setLag(long nanos) {
     lagNanos = nanos > OTHERS_NANOS / 2 ? nanos + OTHERS_NANOS : 0;
+  }
+
+  /** From now on, wall clocks can hide an entry, but not remove it: it may be an unsent write. */
+  public void trustNoClock() {
+    trustsNoClock = true;
   }
 
   private static int compare(Deadline a, Deadline b) {
@@ -348,7 +354,9 @@ public final class Expiry {
         if (deadline.estimated) {
           // More clocks of other members may be known by now.
           deadline.dueNanos = estimatedDueNanos(now, deadline, write, time.millis(now));
-          if (time.awaitsBase(now) && deadline.mayLiveAtItsWriter(now)) {
+          if (trustsNoClock
+              ? deadline.latestNanos - now.elapsedNanos() > 0
+              : time.awaitsBase(now) && deadline.mayLiveAtItsWriter(now)) {
             // A removal would reach the whole swarm, on the word of this leaf's clock alone.
             deadline.keptUntilNanos = now.elapsedNanos() + CORRECTION_NANOS;
           }
