@@ -81,6 +81,23 @@ class RestrictedLimitsTest extends RestrictedFleet {
   }
 
   @Test
+  void anExpiredWriteOfUnknownAgeRemovesNoLaterValue() {
+    start(A, TRUCK);
+    for (String value : List.of("1", "2")) {
+      swarm.cut(A, TRUCK);
+      restart(TRUCK);
+      join(map(TRUCK, "own").put("k", "truck", ofSeconds(10)));
+      settle();
+      put(A, "own", "k", value);
+      swarm.stepClock(TRUCK, ofHours(5));
+      restart(TRUCK);
+      swarm.heal(A, TRUCK);
+      settle();
+      assertMap(Map.of("k", value), "own", A, TRUCK);
+    }
+  }
+
+  @Test
   void anInvalidValueIsRefusedAlsoIfItReplacesALargerOne() {
     start(A, TRUCK);
     String large = "x".repeat(60_000);

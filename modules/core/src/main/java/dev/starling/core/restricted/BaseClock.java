@@ -8,8 +8,10 @@ import org.jspecify.annotations.Nullable;
  * Follows the time of the base with the leaf's monotonic clock, so its own wall clock has no say.
  */
 final class BaseClock {
-  /** The base's time less the monotonic clock; null before the first contact of this process. */
+  /** The base's time at {@link #originNanos}; null before the first contact of this process. */
   private @Nullable Long originMillis;
+
+  private long originNanos;
 
   boolean isKnown() {
     return originMillis != null;
@@ -20,13 +22,14 @@ final class BaseClock {
   }
 
   long millisAt(long elapsedNanos) {
-    return Objects.requireNonNull(originMillis) + Math.floorDiv(elapsedNanos, 1_000_000);
+    return Objects.requireNonNull(originMillis)
+        + Math.floorDiv(elapsedNanos - originNanos, 1_000_000);
   }
 
   /** A message may have been on its way for any time, so it can only set the time forward. */
   void handleTold(Now now, long millis) {
     if (!isKnown() || millis(now) < millis) {
-      set(now, millis);
+      set(now.elapsedNanos(), millis);
     }
   }
 
@@ -34,11 +37,12 @@ final class BaseClock {
   void handleAnswer(Now now, long millis, long askedNanos) {
     handleTold(now, millis);
     if (millisAt(askedNanos) > millis + 1) {
-      set(now, millis);
+      set(askedNanos, millis);
     }
   }
 
-  private void set(Now now, long millis) {
-    originMillis = millis - Math.floorDiv(now.elapsedNanos(), 1_000_000);
+  private void set(long nanos, long millis) {
+    originNanos = nanos;
+    originMillis = millis;
   }
 }

@@ -107,17 +107,19 @@ final class LeafWrites {
       if (write.isDated()) {
         continue;
       }
+      var value = parts.store().write(write.key());
       long millis = HybridClock.millisOf(write.stamp()) + offsetMillis;
       if (write.madeNanos() != null) {
         millis = clock.millisAt(write.madeNanos());
       } else if (!keptTime
           || !SwarmTime.isDate(millis)
           || (millis < fedMillis && !SwarmTime.agree(millis, fedMillis))) {
-        millis = baseMillis;
+        // What is removed or expired by now takes only the value that it had replaced.
+        millis = value == null ? 0 : baseMillis;
       }
       Unconfirmed dated = write.dated(Math.min(millis, baseMillis));
       store.put(dated);
-      var value = parts.store().write(write.key());
+
       if (value != null) {
         store.change(parts.writes().toItem(now, value, dated.stamp()));
       }
