@@ -84,6 +84,25 @@ class RestrictedHistoryTest extends RestrictedFleet {
   }
 
   @Test
+  void theOldOfferOfABaseOutOfRangeErasesNothing() {
+    start(A, B, TRUCK);
+    for (List<String> order : List.of(List.of(A, B), List.of(B, A))) {
+      change(restricted("tag:mistake"));
+      settle();
+      swarm.cut(order.get(0), TRUCK);
+      change(restricted(GRANTS));
+      swarm.advanceUntil(
+          () -> join(map(TRUCK, "own").put("k", order.get(0)).handle((done, why) -> why == null)),
+          ofSeconds(20));
+      swarm.kill(order.get(1));
+      swarm.advance(ofSeconds(1));
+      assertMap(Map.of("k", order.get(0)), "own", TRUCK);
+      swarm.healAll();
+      settle();
+    }
+  }
+
+  @Test
   void writesFromANewOrRestoredDiskAreNoRepeats() {
     start(A, TRUCK);
     swarm.world().disks().save(TRUCK);

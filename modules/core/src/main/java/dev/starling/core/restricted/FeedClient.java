@@ -79,6 +79,9 @@ public final class FeedClient implements Protocol, Upstream {
   private Scope scope;
   private @Nullable Base chosen;
 
+  /** The grants that a base has last offered, or confirmed by its answer. */
+  private List<String> newestGrants = List.of();
+
   /** The two ends of the feed; null without one. The upload begins with the answer of the base. */
   private @Nullable Download download;
 
@@ -223,6 +226,7 @@ public final class FeedClient implements Protocol, Upstream {
   private void handleOffer(Now now, Base base, FeedMessage.Offer offer) {
     base.offers++;
     base.scope = new Scope(Grants.readable(parts.self(), offer.grants()));
+    newestGrants = base.scope.grants.words();
     base.refusal =
         parts.peers().may(base.peer.node(), Right.WRITE)
             ? offer.refusal()
@@ -248,7 +252,8 @@ public final class FeedClient implements Protocol, Upstream {
       return;
     }
     base.standing = opened.standing();
-    if (best() != base) {
+    newestGrants = base.scope.grants.words();
+    if (best() != base || scope != base.scope) {
       endFeed();
       return;
     }
@@ -353,6 +358,27 @@ public final class FeedClient implements Protocol, Upstream {
     if (base == null || download != null) {
       return;
     }
+    if (isCurrent(base)) {
+      takeGrants(now, base);
+    }
+    if (base.refusal.isEmpty()) {
+      progressNanos = now.elapsedNanos();
+      download = new Download(now, parts, store, conversion, clock, base.peer, base.scope);
+      parts
+          .links()
+          .send(
+              base.peer.node(),
+              new FeedMessage.Open(
+                  feed, base.offers, store.marks(), download.digests(), conversion.past()));
+    }
+  }
+
+  /** The offer of a base that is out of range may be outdated, and must then erase nothing. */
+  private boolean isCurrent(Base base) {
+    return base.scope.grants.words().equals(newestGrants);
+  }
+
+  private void takeGrants(Now now, Base base) {
     boolean differs = !base.scope.grants.words().equals(scope.grants.words());
     scope = base.scope;
     if (differs) {
@@ -364,16 +390,6 @@ public final class FeedClient implements Protocol, Upstream {
         && (differs || !scope.grants.words().equals(writes.storedGrants()))) {
       conversion.handleGrantsChanged();
       writes.limitTo(now, scope);
-    }
-    if (base.refusal.isEmpty()) {
-      progressNanos = now.elapsedNanos();
-      download = new Download(now, parts, store, conversion, clock, base.peer, scope);
-      parts
-          .links()
-          .send(
-              base.peer.node(),
-              new FeedMessage.Open(
-                  feed, base.offers, store.marks(), download.digests(), conversion.past()));
     }
   }
 
