@@ -300,6 +300,36 @@ class RestrictedDataTest extends RestrictedFleet {
   }
 
   @Test
+  void theConfirmationOfAWriteDoesNotEndTheNextOneOfItsKey() {
+    start(A, TRUCK);
+    for (String value : List.of("1", "2")) {
+      swarm.cut(A, TRUCK);
+      put(TRUCK, "own", "k", "under way");
+      put(TRUCK, "own", "k", value);
+      swarm.heal(A, TRUCK);
+      settle();
+      assertMap(Map.of("k", value), "own", A, TRUCK);
+    }
+  }
+
+  @Test
+  void aDelayedWriteIsNoRepeatIfTheAnswerWasLost() {
+    start(A, TRUCK);
+    for (String key : List.of("1", "2")) {
+      change(restricted(GRANTS + " quota:1"));
+      settle();
+      swarm.cutOneWay(A, TRUCK);
+      put(TRUCK, "own", key, "v");
+      settle();
+      change(restricted(GRANTS));
+      restart(TRUCK);
+      swarm.healAll();
+      settle();
+      assertEquals("v", map(A, "own").asMap().get(key));
+    }
+  }
+
+  @Test
   void aStopWaitsForTheLastWrite() {
     start(A, TRUCK);
     map(TRUCK, "own").asMap().put("k", "last");

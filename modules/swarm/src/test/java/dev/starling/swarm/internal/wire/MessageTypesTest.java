@@ -57,6 +57,7 @@ class MessageTypesTest {
             "views",
             "labels",
             "leaves",
+            "restricted-leaves",
             "topics",
             "outbox",
             "locks")) {
