@@ -1,6 +1,7 @@
 package dev.starling.testkit;
 
 import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -327,6 +328,22 @@ class RestrictedDataTest extends RestrictedFleet {
       settle();
       assertEquals("v", map(A, "own").asMap().get(key));
     }
+  }
+
+  @Test
+  void aValueWithTheSameTimestampInheritsNoTimeToLive() {
+    start(A, TRUCK);
+    swarm.cut(A, TRUCK);
+    for (int lagMillis = 0; lagMillis < 5; lagMillis++) {
+      var stored = map(A, "own").put("" + lagMillis, "lasting");
+      swarm.advance(ofMillis(lagMillis));
+      join(map(TRUCK, "own").put("" + lagMillis, "brief", ofSeconds(10)));
+      join(stored);
+      swarm.advance(ofMillis(10));
+    }
+    swarm.heal(A, TRUCK);
+    settle();
+    assertMap(Map.copyOf(map(A, "own").asMap()), "own", TRUCK);
   }
 
   @Test

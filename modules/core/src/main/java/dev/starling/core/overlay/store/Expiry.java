@@ -73,6 +73,9 @@ public final class Expiry {
     final OverlayKey key;
     final long stamp;
 
+    /** Two writers can choose the same timestamp with different times to live. */
+    final int ttlHash;
+
     /** Whether the deadline was computed from wall clocks. */
     boolean estimated;
 
@@ -92,9 +95,15 @@ public final class Expiry {
 
     boolean hidden;
 
-    Deadline(OverlayKey key, long stamp) {
+    Deadline(OverlayKey key, long stamp, long ttlMillis) {
       this.key = key;
       this.stamp = stamp;
+      this.ttlHash = Long.hashCode(ttlMillis);
+    }
+
+    boolean isOf(Write<OverlayKey, Value.Dictionary> write) {
+      return write.stamp() == stamp
+          && Long.hashCode(SharedEntry.ttlMillis(write.value())) == ttlHash;
     }
 
     /** Returns whether another node wrote the entry, and only wall clocks can tell its end. */
@@ -163,7 +172,7 @@ public final class Expiry {
       Replica self,
       long wallMillis) {
     Deadline old = deadlines.get(key);
-    if (old != null && write != null && old.stamp == write.stamp()) {
+    if (old != null && write != null && old.isOf(write)) {
       return;
     }
     if (old != null) {
@@ -175,7 +184,7 @@ public final class Expiry {
     if (write == null || ttlMillis == 0) {
       return;
     }
-    Deadline deadline = new Deadline(key, write.stamp());
+    Deadline deadline = new Deadline(key, write.stamp(), ttlMillis);
     deadline.keptUntilNanos = now.elapsedNanos();
     deadline.latestNanos = now.elapsedNanos() + ttlMillis * 1_000_000;
     Announcement announcement = announced.remove(key);
@@ -350,7 +359,7 @@ public final class Expiry {
     for (int i = 0; i < MAX_REMOVALS && untilNextNanos(now) <= 0; i++) {
       Deadline deadline = Objects.requireNonNull(byRemoval.pollFirst());
       Write<OverlayKey, Value.Dictionary> write = store.write(deadline.key);
-      if (write != null && write.stamp() == deadline.stamp) {
+      if (write != null && deadline.isOf(write)) {
         if (deadline.estimated) {
           // More clocks of other members may be known by now.
           deadline.dueNanos = estimatedDueNanos(now, deadline, write, time.millis(now));
