@@ -11,6 +11,8 @@ import dev.starling.core.message.LongList;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.VersionVector;
 import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.IntegerTerm;
+import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.wire.FieldReader.FieldException;
@@ -18,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /** The format of the messages that {@code docs/protocols/restricted-leaves.md} describes. */
 final class FeedCodec {
@@ -264,8 +265,9 @@ final class FeedCodec {
   }
 
   private static void putLongs(FieldWriter out, String key, LongList numbers) {
-    TermBuffer terms = out.field(key);
-    terms.list(IntStream.range(0, numbers.size()).mapToObj(numbers::get).toList(), terms::integer);
+    List<Term> terms = new ArrayList<>(numbers.size());
+    numbers.forEach(number -> terms.add(IntegerTerm.of(number)));
+    out.field(key).term(new ListTerm(terms));
   }
 
   private static LongList longs(FieldReader in, String key) throws FieldException {
