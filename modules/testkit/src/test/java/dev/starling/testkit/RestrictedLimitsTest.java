@@ -98,6 +98,24 @@ class RestrictedLimitsTest extends RestrictedFleet {
   }
 
   @Test
+  void aFailureOfTheDiskLeavesTheAgeOfAWriteKnown() {
+    start(A, TRUCK);
+    for (String value : List.of("1", "2")) {
+      swarm.cut(A, TRUCK);
+      swarm.stepClock(TRUCK, ofHours(5));
+      restart(TRUCK);
+      put(TRUCK, "own", "k", "earlier");
+      swarm.world().disks().makeReadOnly(TRUCK);
+      assertThrows(CompletionException.class, () -> put(TRUCK, "own", "k", "refused"));
+      settle();
+      put(A, "own", "k", value);
+      swarm.healAll();
+      settle();
+      assertMap(Map.of("k", value), "own", A, TRUCK);
+    }
+  }
+
+  @Test
   void anInvalidValueIsRefusedAlsoIfItReplacesALargerOne() {
     start(A, TRUCK);
     String large = "x".repeat(60_000);

@@ -70,7 +70,8 @@ final class LeafStore implements Timed {
     loads++;
     lazyNanos = null;
     List.of(ready, delayed, byKey, changes, marks).forEach(Map::clear);
-    Unconfirmed.allIn(parts.store()).forEach(this::index);
+    Unconfirmed.allIn(parts.store())
+        .forEach(write -> index(isOfThisProcess(write) ? write : write.afterRestart()));
     List<Value> fields = Notes.fields(parts.store().get(Notes.MARKS.key()));
     offsetMillis = Notes.number(fields, 0);
     for (List<Value> row : fields.stream().skip(1).map(Notes::elements).toList()) {

@@ -39,7 +39,7 @@ record Unconfirmed(
         note.stamp(),
         Notes.number(fields, 4),
         Notes.number(fields, 5),
-        null);
+        fields.size() > 6 ? Long.valueOf(Notes.number(fields, 6)) : null);
   }
 
   /** Returns the writes that a store has notes of. */
@@ -59,16 +59,19 @@ record Unconfirmed(
   }
 
   Item toNote() {
-    return Notes.item(
-        noteKey(),
-        stamp,
-        List.of(
-            Value.of(key.kind().name()),
-            Value.of(key.id()),
-            Value.of(series),
-            Value.of(number),
-            Value.of(floor),
-            Value.of(neededBytes)));
+    List<Value> fields =
+        new ArrayList<>(
+            List.of(
+                Value.of(key.kind().name()),
+                Value.of(key.id()),
+                Value.of(series),
+                Value.of(number),
+                Value.of(floor),
+                Value.of(neededBytes)));
+    if (madeNanos != null) {
+      fields.add(Value.of(madeNanos.longValue()));
+    }
+    return Notes.item(noteKey(), stamp, fields);
   }
 
   boolean isDated() {
@@ -85,6 +88,11 @@ record Unconfirmed(
         Math.max(
             HybridClock.stamp(Math.max(0, millis), 0), Math.min(floor + 1, HybridClock.MAX_STAMP));
     return new Unconfirmed(key, series, number, above, NONE, neededBytes, null);
+  }
+
+  /** The monotonic clock of another process means nothing. */
+  Unconfirmed afterRestart() {
+    return new Unconfirmed(key, series, number, stamp, floor, neededBytes, null);
   }
 
   Unconfirmed delayed(long bytes) {
