@@ -103,6 +103,25 @@ class RestrictedHistoryTest extends RestrictedFleet {
   }
 
   @Test
+  void aLaggingBaseWithASlowClockLetsNoWriteLoseToTheValueThatItReplaced() {
+    swarm.add(A, B, TRUCK);
+    swarm.stepClock(B, ofSeconds(-50));
+    swarm.cut(A, B);
+    swarm.cut(B, TRUCK);
+    start(A, B, TRUCK);
+    put(A, "own", "k", "replaced");
+    swarm.advance(ofSeconds(1));
+    swarm.cut(A, TRUCK);
+    swarm.heal(B, TRUCK);
+    restart(TRUCK);
+    put(TRUCK, "own", "k", "truck");
+    settle();
+    swarm.healAll();
+    swarm.advance(ofMinutes(2));
+    assertMap(Map.of("k", "truck"), "own", A, B, TRUCK);
+  }
+
+  @Test
   void writesFromANewOrRestoredDiskAreNoRepeats() {
     start(A, TRUCK);
     swarm.world().disks().save(TRUCK);

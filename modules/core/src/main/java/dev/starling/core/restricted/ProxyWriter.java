@@ -49,8 +49,9 @@ record ProxyWriter(FeedParts parts) {
         continue;
       }
       var old = parts.store().write(item.key());
-      if (item.value() == null && feed.standing == Standing.BEHIND) {
-        delayed.put(number, 0L); // The value that it removes may be yet to arrive.
+      if ((item.value() == null || followsFutureValue(item, present))
+          && feed.standing == Standing.BEHIND) {
+        delayed.put(number, 0L); // The value that it removes or replaces may be yet to arrive.
       }
       long growth =
           Scope.bytes(item.key(), item.value())
@@ -58,7 +59,8 @@ record ProxyWriter(FeedParts parts) {
       if (old != null
           && (item.value() == null ? item.stamp() < old.stamp() : item.stamp() <= old.stamp())) {
         continue;
-      } else if (growth > 0 && growth > roomBytes - Math.max(0, grownBytes)) {
+      }
+      if (growth > 0 && growth > roomBytes - Math.max(0, grownBytes)) {
         delayed.put(number, growth);
       } else {
         grownBytes += growth;
@@ -70,6 +72,12 @@ record ProxyWriter(FeedParts parts) {
     changes.put(feed.appliedKey, applied.with(batch, delayed.keySet(), present));
     parts.writes().stage(now, changes.values(), roomBytes > 0);
     return delayed;
+  }
+
+  /** Only a timestamp that was raised above another has a counter. Lowering it would undo that. */
+  private static boolean followsFutureValue(Item item, long present) {
+    long whole = HybridClock.stamp(HybridClock.millisOf(item.stamp()), 0);
+    return whole > present && item.stamp() > whole;
   }
 
   private static Item plausible(Item item, long latestStamp) {
