@@ -67,7 +67,12 @@ public interface OutboxStore {
    */
   default void expectDeparture() {}
 
-  /** Notes that messages may leave, and then reads their bodies. Damaged ones are missing. */
+  /**
+   * Notes that messages may leave, and then reads their bodies. Damaged ones are missing.
+   *
+   * <p>All earlier outcomes are durable by then. A receiver refuses what precedes a message that it
+   * has handled, so what another receiver of a pattern has confirmed must not be pending again.
+   */
   void take(List<LetterId> ids, Consumer<Map<LetterId, Value>> done);
 
   /** Stores the outcome of a message, or a more exact one. */

@@ -13,14 +13,6 @@ import org.jspecify.annotations.Nullable;
 final class PatternSender extends Destination {
   private static final int MAX_STALLED = 64;
 
-  /** Where the outcomes are that earlier receivers have caused. */
-  private enum Outcomes {
-    IN_MEMORY,
-    SYNCING,
-    ON_DISK
-  }
-
-  private final OutboxStore store;
   private final ReceiverChoice choice;
   private final BiFunction<Now, String, Sender> senders;
   private final Patience patience = new Patience();
@@ -29,7 +21,6 @@ final class PatternSender extends Destination {
   private final List<String> stalled = new ArrayList<>();
 
   private @Nullable Sender receiver;
-  private Outcomes outcomes = Outcomes.ON_DISK;
   private boolean choiceDue = true;
   private boolean matched;
   private long delivered;
@@ -44,7 +35,6 @@ final class PatternSender extends Destination {
       BiFunction<Now, String, Sender> senders,
       Runnable wake) {
     super(now, pattern, series, store, dates, wake);
-    this.store = store;
     this.choice = choice;
     this.senders = senders;
   }
@@ -59,7 +49,7 @@ final class PatternSender extends Destination {
     if (receiver != null && !choice.mayReceive(to, receiver.to)) {
       release(now);
     }
-    if (choiceDue && !backlog.isEmpty() && outcomes != Outcomes.SYNCING) {
+    if (choiceDue && !backlog.isEmpty()) {
       choiceDue = false;
       if (receiver == null || !hasPath() || isStalled()) {
         change(now);
@@ -82,28 +72,9 @@ final class PatternSender extends Destination {
       return;
     }
     release(now);
-    if (outcomes == Outcomes.ON_DISK) {
-      receiver = senders.apply(now, next);
-      receiver.borrow(now, backlog);
-      delivered = receiver.window.delivered();
-    } else {
-      syncOutcomes();
-    }
-  }
-
-  /**
-   * A receiver refuses what precedes a message that it has handled. So a message that its
-   * predecessor has confirmed must not be pending again after a power cut.
-   */
-  private void syncOutcomes() {
-    outcomes = Outcomes.SYNCING;
-    store.sync(
-        refusal -> {
-          outcomes = refusal == null ? Outcomes.ON_DISK : Outcomes.IN_MEMORY;
-          if (refusal == null) {
-            handlePathsChanged();
-          }
-        });
+    receiver = senders.apply(now, next);
+    receiver.borrow(now, backlog);
+    delivered = receiver.window.delivered();
   }
 
   /** Takes the messages back from the present receiver. */
@@ -121,7 +92,6 @@ final class PatternSender extends Destination {
     patience.handleChange(isStalled());
     receiver.giveBack(now, backlog);
     receiver = null;
-    outcomes = Outcomes.IN_MEMORY;
   }
 
   @Override
