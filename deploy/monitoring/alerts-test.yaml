@@ -286,6 +286,24 @@ tests:
               summary: A message has waited in the outbox of a for three days.
               runbook: docs/operations/alerts.md#starlingoutboxwaiting
 
+  - name: a vehicle reports a problem to two bases
+    interval: 1m
+    input_series:
+      - series: starling_leaf_problems{job="fleet", instance="a"}
+        values: 0 1 1 0
+      - series: starling_leaf_problems{job="fleet", instance="b"}
+        values: 0 1 1 0
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: StarlingLeafProblem
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fleet}
+            exp_annotations:
+              summary: Leaves of fleet report problems.
+              runbook: docs/operations/alerts.md#starlingleafproblem
+      - eval_time: 3m
+        alertname: StarlingLeafProblem
+
   - name: a node is lost, and another one takes its place
     interval: 1m
     input_series:

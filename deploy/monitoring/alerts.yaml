@@ -243,6 +243,16 @@ groups:
           summary: Nodes of {{ $labels.job }} report a lasting problem of the kind {{ $labels.kind }}.
           runbook: docs/operations/alerts.md#starlingproblem
 
+      # Prometheus usually cannot reach vehicles. A handler that has failed once shows for two minutes.
+      - alert: StarlingLeafProblem
+        expr: max by (namespace, job) (starling_leaf_problems) > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Leaves of {{ $labels.job }} report problems.
+          runbook: docs/operations/alerts.md#starlingleafproblem
+
       - alert: StarlingVersionsDiffer
         # Earlier releases have only starling_info.
         expr: |
