@@ -15,7 +15,10 @@ import dev.starling.testkit.support.FakeSwarm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -250,5 +253,38 @@ class CertsCommandTest {
     assertEquals(
         "starling node: --tls-cert, --tls-key and --tls-ca belong together",
         run.err().lines().findFirst().orElse(""));
+  }
+
+  @Test
+  void aRenewalExtendsTheListOfAnEarlierReleaseOnce() throws Exception {
+    certs(directory, A);
+    Path authority = directory.resolve("ca.pem");
+    X509Certificate lost = PemFiles.certificates(directory.resolve(A + ".pem")).get(0);
+    String byName = "Revoked if valid from before 2020-01-01T00:00:00Z: c@h\n";
+    Files.writeString(authority, listFor90Days(lost) + byName, StandardOpenOption.APPEND);
+
+    assertTrue(Run.of("certs", B, "--dir=" + directory).err().contains("list was extended"));
+    assertListOutlastsTheAuthority();
+    assertTrue(PemFiles.revocationLists(authority).get(0).isRevoked(lost));
+    String extended = Files.readString(authority);
+    assertTrue(extended.endsWith(byName));
+    certs(directory, B);
+    assertEquals(extended, Files.readString(authority));
+  }
+
+  private String listFor90Days(X509Certificate revoked) throws Exception {
+    var own = PemFiles.keyPair(directory.resolve("ca.pem"), directory.resolve("ca-key.pem"));
+    char[] password = "unused".toCharArray();
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    store.setKeyEntry("ca", own.key(), password, own.chain().toArray(X509Certificate[]::new));
+    try (var out = Files.newOutputStream(directory.resolve("store"))) {
+      store.store(out, password);
+    }
+    String options = "-gencrl -rfc -alias ca -keystore store -storepass unused -file list -id ";
+    var keytool = new ProcessBuilder((options + revoked.getSerialNumber()).split(" "));
+    keytool.command().add(0, Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+    assertEquals(0, keytool.directory(directory.toFile()).start().waitFor());
+    return Files.readString(directory.resolve("list"));
   }
 }
