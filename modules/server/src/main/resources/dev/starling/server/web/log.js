@@ -113,7 +113,8 @@ export function describe(event) {
     case "message_received":
       return [
         "From ", name(event.from), event.priority ? ` (${event.priority})` : "",
-        event.redelivered ? " again" : "", ": ", { value: JSON.stringify(event.body) },
+        event.storedId ? `, stored as ${event.storedId}` : "",
+        event.redelivered ? ", possibly again" : "", ": ", { value: JSON.stringify(event.body) },
       ];
     case "discovery_failed":
       return [`${event.strategy}: `, event.peer ? peer : "", event.peer ? " – " : "", event.detail];

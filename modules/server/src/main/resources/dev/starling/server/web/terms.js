@@ -61,7 +61,7 @@ export const TERMS = {
   high: ["High", "Sent over any link. Waits up to 5 s if there is none."],
   normal: ["Normal", "Sent unless the link is poor or worse."],
   low: ["Low", "Sent while the link is good or excellent."],
-  redelivered: ["Redelivered", "The message may be a duplicate, because the receiver was restarted before it acknowledged."],
+  redelivered: ["Redelivered", "The message may be a duplicate, for example after a restart. A stored message for a pattern of names always has this mark."],
   overlay: ["Overlay", "The shared state: entities, waypoints and annotations. Every node can change it at any time, and all nodes converge to the same state."],
   entity: ["Entity", "A moving object with a position, and optionally a heading, a status and a label."],
   waypoint: ["Waypoint", "A marked position on the map, shared by all nodes."],
