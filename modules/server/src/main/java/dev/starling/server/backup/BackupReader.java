@@ -44,8 +44,8 @@ public final class BackupReader {
   /** An old fleet has a writer for each start. One takes about 200 bytes while it is read. */
   private static final long MAX_WRITERS = Math.max(100_000, Runtime.getRuntime().maxMemory() / 512);
 
-  /** Ends an endless history, of which nothing is kept. */
-  private static final int MAX_SKIPPED_WRITERS = 1 << 28;
+  /** Ends an endless history. Its lines do not count as records. */
+  private static final int MAX_HISTORY_LINES = 1 << 28;
 
   // Nodes refuse higher numbers from their peers, so a restore must not bring them into a swarm.
   private static final long MAX_CHANGES = 1L << 53;
@@ -176,8 +176,8 @@ public final class BackupReader {
 
   long read(Content content, boolean needsHistory) throws IOException {
     try {
-      int skipped = 0;
-      for (int records = 0; records < MAX_RECORDS + skipped; records++) {
+      int ofHistory = 0;
+      for (int records = 0; records < MAX_RECORDS + ofHistory; records++) {
         Line line = next();
         if (line == null) {
           throw incomplete();
@@ -190,7 +190,7 @@ public final class BackupReader {
           if (skipsHistory && needsHistory) {
             throw new BackupException(String.valueOf(whyHistoryIsSkipped()));
           }
-          skipped += skipsHistory && skipped < MAX_SKIPPED_WRITERS ? 1 : 0;
+          ofHistory = Math.min(ofHistory + 1, MAX_HISTORY_LINES);
         } else {
           readEntry(line, content);
         }
