@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.Value;
 import dev.starling.server.SwarmServer;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.OutboxListing;
 import dev.starling.testkit.support.Await;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -155,6 +157,50 @@ class FleetCallsTest {
     }
     try (ServedNode base = start()) {
       assertEquals(written, base.get("entries").at("/entries/0/writtenAt").asLong());
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aDiskThatHangsCostsOnlyTheBody() throws Exception {
+    try (ServedNode base = start()) {
+      String id = store(base, "truck1@fleet", "unload", "k");
+      OutboxListing outbox = (OutboxListing) base.swarm.outbox();
+      for (int waiting : List.of(32, 0)) {
+        CompletableFuture<Void> repaired = hang(outbox, id);
+        try {
+          Stream.generate(() -> outbox.bodies(List.of(id)))
+              .limit(waiting)
+              .forEach(read -> assertFalse(read.isDone()));
+          assertEquals(waiting > 0, outbox.bodies(List.of(id)).isCompletedExceptionally());
+          HttpResponse<String> answer = base.start("GET outbox/" + id, "").join();
+          assertTrue(answer.body().contains("pending") && !answer.body().contains("unload"));
+          assertTrue(answer.headers().firstValue("Starling-Warning").isPresent());
+        } finally {
+          repaired.complete(null);
+        }
+        Await.until("the body is shown", () -> base.get("outbox/" + id).has("body"));
+      }
+    }
+  }
+
+  /** Keeps the disk's thread in the callback of a read, until the result is completed. */
+  private static CompletableFuture<Void> hang(OutboxListing outbox, String id) {
+    Thread test = Thread.currentThread();
+    CompletableFuture<Void> repaired = new CompletableFuture<>();
+    while (true) {
+      CompletableFuture<Boolean> caught = new CompletableFuture<>();
+      Runnable callback =
+          () -> {
+            caught.complete(!Thread.currentThread().equals(test));
+            if (caught.join()) {
+              repaired.join();
+            }
+          };
+      var unused = outbox.bodies(List.of(id)).thenRun(callback);
+      if (caught.join()) {
+        return repaired;
+      }
     }
   }
 }

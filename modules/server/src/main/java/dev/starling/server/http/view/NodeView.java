@@ -64,8 +64,6 @@ public record NodeView(
 
   /** A receiver of pending messages that is no member. A pattern of names is none. */
   record Absent(String node, long pending) {
-    private static final int MAX_LISTED = 4_096;
-
     static List<Absent> all(Swarm swarm) {
       Map<String, Long> pending = new HashMap<>(pendingByReceiver(swarm));
       pending.remove(swarm.self().name());
@@ -73,7 +71,6 @@ public record NodeView(
       return pending.entrySet().stream()
           .filter(each -> !each.getKey().contains("*"))
           .sorted(Map.Entry.comparingByKey())
-          .limit(MAX_LISTED)
           .map(each -> new Absent(each.getKey(), each.getValue()))
           .toList();
     }
