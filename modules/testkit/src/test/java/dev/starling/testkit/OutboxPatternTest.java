@@ -137,13 +137,15 @@ class OutboxPatternTest {
 
   @Test
   void aPowerCutAfterAChangeOfTheBaseLeavesTrueOutcomes() {
-    List<String> ids = List.of(send(1), send(2), send(3));
+    List<String> ids = List.of(send(1), send(2), send(3), send(4));
     ClientInbox first = inbox(A);
-    fleet.await(() -> first.peek(9).size() == 3);
+    fleet.await(() -> first.peek(9).size() == 4);
     listen(B);
     fleet.pass(15);
-    first.delete(first.read(1).get(0).id());
-    swarm.advance(Duration.ofMillis(100));
+    for (int i = 0; i < 2; i++) { // Only the second delivery waits for a sync.
+      first.delete(first.read(1).get(0).id());
+      swarm.advance(Duration.ofMillis(100));
+    }
     swarm.kill(A);
     fleet.await(() -> handled.size() == 2);
     swarm.cutPower(VAN);
