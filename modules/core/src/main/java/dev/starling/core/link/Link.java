@@ -209,7 +209,8 @@ final class Link {
     if (!shared.pacing()) {
       return writer.unsentBytes() < UNPACED_BYTES + (leaving ? LAST_BYTES : 0);
     }
-    long room = path.window.bytes() - underWayBytes();
+    long underWayBytes = underWayBytes();
+    long room = path.window.bytes() - underWayBytes;
     if (leaving) {
       return room + LAST_BYTES > 0;
     }
@@ -218,7 +219,7 @@ final class Link {
         flight.oldest() == null
             || lastTurnBytes < flight.confirmed().bytes()
             || 2 * room >= partBytes();
-    return fits && !path.holdsBack();
+    return (fits && !path.holdsBack()) || path.jitterRoom.permits(underWayBytes);
   }
 
   /** Returns how much may be written before the next mark. Compression leaves some of that over. */

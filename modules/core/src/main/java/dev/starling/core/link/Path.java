@@ -37,11 +37,15 @@ final class Path {
   /** Room for a delay that is still growing. */
   private static final double LIGHT_GAIN = 2;
 
+  /** What messages of high priority may add without a receipt which shows that the rate holds. */
+  private static final int UNPROVEN_BYTES = 2 * Capacity.TCP_START_BYTES;
+
   final PathDelay delay = new PathDelay();
   final Capacity capacity;
   final Window window;
   final Pacer pacer;
   final Usage usage;
+  final JitterRoom jitterRoom;
 
   private final String node;
   private final Flight flight;
@@ -66,6 +70,7 @@ final class Path {
     this.prober = new Prober(now.nanos(), window, capacity, delay, jitter, flight);
     this.pair = new PacketPair(now.nanos());
     this.usage = new Usage(now.nanos());
+    this.jitterRoom = new JitterRoom(flight, delay, capacity, usage);
     this.confirmedNanos = now.nanos();
   }
 
@@ -126,11 +131,16 @@ final class Path {
   /**
    * Same as {@link #urgentBytes}, for messages of high priority. Once the link has been full, its
    * capacity is no guess, and a stream just above it would only delay critical messages.
+   *
+   * <p>Receipts also stop when the rate falls. Seconds of a fast stream would then block the link
+   * for minutes, so the allowance grows only with what receipts confirm.
    */
   int highBytes(Now now, long passingNanos) {
-    return pair.isDone() && usage.capacityBytesPerSecond() > 0
-        ? lightBytes(now)
-        : urgentBytes(now, passingNanos);
+    int bytes =
+        pair.isDone() && usage.capacityBytesPerSecond() > 0
+            ? lightBytes(now)
+            : urgentBytes(now, passingNanos);
+    return (int) Math.min(bytes, LIGHT_GAIN * flight.confirmed().underWayBytes() + UNPROVEN_BYTES);
   }
 
   /** Returns whether no receipt has come for most of a round trip. */
@@ -310,6 +320,7 @@ final class Path {
     capacity.setLocal(delay.baseNanos() + prober.foreignNanos() <= PacketPair.LOCAL_NANOS);
     jitter.handleConfirmed(now.nanos(), before, mark, delay.waitNanos(), bytesPerSecond());
     steer(now, mark, roundTripNanos);
+    jitterRoom.handleConfirmed(now.nanos(), before, mark, roundTripNanos);
     long arrivalNanos = now.nanos() + aheadMillis * 1_000_000;
     double bytesPerSecond = pair.handleConfirmed(number, arrivalNanos, roundTripNanos);
     if (bytesPerSecond > 0) {
@@ -362,6 +373,7 @@ final class Path {
     if (!usage.isOver(now.nanos(), delay.baseNanos() + usualQueueNanos())) {
       return false;
     }
+    jitterRoom.advance(now.nanos());
     if (!usage.next(now.nanos(), overdueNanos(now) < 3 * usualQueueNanos())) {
       window.handleUnused(now.nanos(), usage.bytesPerSecond(), !usage.carriesData());
       pacer.handleWindowChanged();
