@@ -79,6 +79,7 @@ class SwarmCoreTest {
                     "comms",
                     "batches",
                     "topics",
+                    "dated",
                     "topology",
                     "locks",
                     "forced_release",

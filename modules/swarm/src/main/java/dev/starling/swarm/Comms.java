@@ -41,7 +41,10 @@ public interface Comms {
   /**
    * Sends a message that is of no use after some time, such as a position. If it cannot leave
    * within its lifetime, it is dropped as {@link dev.starling.core.api.SendOutcome.Reason#EXPIRED},
-   * and leaves the link to newer messages. Relays drop it as well.
+   * and leaves the link to newer messages. Relays drop it as well. So does the receiver, although
+   * the outcome was {@code SENT}, if an outage has delayed it by about 2 s more than its lifetime.
+   * It may pass earlier publications behind which it would expire, but no direct message to the
+   * same node.
    *
    * @throws IllegalArgumentException if the lifetime is not positive, or the priority is {@link
    *     Priority#CRITICAL}, whose messages have {@link SwarmBuilder#criticalDeadline} instead

@@ -59,9 +59,10 @@ public interface Topic<T> {
 
   /**
    * Returns a view of this topic whose publications are of no use after some time. A copy that
-   * cannot leave for a node within its lifetime is dropped, and counts there as missed. Publishing
-   * through this view never waits for a link, and refuses {@link Priority#CRITICAL} with an {@link
-   * IllegalArgumentException}.
+   * cannot leave for a node within its lifetime is dropped, and counts there as missed. So does one
+   * that an outage has delayed by about 2 s more than its lifetime. A copy may pass direct messages
+   * and other topics behind which it would expire. Publishing through this view never waits for a
+   * link, and refuses {@link Priority#CRITICAL} with an {@link IllegalArgumentException}.
    *
    * @throws IllegalArgumentException if the lifetime is not positive
    */

@@ -475,6 +475,14 @@ public final class CommsManager implements Protocol {
     }
 
     @Override
+    public void handle(CommsMessage.Dated message) {
+      CommsMessage.Relayable content = relays.dating().receive(now, lastHop, message);
+      if (content != null) {
+        content.passTo(this);
+      }
+    }
+
+    @Override
     public void handle(CommsMessage.Critical message) {
       answer(inbound.handleCritical(now, from, via(), message, outbound.incarnation()));
     }
@@ -517,6 +525,13 @@ public final class CommsManager implements Protocol {
 
     @Override
     public void handle(CommsMessage.Relayed message) {
+      if (message.payload() instanceof CommsMessage.Dated dated) {
+        CommsMessage.Relayed undated = relays.dating().receive(now, from, message, dated);
+        if (undated != null) {
+          handle(undated);
+        }
+        return;
+      }
       CommsMessage.Relayable content = relays.handleRelayed(now, from, message);
       if (content != null) {
         incarnations.handleRelayed(now, from, message);
@@ -704,7 +719,9 @@ public final class CommsManager implements Protocol {
     return peers.outlivedMessages();
   }
 
-  /** Returns how many own and relayed messages were dropped because their time had passed. */
+  /**
+   * Returns how many own, relayed and received messages were dropped because their time had passed.
+   */
   public long expiredMessages() {
     return peers.expiredMessages() + relays.expired();
   }

@@ -10,6 +10,7 @@ import dev.starling.core.api.SendOutcome.Reason;
 import dev.starling.core.message.CommsMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
@@ -36,7 +37,10 @@ final class CommsPeer {
   final PlainSender plain = new PlainSender();
 
   /** Created on demand, since a node of a large swarm sends messages to few others. */
-  private final Map<Priority, Queue<QueuedMessage>> waiting = new EnumMap<>(Priority.class);
+  private final Map<Priority, Deque<QueuedMessage>> waiting = new EnumMap<>(Priority.class);
+
+  /** Null until messages with a lifetime have to wait, and after each sweep. */
+  private @Nullable Map<Priority, Overtaking<QueuedMessage>> overtaking;
 
   /** A critical message of the outbox that must not leave, or not again; usually null. */
   @Nullable QueuedMessage withdrawn;
@@ -72,7 +76,7 @@ final class CommsPeer {
   private long dialEndNanos;
 
   /** Whether a message with a lifetime may wait. None ends before {@link #sweepNanos}. */
-  private boolean sweeps;
+  boolean sweeps;
 
   private long sweepNanos;
   boolean forgotten;
@@ -197,6 +201,7 @@ final class CommsPeer {
 
   private void dropStale(long nowNanos) {
     sweeps = false;
+    overtaking = null;
     for (Priority priority : waiting.keySet()) {
       Queue<QueuedMessage> queue = queue(priority);
       List<QueuedMessage> stale = new ArrayList<>();
@@ -340,8 +345,16 @@ final class CommsPeer {
     }
   }
 
-  Queue<QueuedMessage> queue(Priority priority) {
-    return waiting.computeIfAbsent(priority, none -> new ArrayDeque<>(0));
+  Overtaking<QueuedMessage> overtaking(Priority priority) {
+    if (overtaking == null) {
+      overtaking = new EnumMap<>(Priority.class);
+    }
+    return overtaking.computeIfAbsent(priority, none -> new Overtaking<>());
+  }
+
+  Deque<QueuedMessage> queue(Priority priority) {
+    Deque<QueuedMessage> queue = waiting.get(priority);
+    return queue != null ? queue : waiting.computeIfAbsent(priority, none -> new ArrayDeque<>(0));
   }
 
   long untilNextNanos(long nowNanos) {

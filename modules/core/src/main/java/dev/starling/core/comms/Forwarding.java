@@ -2,18 +2,19 @@ package dev.starling.core.comms;
 
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.link.Links;
+import dev.starling.core.link.Passing;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.CommsMessage.Relayed;
 import dev.starling.core.message.Lane;
 import dev.starling.core.message.StoredMessage;
 import dev.starling.core.port.Now;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,51 @@ final class Forwarding {
   /** Counts for each message beside its bodies. */
   private static final long MESSAGE_BYTES = 128;
 
-  private record Entry(Relayed message, long bytes, long arrivedNanos) {
+  /**
+   * Small messages with a lifetime are taken up to this, so that large ones do not keep them out.
+   */
+  private static final long MAX_WITH_SMALL_BYTES = MAX_BYTES * 3 / 2;
+
+  private static final class Entry implements Overtaking.Waiting {
+    final Relayed message;
+    private final long bytes;
+    private final long arrivedNanos;
+
+    Entry(Relayed message, long bytes, long arrivedNanos) {
+      this.message = message;
+      this.bytes = bytes;
+      this.arrivedNanos = arrivedNanos;
+    }
+
+    @Override
+    public @Nullable Flow flow(String hop) {
+      return Flow.of(hop, message);
+    }
+
+    @Override
+    public boolean isMark() {
+      CommsMessage.Ordinary content = Flow.content(message.payload());
+      return content != null
+          && Flow.values(message.payload() instanceof CommsMessage.Topical, content.body()) == 0;
+    }
+
+    @Override
+    public long bytes() {
+      return bytes;
+    }
+
+    @Override
+    public long queuedNanos() {
+      return arrivedNanos;
+    }
+
+    @Override
+    public long lifetimeNanos() {
+      return message.lifetimeMillis() == Relayed.FOREVER
+          ? QueuedMessage.NEVER
+          : Math.min(message.lifetimeMillis(), Long.MAX_VALUE / 1_000_000) * 1_000_000;
+    }
+
     /** Returns 0 or less if the message has expired. */
     long leftMillis(Now now) {
       return message.lifetimeMillis() == Relayed.FOREVER
@@ -38,8 +83,11 @@ final class Forwarding {
 
   /** The messages of one origin. */
   private static final class Backlog {
-    final Queue<Entry> entries = new ArrayDeque<>();
+    final Deque<Entry> entries = new ArrayDeque<>();
     long bytes;
+
+    /** Null until a message with a lifetime waits. */
+    @Nullable Overtaking<Entry> overtaking;
   }
 
   /** The messages of one lane. */
@@ -50,33 +98,39 @@ final class Forwarding {
     long bytes;
 
     Entry remove(Backlog backlog) {
-      Entry entry = backlog.entries.remove();
-      backlog.bytes -= entry.bytes();
-      bytes -= entry.bytes();
+      return subtract(backlog, backlog.entries.remove());
+    }
+
+    Entry subtract(Backlog backlog, Entry entry) {
+      backlog.bytes -= entry.bytes;
+      bytes -= entry.bytes;
       return entry;
     }
   }
 
   private final Links links;
+  private final Dating dating;
   private final Map<String, Map<Lane, Waiting>> hops = new HashMap<>();
   private long drops;
   private long expired;
 
-  Forwarding(Links links) {
+  Forwarding(Links links, Dating dating) {
+    this.dating = dating;
     this.links = links;
   }
 
   /** Queues a message for a connected node, or drops it if too much waits. */
   void add(Now now, String hop, Relayed message) {
+    Lane lane = message.lane();
     Waiting waiting =
         hops.computeIfAbsent(hop, none -> new EnumMap<>(Lane.class))
-            .computeIfAbsent(message.lane(), none -> new Waiting());
+            .computeIfAbsent(lane, none -> new Waiting());
     Backlog before = waiting.origins.get(message.origin());
     if (before != null) {
       dropExpired(now, waiting, before);
     }
     boolean isGreedy = before != null && before.bytes >= MAX_BYTES / waiting.origins.size();
-    if (waiting.bytes > (isGreedy ? MAX_BYTES : 2 * MAX_BYTES)) {
+    if (waiting.bytes > (isGreedy ? MAX_BYTES : 2 * MAX_BYTES) && !fitsAsSmall(waiting, message)) {
       drops++;
       return;
     }
@@ -85,7 +139,21 @@ final class Forwarding {
     backlog.entries.add(new Entry(message, bytes, now.elapsedNanos()));
     backlog.bytes += bytes;
     waiting.bytes += bytes;
-    links.wake(hop, message.lane());
+    links.wake(hop, lane);
+    if (mayPass(message)) {
+      backlog.overtaking = backlog.overtaking == null ? new Overtaking<>() : backlog.overtaking;
+      links.letPass(hop, lane);
+    }
+  }
+
+  private static boolean mayPass(Relayed message) {
+    return message.lifetimeMillis() != Relayed.FOREVER && message.lane() != Lane.CRITICAL;
+  }
+
+  private static boolean fitsAsSmall(Waiting waiting, Relayed message) {
+    return mayPass(message)
+        && waiting.bytes <= MAX_WITH_SMALL_BYTES
+        && bodyBytes(message.payload()) <= Passing.SMALL_BYTES;
   }
 
   private static long bodyBytes(CommsMessage.Relayable payload) {
@@ -119,12 +187,42 @@ final class Forwarding {
         if (!backlog.entries.isEmpty()) {
           waiting.origins.put(origin, backlog);
         }
-        long leftMillis = next.leftMillis(now);
-        return next.message()
-            .forwarded(leftMillis == Long.MAX_VALUE ? Relayed.FOREVER : leftMillis);
+        return forward(now, hop, next);
       }
     }
     return null;
+  }
+
+  /** Same as {@link #poll} for a message that has to pass the others. */
+  @Nullable Relayed pollPassing(Now now, String hop, @Nullable Flow unfinished, Passing turn) {
+    Waiting waiting = hops.getOrDefault(hop, Map.of()).get(turn.lane());
+    if (waiting == null) {
+      return null;
+    }
+    for (Backlog backlog : waiting.origins.values()) {
+      while (backlog.overtaking != null) {
+        Entry next = backlog.overtaking.poll(now, backlog.entries, hop, unfinished, turn);
+        if (next == null) {
+          break;
+        }
+        if (waiting.subtract(backlog, next).leftMillis(now) > 0) {
+          return forward(now, hop, next);
+        }
+        expired++;
+      }
+    }
+    return null;
+  }
+
+  private Relayed forward(Now now, String hop, Entry entry) {
+    long leftMillis = entry.leftMillis(now);
+    if (leftMillis == Long.MAX_VALUE) {
+      return entry.message.forwarded(Relayed.FOREVER);
+    }
+    Relayed next = entry.message.forwarded(leftMillis);
+    return mayPass(next)
+        ? next.with(dating.date(now, hop, next.payload(), entry.bytes, leftMillis), leftMillis)
+        : next;
   }
 
   void handleDisconnected(String hop) {

@@ -4,6 +4,7 @@ import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.link.Links;
+import dev.starling.core.link.Passing;
 import dev.starling.core.link.Source;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Lane;
@@ -87,6 +88,15 @@ final class Outbound implements Source {
     if (hop != null) {
       links.wake(hop, Lane.of(priority));
       links.pull(now, hop);
+      if (peer.sweeps) {
+        letPass(hop, priority);
+      }
+    }
+  }
+
+  private void letPass(String hop, Priority priority) {
+    if (priority != Priority.CRITICAL) {
+      links.letPass(hop, Lane.of(priority));
     }
   }
 
@@ -127,6 +137,9 @@ final class Outbound implements Source {
       for (Priority priority : PRIORITIES) {
         if (priority == Priority.CRITICAL ? peer.hasCritical() : !peer.queue(priority).isEmpty()) {
           links.wake(hop, Lane.of(priority));
+          if (peer.sweeps) {
+            letPass(hop, priority);
+          }
         }
       }
       links.pull(now, hop);
@@ -231,27 +244,64 @@ final class Outbound implements Source {
   }
 
   private @Nullable Message pollOrdinary(Now now, CommsPeer peer, Priority priority) {
-    for (QueuedMessage next = peer.queue(priority).poll();
-        next != null;
-        next = peer.queue(priority).poll()) {
-      long leftNanos = next.untilStaleNanos(now.elapsedNanos());
-      if (leftNanos <= 0) {
-        peer.dropOutlived(next, priority);
-      } else if (next.topical && peer.kind == PeerKind.BEAM) {
-        peer.drop(next, SendOutcome.Reason.NOT_TAKEN);
-      } else {
-        CommsMessage.Ordinary payload = new CommsMessage.Ordinary(priority, next.body);
-        peer.left(next);
-        peer.sent += next.count;
-        next.wasSent = true;
-        next.complete(SendOutcome.SENT);
-        return relays.address(
-            peer,
-            incarnation,
-            next.topical ? new CommsMessage.Topical(payload) : payload,
-            leftNanos);
+    Deque<QueuedMessage> queue = peer.queue(priority);
+    for (QueuedMessage next = queue.poll(); next != null; next = queue.poll()) {
+      Message message = release(now, peer, next);
+      if (message != null) {
+        return message;
       }
     }
     return null;
+  }
+
+  @Override
+  public @Nullable Message pollPassing(Now now, String node, Passing turn) {
+    Flow unfinished = Flow.of(node, turn.unfinished());
+    Priority priority =
+        turn.lane() == Lane.HIGH
+            ? Priority.HIGH
+            : turn.lane() == Lane.NORMAL ? Priority.NORMAL : Priority.LOW;
+    Hop hop = hops.get(node);
+    for (CommsPeer peer : hop == null ? List.<CommsPeer>of() : List.copyOf(hop.turns)) {
+      while (peer.sweeps && node.equals(hopOf(peer))) {
+        QueuedMessage next =
+            peer.overtaking(priority).poll(now, peer.queue(priority), peer.node, unfinished, turn);
+        if (next == null) {
+          break;
+        }
+        peers.changed();
+        Message message = release(now, peer, next);
+        if (message != null) {
+          return message;
+        }
+      }
+    }
+    return relays.forwarding().pollPassing(now, node, unfinished, turn);
+  }
+
+  /** Returns a message that has left its queue as the next hop needs it; null if it is dropped. */
+  private @Nullable Message release(Now now, CommsPeer peer, QueuedMessage next) {
+    long leftNanos = next.untilStaleNanos(now.elapsedNanos());
+    if (leftNanos <= 0) {
+      peer.dropOutlived(next, next.priority);
+      return null;
+    }
+    if (next.topical && peer.kind == PeerKind.BEAM) {
+      peer.drop(next, SendOutcome.Reason.NOT_TAKEN);
+      return null;
+    }
+    CommsMessage.Relayable content = new CommsMessage.Ordinary(next.priority, next.body);
+    if (next.topical) {
+      content = new CommsMessage.Topical(content);
+    }
+    if (leftNanos != QueuedMessage.NEVER) {
+      String hop = peer.via == null ? peer.node : peer.via;
+      content = relays.dating().date(now, hop, content, next.bytes, leftNanos / 1_000_000);
+    }
+    peer.left(next);
+    peer.sent += next.count;
+    next.wasSent = true;
+    next.complete(SendOutcome.SENT);
+    return relays.address(peer, incarnation, content, leftNanos);
   }
 }

@@ -6,6 +6,7 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.link.Links;
+import dev.starling.core.link.Passing;
 import dev.starling.core.link.Source;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Lane;
@@ -198,6 +199,11 @@ public final class OutboxChannel implements Source {
     Message message = hop.othersFirst ? outbound.poll(now, node, lane, maxBytes) : null;
     message = message == null ? pollOutbox(now, node, hop, maxBytes) : message;
     return message == null ? outbound.poll(now, node, lane, maxBytes) : message;
+  }
+
+  @Override
+  public @Nullable Message pollPassing(Now now, String node, Passing turn) {
+    return outbound.pollPassing(now, node, turn);
   }
 
   private @Nullable Message pollOutbox(Now now, String node, Hop hop, int maxBytes) {

@@ -5,7 +5,7 @@ import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
 
 /** A message that waits to be sent, or for its acknowledgement. */
-final class QueuedMessage {
+final class QueuedMessage implements Overtaking.Waiting {
   static final long NEVER = Long.MAX_VALUE;
 
   final Value body;
@@ -78,5 +78,30 @@ final class QueuedMessage {
 
   void complete(SendOutcome outcome) {
     completion.complete(outcome);
+  }
+
+  @Override
+  public Flow flow(String target) {
+    return Flow.of(target, topical, body);
+  }
+
+  @Override
+  public boolean isMark() {
+    return Flow.values(topical, body) == 0;
+  }
+
+  @Override
+  public long bytes() {
+    return bytes;
+  }
+
+  @Override
+  public long queuedNanos() {
+    return queuedNanos;
+  }
+
+  @Override
+  public long lifetimeNanos() {
+    return lifetimeNanos;
   }
 }

@@ -84,6 +84,7 @@ final class Relays {
   private final CommsPeers peers;
   private final PeerView sessions;
   private final Links scheduler;
+  private final Dating dating;
   private final Forwarding forwarding;
   private final MembershipView members;
   private final Monitoring monitoring;
@@ -155,7 +156,8 @@ final class Relays {
     this.members = members;
     this.monitoring = monitoring;
     this.scheduler = links;
-    this.forwarding = new Forwarding(links);
+    this.dating = new Dating(links, sessions);
+    this.forwarding = new Forwarding(links, dating);
     this.self = self;
     this.peers = peers;
     this.sessions = sessions;
@@ -198,7 +200,11 @@ final class Relays {
   }
 
   long expired() {
-    return forwarding.expired();
+    return forwarding.expired() + dating.expired();
+  }
+
+  Dating dating() {
+    return dating;
   }
 
   Forwarding forwarding() {

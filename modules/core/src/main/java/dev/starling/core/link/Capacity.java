@@ -18,6 +18,9 @@ final class Capacity {
   /** A narrow link starts with what it carries in this time. */
   private static final double START_SECONDS = 0.35;
 
+  /** More links are unlikely to share a narrow channel. */
+  private static final int MAX_SHARING = 64;
+
   private final IntSupplier links;
   private boolean local;
   private double lineBytesPerSecond;
@@ -89,5 +92,11 @@ final class Capacity {
 
   long nanosFor(long bytes) {
     return (long) (1e9 * bytes / bytesPerSecond);
+  }
+
+  /** Returns how long a message may wait if the other links share a radio, and begin one, too. */
+  long sharingNanos(long bytes) {
+    long others = local || isWide() ? 0 : Math.min(links.getAsInt() - 1, MAX_SHARING);
+    return nanosFor(others * Math.min(bytes, UNKNOWN_START_BYTES));
   }
 }

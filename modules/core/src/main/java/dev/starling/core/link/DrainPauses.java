@@ -40,15 +40,17 @@ final class DrainPauses {
     this.commonClockAheadMillis = commonClockAheadMillis;
   }
 
-  /** Returns the time of a clock that starts with the wall clock, and then never jumps. */
+  /**
+   * Returns the time of a clock that starts with the wall clock, never jumps, and counts standby.
+   */
   long millis(Now now) {
     if (!started) {
       started = true;
-      startNanos = now.nanos();
+      startNanos = now.elapsedNanos();
       startMillis = Math.max(now.epochMillis(), 0);
-      endNanos = startNanos;
+      endNanos = now.nanos();
     }
-    return startMillis + (now.nanos() - startNanos) / 1_000_000;
+    return startMillis + (now.elapsedNanos() - startNanos) / 1_000_000;
   }
 
   /** Returns the number of the current period, from 1. Each begins with a pause. */

@@ -10,7 +10,7 @@ package dev.starling.core.link;
  */
 final class JitterRoom {
   /** A link that has had so short a round trip may be Wi-Fi. */
-  private static final long NEAR_NANOS = 20_000_000;
+  static final long NEAR_NANOS = 20_000_000;
 
   /** The window copes with less jitter by itself. */
   private static final long LEAST_JITTER_NANOS = 40_000_000;

@@ -7,6 +7,7 @@ import dev.starling.core.port.Now;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What waits for one link. A lane first finishes the message that it has begun, then writes those
- * that were handed to it, and then asks its source.
+ * that were handed to it, and then asks its source. Only {@link Passing} changes that order.
  */
 final class Lanes {
   /** So much of a control message is written at once, even if the window is full. */
@@ -24,6 +25,10 @@ final class Lanes {
   /** If more messages wait in a lane, they go to the connection, which has a limit in bytes. */
   static final int MAX_QUEUED = 4_096;
 
+  /** A message that passes an unfinished one borrows one of these. TLS compresses none of them. */
+  private static final List<Lane> SPARE =
+      List.of(Lane.LOW, Lane.NORMAL, Lane.HIGH, Lane.CRITICAL, Lane.VOTES);
+
   final LanePicker picker = new LanePicker();
 
   private final LinkPeer peer;
@@ -31,6 +36,12 @@ final class Lanes {
   private final Function<Lane, @Nullable Source> sources;
   private final Map<Lane, Queue<Message>> queued = new EnumMap<>(Lane.class);
   private final Set<Lane> unfinished = EnumSet.noneOf(Lane.class);
+
+  /** The messages of the unfinished lanes. */
+  private final Map<Lane, Message> begun = new EnumMap<>(Lane.class);
+
+  /** Null while no message with a lifetime waits. */
+  private @Nullable Map<Lane, Passing> passing;
 
   /** Whether a foreign message may wait. It takes turns with the lane {@link Lane#HIGH}. */
   private boolean foreign;
@@ -64,6 +75,15 @@ final class Lanes {
     picker.add(Lane.HIGH);
   }
 
+  void letPass(Lane lane, Path path) {
+    if (picker.contains(lane)) {
+      if (passing == null) {
+        passing = new EnumMap<>(Lane.class);
+      }
+      passing.computeIfAbsent(lane, none -> new Passing(lane, path));
+    }
+  }
+
   /** Returns whether a lane has anything without asking its source. */
   boolean holds(Lane lane) {
     Queue<Message> queue = queued.get(lane);
@@ -77,6 +97,54 @@ final class Lanes {
    * @param partBytes how much to write now
    */
   boolean takeTurn(Now now, Lane lane, int pieceBytes, int partBytes) {
+    if (passing == null) {
+      return writeInOrder(now, lane, pieceBytes, partBytes);
+    }
+    Passing turn = passing.get(lane);
+    long before = writer.writtenBytes();
+    boolean passed = turn != null && writePassing(now, turn, partBytes);
+    boolean wrote = passed || writeInOrder(now, lane, pieceBytes, partBytes);
+    if (turn != null) {
+      turn.wrote(writer.writtenBytes() - before, passed);
+      if (!picker.contains(lane)) {
+        passing.remove(lane);
+        passing = passing.isEmpty() ? null : passing;
+      }
+    }
+    return wrote;
+  }
+
+  private boolean writePassing(Now now, Passing turn, int partBytes) {
+    Lane lane = turn.lane();
+    Lane free = unfinished.contains(lane) ? spareFor(lane) : lane;
+    Source source = sources.apply(lane);
+    if (free == null
+        || source == null
+        || !turn.begin(now, begun.get(lane), writer.restBytes(lane))) {
+      return false;
+    }
+    Message message = source.pollPassing(now, peer.node(), turn);
+    if (message == null) {
+      return false;
+    }
+    if (free == lane) {
+      write(lane, message, partBytes);
+    } else if (peer.readable(message) != null) {
+      writer.writeIn(free, message);
+    }
+    return true;
+  }
+
+  private @Nullable Lane spareFor(Lane lane) {
+    for (Lane spare : SPARE) {
+      if (!unfinished.contains(spare) && writer.restBytes(lane) > 0) {
+        return spare;
+      }
+    }
+    return null;
+  }
+
+  private boolean writeInOrder(Now now, Lane lane, int pieceBytes, int partBytes) {
     if (lane == Lane.HIGH && foreign) {
       foreignFirst = !foreignFirst;
       if (!foreignFirst && writeOwn(now, lane, pieceBytes, partBytes)) {
@@ -107,6 +175,7 @@ final class Lanes {
     if (unfinished.contains(lane)) {
       if (writer.resume(lane, partBytes)) {
         unfinished.remove(lane);
+        begun.remove(lane);
       }
       return true;
     }
@@ -124,9 +193,10 @@ final class Lanes {
     int atOnceBytes =
         lane == Lane.SIGNAL ? Integer.MAX_VALUE : lane.isControl() ? CONTROL_BYTES : 0;
     int maxBytes = Math.max(partBytes, atOnceBytes);
-    long before = writer.writtenBytes();
+    long before = lane == Lane.SIGNAL ? writer.writtenBytes() : 0;
     if (readable != null && !writer.write(readable, maxBytes)) {
       unfinished.add(lane);
+      begun.put(lane, message);
       picker.add(lane);
     }
     signalBytes += lane == Lane.SIGNAL ? writer.writtenBytes() - before : 0;

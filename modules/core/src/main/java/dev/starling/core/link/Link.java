@@ -342,6 +342,27 @@ final class Link {
     writer.setSlow(path.isSlow());
   }
 
+  /** See {@link Links#handleDated}. */
+  long handleDated(Now now, long atMillis) {
+    long nowMillis = shared.pauses().millis(now);
+    path.outages.handleArrival(nowMillis, atMillis);
+    if (path.outages.needsCheck(
+        nowMillis - (now.nanos() - flight.last().sentNanos()) / 1_000_000)) {
+      mark(now);
+    }
+    return path.outages.lateMillis(atMillis);
+  }
+
+  /** Without pacing, TCP overfills the path, and a repeated packet waits behind all of that. */
+  long sendingNanos(long bytes) {
+    return path.capacity.sharingNanos(bytes)
+        + path.capacity.nanosFor(bytes + (shared.pacing() ? 0 : underWayBytes()));
+  }
+
+  void letPass(Lane lane) {
+    lanes.letPass(lane, path);
+  }
+
   boolean isWriting(Lane lane) {
     return lanes.holds(lane);
   }

@@ -192,6 +192,37 @@ public final class LinkScheduler implements Protocol, Links {
   }
 
   @Override
+  public void letPass(String node, Lane lane) {
+    Link link = links.get(node);
+    if (link != null) {
+      link.letPass(lane);
+    }
+  }
+
+  @Override
+  public long clockMillis(Now now) {
+    return pauses.millis(now);
+  }
+
+  @Override
+  public long handleDated(Now now, String node, long atMillis) {
+    Link link = links.get(node);
+    return link == null ? 0 : link.handleDated(now, atMillis);
+  }
+
+  @Override
+  public long sharingMillis(String node, long bytes) {
+    Link link = links.get(node);
+    return link == null ? 0 : link.path.capacity.sharingNanos(bytes) / 1_000_000;
+  }
+
+  @Override
+  public long sendingMillis(String node, long bytes) {
+    Link link = links.get(node);
+    return link == null ? 0 : link.sendingNanos(bytes) / 1_000_000;
+  }
+
+  @Override
   public void sendLater(String node, Message message) {
     Link link = links.get(node);
     if (link != null) {
@@ -274,8 +305,11 @@ public final class LinkScheduler implements Protocol, Links {
   /** Takes a typical round trip of recent pings, which shows when an idle link has changed. */
   public void handlePings(Now now, String node, long pingNanos) {
     Link link = links.get(node);
-    if (link != null && !pauses.isLoaded(now)) {
-      link.path.handleIdleRoundTrip(now, pingNanos);
+    if (link != null) {
+      link.path.outages.handlePings(pingNanos, link.path.delay.leastBaseNanos());
+      if (!pauses.isLoaded(now)) {
+        link.path.handleIdleRoundTrip(now, pingNanos);
+      }
     }
   }
 

@@ -18,6 +18,32 @@ public interface Links {
   /** Asks the sources that are awake within this call, as long as the link has room. */
   void pull(Now now, String node);
 
+  /** A message with a lifetime waits, so the lane asks for {@link Passing} until it is empty. */
+  default void letPass(String node, Lane lane) {}
+
+  /** Returns the time on the clock of marks. */
+  default long clockMillis(Now now) {
+    return 0;
+  }
+
+  /**
+   * A message has arrived that left at this {@linkplain #clockMillis time of the neighbor}. Returns
+   * by how many milliseconds an outage has made it late.
+   */
+  default long handleDated(Now now, String node, long atMillis) {
+    return 0;
+  }
+
+  /** Returns how long a message may wait for the other links of this node on a narrow channel. */
+  default long sharingMillis(String node, long bytes) {
+    return 0;
+  }
+
+  /** Same as {@link #sharingMillis}, plus the time for the bytes of a message that leaves now. */
+  default long sendingMillis(String node, long bytes) {
+    return 0;
+  }
+
   /** Sends a small message with the next one that leaves anyway, such as a ping. */
   void sendLater(String node, Message message);
 

@@ -6,7 +6,7 @@ package dev.starling.core.link;
  */
 final class Pacer {
   /** Fits into one packet, also with TLS and in most tunnels. */
-  private static final int PACKET_BYTES = 1_360;
+  static final int PACKET_BYTES = 1_360;
 
   /** A piece is written at once, so it must not fill the queue by itself. */
   private static final double PIECE_SHARE_OF_TARGET = 0.6;

@@ -37,14 +37,12 @@ final class Path {
   /** Room for a delay that is still growing. */
   private static final double LIGHT_GAIN = 2;
 
-  /** What messages of high priority may add without a receipt which shows that the rate holds. */
-  private static final int UNPROVEN_BYTES = 2 * Capacity.TCP_START_BYTES;
-
   final PathDelay delay = new PathDelay();
   final Capacity capacity;
   final Window window;
   final Pacer pacer;
   final Usage usage;
+  final Outages outages;
   final JitterRoom jitterRoom;
 
   private final String node;
@@ -64,6 +62,7 @@ final class Path {
     this.flight = flight;
     this.shared = shared;
     this.capacity = new Capacity(shared::links);
+    this.outages = new Outages(capacity);
     this.window = new Window(now.nanos(), capacity);
     this.pacer = new Pacer(window);
     this.jitter = new Jitter(now.nanos());
@@ -140,7 +139,10 @@ final class Path {
         pair.isDone() && usage.capacityBytesPerSecond() > 0
             ? lightBytes(now)
             : urgentBytes(now, passingNanos);
-    return (int) Math.min(bytes, LIGHT_GAIN * flight.confirmed().underWayBytes() + UNPROVEN_BYTES);
+    // On a long path, a stream that was held back needs longer to catch up.
+    int unproven =
+        Capacity.TCP_START_BYTES * (delay.leastBaseNanos() < JitterRoom.NEAR_NANOS ? 1 : 2);
+    return (int) Math.min(bytes, LIGHT_GAIN * flight.confirmed().underWayBytes() + unproven);
   }
 
   /** Returns whether no receipt has come for most of a round trip. */
@@ -276,7 +278,9 @@ final class Path {
   /** The peer has sent a mark. */
   void handleMark(Now now, Mark mark) {
     DrainPauses pauses = shared.pauses();
-    delay.sampleReturn(pauses.period(now), pauses.millis(now) - mark.atMillis());
+    long nowMillis = pauses.millis(now);
+    outages.handleArrival(nowMillis, mark.atMillis());
+    delay.sampleReturn(pauses.period(now), nowMillis - mark.atMillis());
     pauses.handleQueue(now, node, mark.load());
     pauses.backlogs.handle(now, node, mark.backlog());
     if (mark.backlog() == Load.HERE) {
@@ -315,6 +319,8 @@ final class Path {
     confirmedNanos = now.nanos();
     long roundTripNanos = now.nanos() - mark.sentNanos();
     long period = shared.pauses().period(now);
+    long nowMillis = shared.pauses().millis(now);
+    outages.handleReceipt(nowMillis, nowMillis + aheadMillis, roundTripNanos / 1_000_000);
     long thereMillis = aheadMillis + roundTripNanos / 1_000_000;
     delay.sample(period, roundTripNanos, thereMillis, -aheadMillis, shared.busyNanos(node));
     capacity.setLocal(delay.baseNanos() + prober.foreignNanos() <= PacketPair.LOCAL_NANOS);

@@ -15,4 +15,9 @@ public interface Source {
    * @param maxBytes the size that suits the link. A larger message travels in pieces
    */
   @Nullable Message poll(Now now, String node, Lane lane, int maxBytes);
+
+  /** Returns a message that would expire if it waited for its turn; null if there is none. */
+  default @Nullable Message pollPassing(Now now, String node, Passing turn) {
+    return null;
+  }
 }

@@ -26,6 +26,8 @@ public sealed interface CommsMessage extends Message {
   interface Handler {
     void handle(Ordinary message);
 
+    void handle(Dated message);
+
     void handle(Critical message);
 
     void handle(CriticalProbe probe);
@@ -57,6 +59,49 @@ public sealed interface CommsMessage extends Message {
   record Ordinary(Priority priority, Value body) implements Relayable {
     @Override
     public void check(MessageCheck check) {
+      check.body(body);
+    }
+
+    @Override
+    public Lane lane() {
+      return Lane.of(priority);
+    }
+
+    @Override
+    public Right right() {
+      return Right.SEND;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /**
+   * The form in which an {@link Ordinary} message with a lifetime crosses one link.
+   *
+   * @param topical whether it is the payload of a {@link Topical}
+   * @param atMillis when it began to leave, on the clock of the {@linkplain LinkMessage.Mark marks}
+   * @param lifetimeMillis for how long an outage may hold it up
+   */
+  record Dated(Priority priority, boolean topical, long atMillis, long lifetimeMillis, Value body)
+      implements Relayable {
+    /** Returns the message that this one stands for. */
+    public Relayable undated() {
+      Ordinary content = new Ordinary(priority, body);
+      return topical ? new Topical(content) : content;
+    }
+
+    @Override
+    public Feature feature() {
+      return Feature.DATED;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.count("at", atMillis);
+      check.count("lifetime", lifetimeMillis);
       check.body(body);
     }
 
@@ -416,6 +461,11 @@ public sealed interface CommsMessage extends Message {
     public Relayed(
         String origin, long incarnation, long number, String target, int hops, Relayable payload) {
       this(origin, incarnation, number, target, hops, payload, FOREVER);
+    }
+
+    /** Returns this message with another form of its payload. */
+    public Relayed with(Relayable form, long leftMillis) {
+      return new Relayed(origin, incarnation, number, target, hops, form, leftMillis);
     }
 
     /** Returns this message as it crosses the next link. */

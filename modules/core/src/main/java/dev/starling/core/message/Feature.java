@@ -48,6 +48,8 @@ public enum Feature {
   BATCHES,
   /** Receives and relays {@linkplain CommsMessage.Topical messages of topics}. */
   TOPICS,
+  /** Reads {@linkplain CommsMessage.Dated dated messages}. */
+  DATED,
   /** Takes part in elections. */
   TOPOLOGY,
   /** Replicates the records of members, and connects to only a few nodes of a large swarm. */

@@ -26,6 +26,16 @@ public interface LinkWriter {
    */
   boolean write(Message message, int maxBytes);
 
+  /** Returns what is left of the unfinished message of a lane; 0 if nothing can pass it. */
+  default int restBytes(Lane lane) {
+    return 0;
+  }
+
+  /** Writes a whole message in a lane that has no unfinished one, while its own has a rest. */
+  default void writeIn(Lane lane, Message message) {
+    throw new UnsupportedOperationException();
+  }
+
   /** Writes the next piece of the unfinished message of a lane. Returns whether it was the last. */
   default boolean resume(Lane lane, int maxBytes) {
     return true;

@@ -39,6 +39,7 @@ final class Pair {
     final Set<String> silent = new HashSet<>();
     final UnlimitedLinks links = new UnlimitedLinks(Pair.this::now, this::send);
     boolean readsBatches = true;
+    boolean readsDates = true;
 
     Node(String name, long incarnation, CommsConfig config) {
       this.name = name;
@@ -47,7 +48,9 @@ final class Pair {
           new FakePeers() {
             @Override
             public boolean supports(String node, Feature feature) {
-              return feature != Feature.BATCHES || readsBatches;
+              return feature == Feature.DATED
+                  ? readsDates
+                  : feature != Feature.BATCHES || readsBatches;
             }
           };
       this.comms =

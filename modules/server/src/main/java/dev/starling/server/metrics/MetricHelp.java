@@ -39,7 +39,7 @@ final class MetricHelp {
           "Duration of the steps of the event loop above 1 ms, in milliseconds";
       case "loop_overruns" -> "Number of steps of the event loop above 1 ms";
       case "messages_expired" ->
-          "Number of own and relayed messages dropped at the end of their lifetime or deadline";
+          "Number of own, relayed and received messages dropped after their lifetime or deadline";
       case "messages_lost" -> "Number of received messages that could not be decoded";
       case "messages_malformed" -> "Number of messages between nodes that were not valid";
       case "messages_outlived" ->

@@ -43,7 +43,21 @@ final class VirtualWriter implements LinkWriter {
   }
 
   @Override
-  public boolean write(Message intended, int maxBytes) {
+  public int restBytes(Lane lane) {
+    return bundles == null ? 0 : bundles.restBytes(lane);
+  }
+
+  @Override
+  public void writeIn(Lane lane, Message message) {
+    write(lane, message, Integer.MAX_VALUE);
+  }
+
+  @Override
+  public boolean write(Message message, int maxBytes) {
+    return write(message.lane(), message, maxBytes);
+  }
+
+  private boolean write(Lane lane, Message intended, int maxBytes) {
     Message message = process.sending(target, intended);
     if (message == null || connection == null) {
       return true;
@@ -55,9 +69,9 @@ final class VirtualWriter implements LinkWriter {
       network.send(process, connection, List.of(frame), frame.bytes().length);
       return true;
     }
-    written.computeIfAbsent(intended.lane(), lane -> new ArrayDeque<>(2)).add(frame);
+    written.computeIfAbsent(lane, none -> new ArrayDeque<>(2)).add(frame);
     process.flushLater(this);
-    return bundles.write(intended.lane(), Unpooled.wrappedBuffer(frame.bytes()), maxBytes);
+    return bundles.write(lane, Unpooled.wrappedBuffer(frame.bytes()), maxBytes);
   }
 
   @Override

@@ -144,6 +144,18 @@ public final class Bundles {
     }
 
     @Override
+    public int restBytes(Lane lane) {
+      return writer.restBytes(lane);
+    }
+
+    @Override
+    public void writeIn(Lane lane, Message message) {
+      if (prepare()) {
+        writer.write(lane, encoder.toBytes(message), Integer.MAX_VALUE);
+      }
+    }
+
+    @Override
     public boolean resume(Lane lane, int maxBytes) {
       return !prepare() || writer.resume(lane, maxBytes);
     }

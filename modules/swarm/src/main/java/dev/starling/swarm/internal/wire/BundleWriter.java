@@ -121,6 +121,12 @@ public final class BundleWriter {
     return complete;
   }
 
+  /** Returns what is left of the unfinished message of a lane; 0 if it has none. */
+  public int restBytes(Lane lane) {
+    ByteBuf rest = unfinished.get(lane);
+    return rest == null ? 0 : rest.readableBytes();
+  }
+
   private boolean writePieces(Lane lane, ByteBuf message, int maxBytes) {
     int left = Math.min(message.readableBytes(), maxBytes);
     while (left > 0) {

@@ -42,6 +42,8 @@ final class CommsCodec {
               },
               in -> new CommsMessage.Ordinary(priority(in), body(in))),
           MessageType.of(
+              CommsMessage.Dated.class, "dated", CommsCodec::encodeDated, CommsCodec::dated),
+          MessageType.of(
               CommsMessage.Critical.class,
               "critical",
               (message, out) -> {
@@ -153,6 +155,27 @@ final class CommsCodec {
               CommsCodec::relayed));
 
   private CommsCodec() {}
+
+  /** One tuple in place of five keys, so that the date makes no message larger. */
+  private static void encodeDated(CommsMessage.Dated message, FieldWriter out) {
+    TermBuffer tuple = out.field("m").tuple(5);
+    tuple.integer(NOT_CRITICAL.indexOf(message.priority()));
+    tuple.integer(message.topical() ? 1 : 0);
+    tuple.integer(message.atMillis());
+    tuple.integer(message.lifetimeMillis());
+    ValueCodec.writeExact(message.body(), tuple);
+  }
+
+  private static CommsMessage.Dated dated(FieldReader in) throws FieldException {
+    TupleTerm tuple = FieldReader.tuple("m", in.get("m"), 5);
+    long priority = FieldReader.integer("priority", tuple.get(0));
+    return new CommsMessage.Dated(
+        NOT_CRITICAL.get((int) count("priority", priority, NOT_CRITICAL.size() - 1)),
+        count("topical", FieldReader.integer("topical", tuple.get(1)), 1) == 1,
+        FieldReader.integer("at", tuple.get(2)),
+        FieldReader.integer("lifetime", tuple.get(3)),
+        body(tuple.get(4)));
+  }
 
   private static void encodeLinksPull(CommsMessage.LinksPull pull, FieldWriter out) {
     if (!pull.known().isEmpty()) {

@@ -34,6 +34,8 @@ class CommsCodecTest {
       Map.of(
           "message",
           new CommsMessage.Ordinary(Priority.HIGH, Value.of("north")),
+          "dated",
+          new CommsMessage.Dated(Priority.HIGH, false, 1795358138000L, 200, Value.of("north")),
           "critical",
           new CommsMessage.Critical(
               SENDER, RECEIVER, 3, 2, false, Value.map(Map.of("go", Value.of(7)))),
@@ -81,6 +83,13 @@ class CommsCodecTest {
     assertChange(
         "priority is none of high, normal, low", "message", "priority", BinaryTerm.utf8("high"));
     assertMissing("body is missing", "message", "body");
+    assertMissing("m has an element that is no tuple of 5", "dated", "m");
+    Term three = IntegerTerm.of(3);
+    assertChange(
+        "priority is not between 0 and 2",
+        "dated",
+        "m",
+        TupleTerm.of(three, three, three, three, three));
     assertMissing("body is missing", "critical", "body");
     assertMissing("session is no 64-bit integer", "critical", "session");
     assertChange("receiver is no 64-bit integer", "critical", "receiver", Atom.of("me"));
