@@ -8,6 +8,8 @@ import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.HealthConfig;
+import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
 import dev.starling.testkit.LifetimeRig.Way;
@@ -105,7 +107,8 @@ class LateMessagesTest {
     List<String> vehicles = IntStream.range(0, 12).mapToObj(i -> "v" + i).toList();
     swarm.add("base");
     vehicles.forEach(swarm::add);
-    vehicles.forEach(name -> swarm.configure(name, settings -> settings.leaf(true)));
+    vehicles.forEach(
+        name -> swarm.world().setLeaf(name, HealthConfig.DEFAULT, OverlayConfig.DEFAULT, "base"));
     String[] all = swarm.nodes().toArray(String[]::new);
     swarm.channel(all).rate(64_000).roundTrip(ofMillis(200));
     swarm.start(all);

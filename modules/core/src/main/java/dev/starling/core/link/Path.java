@@ -376,7 +376,9 @@ final class Path {
   /** Ends the interval of measurement if that is due, and returns whether it was. */
   boolean measure(Now now) {
     noteInterruption(now);
-    if (!usage.isOver(now.nanos(), delay.baseNanos() + usualQueueNanos())) {
+    // The first test is cheaper, and mostly settles it.
+    if (!usage.isOver(now.nanos(), 0)
+        || !usage.isOver(now.nanos(), delay.baseNanos() + usualQueueNanos())) {
       return false;
     }
     jitterRoom.advance(now.nanos());
@@ -393,6 +395,9 @@ final class Path {
   }
 
   private void noteInterruption(Now now) {
+    if (flight.oldest() == null) {
+      return;
+    }
     long nanos = INTERRUPTION_NANOS + 4 * usualQueueNanos();
     if (now.nanos() - confirmedNanos > nanos && overdueNanos(now) - prober.foreignNanos() > nanos) {
       prober.handleInterruption();
