@@ -114,7 +114,7 @@ class LateMessagesTest {
     swarm.start(all);
     int[] arrived = {0};
     swarm.nodes().forEach(name -> swarm.node(name).comms().onMessage(message -> arrived[0]++));
-    swarm.advance(ofSeconds(120));
+    swarm.advance(ofSeconds(100));
     Random random = new Random(1);
     for (int round = 0; round < 6; round++) {
       for (String name : vehicles) {
