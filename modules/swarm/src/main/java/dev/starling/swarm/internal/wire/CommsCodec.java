@@ -264,7 +264,11 @@ final class CommsCodec {
     if (in.get("kind") instanceof Atom kind && kind.name().equals("topic")) {
       throw new FieldException("a topic message contains another");
     }
-    return new CommsMessage.Topical(payload(in));
+    Relayable payload = payload(in);
+    if (payload instanceof CommsMessage.Dated) {
+      throw new FieldException("a topic message contains a dated one");
+    }
+    return new CommsMessage.Topical(payload);
   }
 
   private static Set<Long> refused(FieldReader in) throws FieldException {

@@ -135,6 +135,16 @@ class CommsCodecTest {
         BinaryTerm.utf8(B), IntegerTerm.of(1), IntegerTerm.of(1), rttMicros, BinaryTerm.utf8(""));
   }
 
+  /** A relay would count no bytes for its body, and so keep any amount of them. */
+  @Test
+  void aTopicMessageContainsNoDatedOne() {
+    var dated = new CommsMessage.Dated(Priority.HIGH, false, 1, 200, Value.of("large"));
+    var nested = new CommsMessage.Topical(dated);
+    assertMalformed(
+        "a topic message contains a dated one",
+        MessageCodec.encode(new CommsMessage.Relayed("a@h", SENDER, 1, B, 1, nested)));
+  }
+
   @Test
   void relaysOnlyUserMessages() {
     assertChange("a ping is not relayed", "relayed", "kind", Atom.of("ping"));
