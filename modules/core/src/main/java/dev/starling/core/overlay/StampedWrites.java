@@ -50,7 +50,8 @@ public final class StampedWrites {
   /**
    * Prepares changes of different keys. The same input must {@link #store} them.
    *
-   * @throws OverlayException if they are {@code limited}, and the store has no room for them
+   * @throws dev.starling.core.api.OverlayException if they are {@code limited}, and the store has
+   *     no room for them
    */
   public void stage(Now now, Collection<Item> items, boolean limited) {
     Map<OverlayKey, Value.Dictionary> values = new HashMap<>();

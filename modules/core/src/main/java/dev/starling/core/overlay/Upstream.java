@@ -13,7 +13,7 @@ public interface Upstream {
   /**
    * Writes entries, or removes those with null. Returns false if there is nothing to do.
    *
-   * @throws OverlayException if one is not accepted; nothing is changed then
+   * @throws dev.starling.core.api.OverlayException if one is not accepted; nothing is changed then
    */
   boolean write(
       Now now, Map<OverlayKey, ? extends Value.@Nullable Dictionary> values, WriteCallback outcome);

@@ -1,7 +1,5 @@
 package dev.starling.swarm.internal;
 
-import static org.junit.jupiter.params.provider.Arguments.arguments;
-
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Problem;
