@@ -209,7 +209,8 @@ final class Link {
     if (!shared.pacing()) {
       return writer.unsentBytes() < UNPACED_BYTES + (leaving ? LAST_BYTES : 0);
     }
-    long room = path.window.bytes() - underWayBytes();
+    long underWayBytes = underWayBytes();
+    long room = path.window.bytes() - underWayBytes;
     if (leaving) {
       return room + LAST_BYTES > 0;
     }
@@ -218,7 +219,7 @@ final class Link {
         flight.oldest() == null
             || lastTurnBytes < flight.confirmed().bytes()
             || 2 * room >= partBytes();
-    return fits && !path.holdsBack();
+    return (fits && !path.holdsBack()) || path.jitterRoom.permits(underWayBytes);
   }
 
   /** Returns how much may be written before the next mark. Compression leaves some of that over. */
@@ -339,6 +340,27 @@ final class Link {
   void handleReceipt(Now now, long number, long aheadMillis) {
     path.handleReceipt(now, number, aheadMillis);
     writer.setSlow(path.isSlow());
+  }
+
+  /** See {@link Links#handleDated}. */
+  long handleDated(Now now, long atMillis) {
+    long nowMillis = shared.pauses().millis(now);
+    path.outages.handleArrival(nowMillis, atMillis);
+    if (path.outages.needsCheck(
+        nowMillis - (now.nanos() - flight.last().sentNanos()) / 1_000_000)) {
+      mark(now);
+    }
+    return path.outages.lateMillis(atMillis);
+  }
+
+  /** Without pacing, TCP overfills the path, and a repeated packet waits behind all of that. */
+  long sendingNanos(long bytes) {
+    return path.capacity.sharingNanos(bytes)
+        + path.capacity.nanosFor(bytes + (shared.pacing() ? 0 : underWayBytes()));
+  }
+
+  void letPass(Lane lane) {
+    lanes.letPass(lane, path);
   }
 
   boolean isWriting(Lane lane) {

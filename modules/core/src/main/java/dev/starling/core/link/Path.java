@@ -45,6 +45,8 @@ final class Path {
   final Window window;
   final Pacer pacer;
   final Usage usage;
+  final Outages outages;
+  final JitterRoom jitterRoom;
 
   private final String node;
   private final Flight flight;
@@ -63,12 +65,14 @@ final class Path {
     this.flight = flight;
     this.shared = shared;
     this.capacity = new Capacity(shared::links);
+    this.outages = new Outages(capacity);
     this.window = new Window(now.nanos(), capacity);
     this.pacer = new Pacer(window);
     this.jitter = new Jitter(now.nanos());
     this.prober = new Prober(now.nanos(), window, capacity, delay, jitter, flight);
     this.pair = new PacketPair(now.nanos());
     this.usage = new Usage(now.nanos());
+    this.jitterRoom = new JitterRoom(flight, delay, capacity, usage);
     this.confirmedNanos = now.nanos();
   }
 
@@ -129,11 +133,19 @@ final class Path {
   /**
    * Same as {@link #urgentBytes}, for messages of high priority. Once the link has been full, its
    * capacity is no guess, and a stream just above it would only delay critical messages.
+   *
+   * <p>Receipts also stop when the rate falls. Seconds of a fast stream would then block the link
+   * for minutes, so the allowance grows only with what receipts confirm.
    */
   int highBytes(Now now, long passingNanos) {
-    return pair.isDone() && usage.capacityBytesPerSecond() > 0
-        ? lightBytes(now)
-        : urgentBytes(now, passingNanos);
+    int bytes =
+        pair.isDone() && usage.capacityBytesPerSecond() > 0
+            ? lightBytes(now)
+            : urgentBytes(now, passingNanos);
+    // On a long path, a stream that was held back needs longer to catch up.
+    int unproven =
+        Capacity.TCP_START_BYTES * (delay.leastBaseNanos() < JitterRoom.NEAR_NANOS ? 1 : 2);
+    return (int) Math.min(bytes, LIGHT_GAIN * flight.confirmed().underWayBytes() + unproven);
   }
 
   /** Returns whether no receipt has come for most of a round trip. */
@@ -269,7 +281,9 @@ final class Path {
   /** The peer has sent a mark. */
   void handleMark(Now now, Mark mark) {
     DrainPauses pauses = shared.pauses();
-    delay.sampleReturn(pauses.period(now), pauses.millis(now) - mark.atMillis());
+    long nowMillis = pauses.millis(now);
+    outages.handleArrival(nowMillis, mark.atMillis());
+    delay.sampleReturn(pauses.period(now), nowMillis - mark.atMillis());
     pauses.handleQueue(now, node, mark.load());
     pauses.backlogs.handle(now, node, mark.backlog());
     if (mark.backlog() == Load.HERE) {
@@ -308,11 +322,14 @@ final class Path {
     confirmedNanos = now.nanos();
     long roundTripNanos = now.nanos() - mark.sentNanos();
     long period = shared.pauses().period(now);
+    long nowMillis = shared.pauses().millis(now);
+    outages.handleReceipt(nowMillis, nowMillis + aheadMillis, roundTripNanos / 1_000_000);
     long thereMillis = aheadMillis + roundTripNanos / 1_000_000;
     delay.sample(period, roundTripNanos, thereMillis, -aheadMillis, shared.busyNanos(node));
     capacity.setLocal(delay.baseNanos() + prober.foreignNanos() <= PacketPair.LOCAL_NANOS);
     jitter.handleConfirmed(now.nanos(), before, mark, delay.waitNanos(), bytesPerSecond());
     steer(now, mark, roundTripNanos);
+    jitterRoom.handleConfirmed(now.nanos(), before, mark, roundTripNanos);
     long arrivalNanos = now.nanos() + aheadMillis * 1_000_000;
     double bytesPerSecond = pair.handleConfirmed(number, arrivalNanos, roundTripNanos);
     if (bytesPerSecond > 0) {
@@ -364,9 +381,12 @@ final class Path {
   /** Ends the interval of measurement if that is due, and returns whether it was. */
   boolean measure(Now now) {
     noteInterruption(now);
-    if (!usage.isOver(now.nanos(), delay.baseNanos() + usualQueueNanos())) {
+    // The first test is cheaper, and mostly settles it.
+    if (!usage.isOver(now.nanos(), 0)
+        || !usage.isOver(now.nanos(), delay.baseNanos() + usualQueueNanos())) {
       return false;
     }
+    jitterRoom.advance(now.nanos());
     if (!usage.next(now.nanos(), overdueNanos(now) < 3 * usualQueueNanos())) {
       window.handleUnused(now.nanos(), usage.bytesPerSecond(), !usage.carriesData());
       pacer.handleWindowChanged();
@@ -380,6 +400,9 @@ final class Path {
   }
 
   private void noteInterruption(Now now) {
+    if (flight.oldest() == null) {
+      return;
+    }
     long nanos = INTERRUPTION_NANOS + 4 * usualQueueNanos();
     if (now.nanos() - confirmedNanos > nanos && overdueNanos(now) - prober.foreignNanos() > nanos) {
       prober.handleInterruption();

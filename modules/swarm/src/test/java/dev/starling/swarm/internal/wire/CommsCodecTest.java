@@ -34,6 +34,8 @@ class CommsCodecTest {
       Map.of(
           "message",
           new CommsMessage.Ordinary(Priority.HIGH, Value.of("north")),
+          "dated",
+          new CommsMessage.Dated(Priority.HIGH, false, 1795358138000L, 200, Value.of("north")),
           "critical",
           new CommsMessage.Critical(
               SENDER, RECEIVER, 3, 2, false, Value.map(Map.of("go", Value.of(7)))),
@@ -81,6 +83,13 @@ class CommsCodecTest {
     assertChange(
         "priority is none of high, normal, low", "message", "priority", BinaryTerm.utf8("high"));
     assertMissing("body is missing", "message", "body");
+    assertMissing("m has an element that is no tuple of 5", "dated", "m");
+    Term three = IntegerTerm.of(3);
+    assertChange(
+        "priority is not between 0 and 2",
+        "dated",
+        "m",
+        TupleTerm.of(three, three, three, three, three));
     assertMissing("body is missing", "critical", "body");
     assertMissing("session is no 64-bit integer", "critical", "session");
     assertChange("receiver is no 64-bit integer", "critical", "receiver", Atom.of("me"));
@@ -124,6 +133,16 @@ class CommsCodecTest {
   private static Term link(Term rttMicros) {
     return TupleTerm.of(
         BinaryTerm.utf8(B), IntegerTerm.of(1), IntegerTerm.of(1), rttMicros, BinaryTerm.utf8(""));
+  }
+
+  /** A relay would count no bytes for its body, and so keep any amount of them. */
+  @Test
+  void aTopicMessageContainsNoDatedOne() {
+    var dated = new CommsMessage.Dated(Priority.HIGH, false, 1, 200, Value.of("large"));
+    var nested = new CommsMessage.Topical(dated);
+    assertMalformed(
+        "a topic message contains a dated one",
+        MessageCodec.encode(new CommsMessage.Relayed("a@h", SENDER, 1, B, 1, nested)));
   }
 
   @Test
