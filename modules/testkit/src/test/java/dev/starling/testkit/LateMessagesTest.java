@@ -101,8 +101,9 @@ class LateMessagesTest {
     assertTrue(rig.oldestMillis() > 2_500, rig.oldestMillis() + " ms");
   }
 
-  @Test
-  void vehiclesThatShareARadioMayAllSendAtOnce() {
+  @ParameterizedTest
+  @ValueSource(ints = {100, 120})
+  void vehiclesThatShareARadioMayAllSendAtOnce(int idleSeconds) {
     VirtualSwarm swarm = rig.swarm;
     List<String> vehicles = IntStream.range(0, 12).mapToObj(i -> "v" + i).toList();
     swarm.add("base");
@@ -114,7 +115,7 @@ class LateMessagesTest {
     swarm.start(all);
     int[] arrived = {0};
     swarm.nodes().forEach(name -> swarm.node(name).comms().onMessage(message -> arrived[0]++));
-    swarm.advance(ofSeconds(100));
+    swarm.advance(ofSeconds(idleSeconds));
     Random random = new Random(1);
     for (int round = 0; round < 6; round++) {
       for (String name : vehicles) {

@@ -355,7 +355,7 @@ final class Link {
 
   /** Without pacing, TCP overfills the path, and a repeated packet waits behind all of that. */
   long sendingNanos(long bytes) {
-    return path.capacity.sharingNanos(bytes)
+    return path.sharingNanos(bytes)
         + path.capacity.nanosFor(bytes + (shared.pacing() ? 0 : underWayBytes()));
   }
 

@@ -213,7 +213,7 @@ public final class LinkScheduler implements Protocol, Links {
   @Override
   public long sharingMillis(String node, long bytes) {
     Link link = links.get(node);
-    return link == null ? 0 : link.path.capacity.sharingNanos(bytes) / 1_000_000;
+    return link == null ? 0 : link.path.sharingNanos(bytes) / 1_000_000;
   }
 
   @Override

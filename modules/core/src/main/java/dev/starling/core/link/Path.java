@@ -37,6 +37,9 @@ final class Path {
   /** Room for a delay that is still growing. */
   private static final double LIGHT_GAIN = 2;
 
+  /** On a crowded channel, a message may meet the queue of a burst so many times. */
+  private static final int CROWDED_WAITS = 3;
+
   final PathDelay delay = new PathDelay();
   final Capacity capacity;
   final Window window;
@@ -213,6 +216,11 @@ final class Path {
 
   boolean isCrowded() {
     return crowded;
+  }
+
+  /** See {@link Links#sharingMillis}. */
+  long sharingNanos(long bytes) {
+    return (crowded ? CROWDED_WAITS : 1) * capacity.sharingNanos(bytes);
   }
 
   void setPaced(boolean paced) {
