@@ -42,7 +42,7 @@ class DoorListTest {
       """
       SessionMessage: Hello Ping Pong Crowd Leave Started Refused
       LinkMessage: Mark Receipt
-      CommsMessage: Ordinary Critical CriticalProbe CriticalAck Topical TopicSync Relayed
+      CommsMessage: Ordinary Critical CriticalProbe CriticalAck Topical TopicSync Relayed Dated
       StoredMessage: Ask Batch Answer
       LabelMessage: Records Change Missing
       """;
@@ -183,6 +183,10 @@ class DoorListTest {
     CommsMessage.Topical own = publication(Value.of("alarms/truck1"));
     CommsMessage.Topical foreign = publication(Value.of("alarms/truck10"));
     assertTrue(passesUp(own));
+    Message dated =
+        new CommsMessage.Dated(
+            Priority.HIGH, true, 1, 1, ((CommsMessage.Ordinary) foreign.payload()).body());
+    assertFalse(passesUp(dated) || passesDown(dated));
     for (Message message :
         List.of(
             foreign,

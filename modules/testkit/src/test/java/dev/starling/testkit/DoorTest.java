@@ -103,6 +103,26 @@ class DoorTest {
   }
 
   @Test
+  void publicationsWithALifetimePass() {
+    List<Integer> weather = subscribe(TRUCK, "weather");
+    List<Integer> alarms = subscribe(OFFICE, "alarms/truck1");
+    Map.of(OFFICE, "weather", TRUCK, "alarms/truck1")
+        .forEach(
+            (node, topic) ->
+                swarm
+                    .node(node)
+                    .topic(topic, Integer.class)
+                    .withLifetime(ofSeconds(5))
+                    .publish(1)
+                    .toCompletableFuture()
+                    .join());
+    fleet.settle();
+
+    assertEquals(List.of(1), weather);
+    assertEquals(List.of(1), alarms);
+  }
+
+  @Test
   void otherLeavesCostALeafNothing() {
     subscribe(BASE, "alarms/truck1");
     subscribe(OFFICE, "alarms/truck1");

@@ -8,6 +8,7 @@ import dev.starling.core.label.LabelSnapshot;
 import dev.starling.core.message.CommsMessage.Critical;
 import dev.starling.core.message.CommsMessage.CriticalAck;
 import dev.starling.core.message.CommsMessage.CriticalProbe;
+import dev.starling.core.message.CommsMessage.Dated;
 import dev.starling.core.message.CommsMessage.Ordinary;
 import dev.starling.core.message.CommsMessage.Relayable;
 import dev.starling.core.message.CommsMessage.Relayed;
@@ -131,6 +132,8 @@ final class Door {
       return labels.fromLeaf(target, sync);
     } else if (content instanceof Topical topical) {
       return publications(topical, this::mayPublish);
+    } else if (content instanceof Dated dated) {
+      return upTo(target, dated.undated()) == null ? null : dated;
     } else if (!isDirect(content)) {
       return refuseType(content);
     } else if (grants().maySendTo(target)) {
@@ -200,6 +203,8 @@ final class Door {
       return null;
     } else if (content instanceof TopicSync sync) {
       return labels.toLeaf(origin, sync);
+    } else if (content instanceof Dated dated) {
+      return downFrom(origin, dated.undated()) == null ? null : dated;
     } else if (content instanceof Topical topical) {
       return publications(
           topical,
