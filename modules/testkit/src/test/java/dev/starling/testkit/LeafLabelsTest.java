@@ -66,7 +66,7 @@ class LeafLabelsTest {
       move(200);
       swarm.advance(ofSeconds(30));
       assertKnownTo("quiet");
-      assertEquals(5 + 2, toQuiet.size());
+      assertEquals(5 + 1 + 2, toQuiet.size());
       assertTrue(toQuiet.stream().allMatch(LabelMessage.Change.class::isInstance));
     }
   }
@@ -102,6 +102,31 @@ class LeafLabelsTest {
       assertEquals(List.of(i), replies);
       reply.close();
       move(2);
+    }
+  }
+
+  @Test
+  void eachOfManySubscriptionsGetsTheNextPublication() {
+    for (int i = 0; i < 30; i++) {
+      List<Integer> received = new ArrayList<>();
+      Subscription job =
+          swarm.node("busy").topic("job" + i, Integer.class).subscribe(received::add);
+      swarm.advance(ofMillis(300));
+      var unused = swarm.node("quiet").topic("job" + i, Integer.class).publish(i);
+      swarm.advance(ofMillis(300));
+      assertEquals(List.of(i), received);
+      job.close();
+    }
+  }
+
+  @Test
+  void aBusyTagDoesNotDelayARareOne() {
+    for (int round = 0; round < 2; round++) {
+      move(20);
+      swarm.node("busy").setTag("state", "s" + round);
+      swarm.advance(ofMillis(200));
+      assertKnownTo("quiet");
+      swarm.advance(ofSeconds(60));
     }
   }
 }

@@ -201,7 +201,7 @@ public final class LabelExchange implements Protocol {
     ofLeaves.handleDisconnected(node);
   }
 
-  /** Called before a message is relayed, so that its target knows where it can reply. */
+  /** Called before a message is relayed, so that its target knows the tags of its origin. */
   public void handleRelayed(String origin, String target) {
     ofLeaves.handleRelayed(origin, target);
   }

@@ -18,31 +18,49 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * On a base, holds back frequent changes of one leaf's labels from the other leaves, each of which
+ * On a base, holds back frequent changes of one leaf's tags from the other leaves, each of which
  * would pay a packet for each change. They get them combined, after their own sync interval.
+ * Subscriptions do not wait, because a publisher sends nothing to a subscriber that it does not
+ * know.
  */
 final class LeafLabels {
   private static final int PROMPT_CHANGES = 5;
+  private static final int PROMPT_KEYS = 16;
   private static final long MINUTE_NANOS = 60_000_000_000L;
 
-  /** Counts the changes of one kind of label within a minute. */
+  /**
+   * Counts the changes of tags within a minute. Busy ones do not delay the first change of another.
+   */
   private static final class Allowance {
+    private final Set<String> keys = new HashSet<>();
     private long sinceNanos;
     private int used;
 
-    boolean take(Now now) {
+    boolean take(Now now, Map<String, String> before, Map<String, String> after) {
       if (used == 0 || now.nanos() - sinceNanos >= MINUTE_NANOS) {
         sinceNanos = now.nanos();
         used = 0;
+        keys.clear();
       }
-      return ++used <= PROMPT_CHANGES;
+      int known = keys.size();
+      noteChanged(before, after);
+      noteChanged(after, before);
+      return ++used <= PROMPT_CHANGES || keys.size() > known;
+    }
+
+    private void noteChanged(Map<String, String> tags, Map<String, String> others) {
+      tags.forEach(
+          (key, value) -> {
+            if (keys.size() < PROMPT_KEYS && !value.equals(others.get(key))) {
+              keys.add(key);
+            }
+          });
     }
   }
 
-  /** A leaf that has changed its labels. A busy tag does not delay its subscriptions. */
+  /** A leaf that has changed its labels. */
   private static final class Owner {
     final Allowance tags = new Allowance();
-    final Allowance topics = new Allowance();
 
     /** The leaves that got a message of it, which may have overtaken its next change. */
     final Set<String> addressed = new HashSet<>();
@@ -79,7 +97,8 @@ final class LeafLabels {
     }
     Owner owner = owners.computeIfAbsent(after.node(), node -> new Owner());
     boolean hasSameTopics = before.of(LabelKind.TOPIC).equals(after.of(LabelKind.TOPIC));
-    owner.isPrompt = (hasSameTopics ? owner.tags : owner.topics).take(now);
+    owner.isPrompt =
+        !hasSameTopics || owner.tags.take(now, before.of(LabelKind.TAG), after.of(LabelKind.TAG));
   }
 
   /** Sends a new record to a follower, now or later. Returns false if the caller has to. */
