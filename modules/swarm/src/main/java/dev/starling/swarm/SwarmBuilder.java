@@ -327,7 +327,8 @@ public final class SwarmBuilder {
    * depot.example.com:443} for a load balancer. The leaf keeps one connection for each address, and
    * needs neither EPMD nor a fixed port for them. With TLS, the certificate of a base must also
    * cover the host of the address. If several addresses lead to one base, the leaf uses the
-   * earliest that works steadily. Replaces the addresses of an earlier call. Default: none.
+   * earliest that works steadily, unless its round trip is much longer. Replaces the addresses of
+   * an earlier call. Default: none.
    *
    * @param addresses up to 32, each {@code HOST:PORT}; IPv6 as in {@code [fd00::2]:9100}
    * @throws IllegalArgumentException if one is malformed, or there are too many

@@ -13,6 +13,9 @@ final class PathTrial {
   /** A path that has lasted, or has been absent, for this long starts without its setbacks. */
   private static final long FORGIVEN_NANOS = 300_000_000_000L;
 
+  /** Round trips that differ by less say nothing about which path is better. */
+  private static final long SIMILAR_NANOS = 30_000_000;
+
   private static final int FIRST_PAUSE = 4;
   private static final int WIDEST_AFTER_LOSS = 32;
 
@@ -34,6 +37,11 @@ final class PathTrial {
 
   boolean isSteady() {
     return answers >= PROBES;
+  }
+
+  /** Compares the best probe with one of the present path. Not every list is ordered on purpose. */
+  boolean isMuchSlowerThan(long presentNanos) {
+    return fastestNanos > 2 * presentNanos + SIMILAR_NANOS;
   }
 
   /** Counts a socket that has opened. Returns false if this one or an earlier one lost a packet. */

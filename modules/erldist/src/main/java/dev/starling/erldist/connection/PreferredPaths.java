@@ -5,11 +5,13 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 /**
  * Brings a connection back to an address that its owner prefers to the present one. It probes only
@@ -21,6 +23,10 @@ final class PreferredPaths {
   private static final int PROBE_MILLIS = 2_500;
 
   private static final long LONGEST_PAUSE_STEPS = 30;
+  private static final long FAILED = -1;
+
+  /** So many probes of the present path precede a move, since one may meet a queue. */
+  private static final int COMPARISONS = 3;
 
   private final TcpConnection connection;
   private final TcpConnection.Table table;
@@ -56,6 +62,25 @@ final class PreferredPaths {
     return !connection.hasEnded()
         && rank >= 0
         && rank < order.indexOf(connection.destinations().get(0));
+  }
+
+  /** Tells how many nanoseconds a socket takes to open, or {@link #FAILED}. */
+  private void time(SocketAddress target, LongConsumer result) {
+    long startNanos = System.nanoTime();
+    ChannelFuture opening =
+        SocketTransport.client(loop)
+            .disableResolver()
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, PROBE_MILLIS)
+            .handler(new ChannelInboundHandlerAdapter())
+            .connect(target);
+    opening.addListener(
+        done -> {
+          long tookNanos = System.nanoTime() - startNanos;
+          if (done.isSuccess()) {
+            Sockets.close(opening.channel());
+          }
+          result.accept(done.isSuccess() ? tookNanos : FAILED);
+        });
   }
 
   /** Has one timer, probe or dial under way while it runs. */
@@ -98,25 +123,38 @@ final class PreferredPaths {
         missed();
         return;
       }
-      long startNanos = System.nanoTime();
-      ChannelFuture opening =
-          SocketTransport.client(loop)
-              .disableResolver()
-              .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, PROBE_MILLIS)
-              .handler(new ChannelInboundHandlerAdapter())
-              .connect(found.get(0));
-      opening.addListener(
-          done -> {
-            long nowNanos = System.nanoTime();
-            if (done.isSuccess()) {
-              Sockets.close(opening.channel());
-            }
-            if (!done.isSuccess() || !trial.handleOpened(nowNanos, nowNanos - startNanos)) {
+      time(
+          found.get(0),
+          tookNanos -> {
+            if (tookNanos == FAILED || !trial.handleOpened(System.nanoTime(), tookNanos)) {
               missed();
-            } else if (trial.isSteady() && isBetter(address)) {
-              move();
+            } else if (trial.isSteady()) {
+              compare(COMPARISONS);
             } else {
               pause();
+            }
+          });
+    }
+
+    private void compare(int probesLeft) {
+      if (!isBetter(address)) {
+        pause();
+        return;
+      }
+      SocketAddress present =
+          connection.isInterrupted() ? null : connection.channel().remoteAddress();
+      if (present == null || probesLeft == 0 || !trial.isMuchSlowerThan(0)) {
+        move();
+        return;
+      }
+      time(
+          present,
+          tookNanos -> {
+            if (tookNanos != FAILED && trial.isMuchSlowerThan(tookNanos)) {
+              trial.handleNotResumed();
+              pause();
+            } else {
+              compare(probesLeft - 1);
             }
           });
     }

@@ -1,6 +1,7 @@
 package dev.starling.erldist.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Random;
@@ -66,5 +67,13 @@ class PathTrialTest {
       trial.handleNotResumed();
     }
     assertEquals(512, trial.pauseSteps());
+  }
+
+  @Test
+  void aRadioIsMuchSlowerThanWifiButNotThanAnotherRadio() {
+    trial.handleOpened(0, SECOND / 2);
+    trial.handleOpened(SECOND, SECOND / 5);
+    assertTrue(trial.isMuchSlowerThan(SECOND / 100));
+    assertFalse(trial.isMuchSlowerThan(SECOND / 10));
   }
 }
