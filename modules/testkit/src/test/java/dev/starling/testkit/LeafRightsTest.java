@@ -3,6 +3,7 @@ package dev.starling.testkit;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -70,5 +71,19 @@ class LeafRightsTest {
             (core, now) -> core.sessions().handleRights(Rights.ALL));
     swarm.advance(ofSeconds(30));
     assertEquals(isDiscarded, routes.get("a").isPresent());
+  }
+
+  @Test
+  void aGatewayThatMayOnlySendIsABaseIfItIsNamedApartFromTheVehicles() {
+    Rights rights = FLEET.grantSendOwn("gateway@*").grantSendOwn("drone*@*");
+    star.start("gateway", node -> node.rights(rights), "gateway");
+    star.start("truck1", node -> node.leaf(true).rights(rights), "gateway");
+    swarm.advance(ofSeconds(15));
+    assertEquals(Readiness.READY, swarm.node("truck1").readiness());
+    assertFalse(rights.mayBeBaseOf("drone1", "truck1"));
+    assertFalse(rights.mayBeBaseOf("stranger", "truck1"));
+    assertFalse(rights.grantSendOwn("truck2@*").mayBeBaseOf("truck2", "truck1"));
+    assertFalse(rights.grantSendOwn("crane@*").mayBeBaseOf("gateway", "crane"));
+    assertFalse(rights.restrict("truck*@*").mayBeBaseOf("gateway", "truck1"));
   }
 }

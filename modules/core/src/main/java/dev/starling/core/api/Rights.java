@@ -230,7 +230,7 @@ public final class Rights {
   /**
    * Returns whether a leaf with these rights counts a node as a base. It does not if the node lacks
    * the rights to write, lead and relay, while a pattern that does not match the leaf grants one of
-   * them.
+   * them. A node that may send counts nevertheless if the rights name it apart from the vehicles.
    */
   public boolean mayBeBaseOf(String node, String leaf) {
     List<Grant> ofBases =
@@ -242,7 +242,14 @@ public final class Rights {
     return mayRelay(node)
         || allows(node, Right.WRITE)
         || allows(node, Right.LEAD)
-        || ofBases.stream().allMatch(grant -> grant.matches(leaf));
+        || ofBases.stream().allMatch(grant -> grant.matches(leaf))
+        || (allows(node, Right.SEND) && !isRestricted(leaf) && isNamedApart(node, leaf));
+  }
+
+  /** Whether only literal names match a node, such as a gateway, and only wildcards the leaf. */
+  private boolean isNamedApart(String node, String leaf) {
+    return grants.stream().anyMatch(grant -> grant.matches(leaf))
+        && grants.stream().noneMatch(grant -> grant.matches(grant.hasLiteralName() ? leaf : node));
   }
 
   /** Returns whether a node is {@linkplain #restrict restricted}. */
@@ -311,6 +318,10 @@ public final class Rights {
       return Arrays.stream(pattern.split("\\*", -1))
           .map(Pattern::quote)
           .collect(Collectors.joining(".*"));
+    }
+
+    boolean hasLiteralName() {
+      return !name.pattern().contains("*");
     }
 
     /** Simulated nodes have names without a host. */
