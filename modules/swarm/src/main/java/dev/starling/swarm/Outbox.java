@@ -22,8 +22,8 @@ import java.util.concurrent.CompletionStage;
  * <p>The receiver gets them in order, as critical messages, at its {@linkplain Comms#onMessage
  * handlers}. A repeat is marked as {@linkplain
  * dev.starling.core.api.SwarmEvent.MessageReceived#redelivered redelivered}. Messages of {@link
- * Comms#send} can overtake them. Reads come from memory. Only the first read after several unread
- * deliveries may wait for one sync, at most 250 ms.
+ * Comms#send} can overtake them. Reads come from memory. During a stream of messages, one may wait
+ * for a sync, for at most 250 ms. No further one does until the program has not read for a minute.
  */
 public interface Outbox {
   /** The longest lifetime of a message. */

@@ -48,10 +48,11 @@ import java.util.function.Consumer;
  * it may block. With the default executor, functions of different stages may run concurrently and
  * in any order.
  *
- * <p><b>Calls</b> that read never wait. Those that return a stage wait only if the thread writes or
- * sends faster than the node or its disk can follow. These wait for other nodes: taking, extending
- * and closing a {@link NamedLock lock} in the forms without a stage, {@link Topic#subscribe},
- * {@link #awaitReady}, {@link #awaitData}, {@link #leave} and {@link #close}.
+ * <p><b>Calls</b> that read never wait, with one exception in {@link Outbox}. Those that return a
+ * stage wait only if the thread writes or sends faster than the node or its disk can follow. These
+ * wait for other nodes: taking, extending and closing a {@link NamedLock lock} in the forms without
+ * a stage, {@link Topic#subscribe}, {@link #awaitReady}, {@link #awaitData}, {@link #leave} and
+ * {@link #close}.
  *
  * <p><b>Failures</b> of the swarm are a {@link dev.starling.core.api.StarlingException}. A refused
  * write is an {@link dev.starling.core.api.OverlayException}.

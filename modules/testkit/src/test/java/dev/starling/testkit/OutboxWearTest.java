@@ -51,7 +51,7 @@ class OutboxWearTest {
   void aMessageCostsItsSenderOneSyncAlsoAfterReadsAndPauses() {
     start();
     for (int round = 0; round < 2; round++) {
-      stream(5);
+      stream(10);
       long ofSender = sender.syncs();
       long ofReceiver = receiver.syncs();
       stream(30);
@@ -68,6 +68,7 @@ class OutboxWearTest {
     for (int round = 0; round < 2; round++) {
       stream(10);
       assertEquals(List.of(), fleet.outbox().pending());
+      fleet.pass(100);
       String id = stream(5);
       fleet.assertOutcome(id, State.DELIVERED, true);
       fleet.restartBase();
@@ -80,7 +81,7 @@ class OutboxWearTest {
     start();
     fleet.assertOutcome(stream(5), State.DELIVERED, true);
     for (int i = 0; i < 5; i++) {
-      String id = stream(1);
+      String id = stream(1 + 10 * i);
       long syncs = sender.syncs();
       fleet.assertOutcome(id, State.DELIVERED, true);
       assertEquals(syncs, sender.syncs());
@@ -88,7 +89,7 @@ class OutboxWearTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"five seconds", "a clean stop", "a single message"})
+  @ValueSource(strings = {"five seconds", "a clean stop", "a few messages"})
   void anOutcomeThatNobodyReadsIsStoredAfter(String event) {
     start();
     for (int round = 0; round < 2; round++) {
@@ -98,7 +99,7 @@ class OutboxWearTest {
         case "a clean stop" -> fleet.swarm.leave(BASE);
         default -> {
           fleet.pass(10);
-          id = stream(1);
+          id = stream(3);
         }
       }
       fleet.restartBase();
@@ -138,6 +139,7 @@ class OutboxWearTest {
       fleet.await(() -> fleet.hasProblem("outbox-disk"));
       sender.setReadOnly(false);
       assertEquals(accepted, fleet.drain());
+      fleet.pass(100);
     }
   }
 

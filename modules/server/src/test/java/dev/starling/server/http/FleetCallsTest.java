@@ -71,7 +71,9 @@ class FleetCallsTest {
     try (ServedNode base = start()) {
       String path = "outbox/" + store(base, "truck1@fleet", "unload", "k");
       for (String each : List.of(path, path + "?bodyBytes=99", "outbox?bodyBytes=99")) {
-        assertEquals(List.of("unload"), base.get(each).findValuesAsString("body"));
+        Await.until(
+            "the body is shown",
+            () -> base.get(each).findValuesAsString("body").equals(List.of("unload")));
         assertEquals(
             List.of(), base.callWith(Api.READ_TOKEN, 200, "GET " + each, "").findValues("body"));
       }

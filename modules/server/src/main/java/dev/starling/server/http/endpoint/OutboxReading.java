@@ -50,7 +50,10 @@ record OutboxReading(Exchange exchange, Outbox outbox) {
   /** Programs poll a message for its outcome, and must not get a large body each time. */
   private static final int USUAL_BODY_BYTES = 4_096;
 
-  private static final int DISK_TIMEOUT_SECONDS = 2;
+  private static final int DISK_TIMEOUT_MILLIS = 2_000;
+
+  /** A client that has not asked for a body may only want the outcome. */
+  private static final int UNASKED_TIMEOUT_MILLIS = 100;
 
   private enum Truth {
     TRUE,
@@ -184,11 +187,14 @@ record OutboxReading(Exchange exchange, Outbox outbox) {
     }
     exchange.header("Cache-Control", "no-store");
     try {
-      return listing.bodies(ids).get(DISK_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      int millis = has(BODY_BYTES) ? DISK_TIMEOUT_MILLIS : UNASKED_TIMEOUT_MILLIS;
+      return listing.bodies(ids).get(millis, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      exchange.warn("Bodies are left out, because the disk does not answer.");
+      if (has(BODY_BYTES)) {
+        exchange.warn("Bodies are left out, because the disk does not answer.");
+      }
     }
     return Map.of();
   }

@@ -1,12 +1,16 @@
 package dev.starling.swarm.internal.outbox;
 
+import dev.starling.core.outbox.LetterId;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a change that nobody awaits can wait for the next sync. That saves a sync only if
- * more work follows, so the first change after a pause does not wait. Thread-safe.
+ * more work follows, so the changes at the start of a stream do not wait. Thread-safe.
  *
  * <p>Callers first add the change to the {@link Requests} and then ask, and the worker first calls
  * {@link #beginRound} and then takes the requests. So a round has all changes that it releases.
@@ -21,6 +25,12 @@ final class Deferral {
   /** A crash makes the sender repeat the messages whose outcomes wait. */
   private static final int MAX_OUTCOMES = 64;
 
+  /** A stream has more changes, and outlasts a tick. The last of a few orders may cut the power. */
+  private static final int FEW_CHANGES = 3;
+
+  /** Once a read has waited, no outcome does until the program has not read for so many ticks. */
+  private static final int READER_TICKS = 25;
+
   private enum Phase {
     EMPTY,
     WAITING,
@@ -31,8 +41,17 @@ final class Deferral {
   private final Runnable write;
   private Phase phase = Phase.EMPTY;
 
-  /** 0 during a pause, in which no timer runs. */
+  /** 0 during a pause. The timer runs while this or {@link #readerTicksLeft} is positive. */
   private int ticksLeft;
+
+  private int readerTicksLeft;
+  private long changesSincePause;
+  private boolean hasTickedSincePause;
+
+  /** A ring with room for the deferred outcomes of the running round and the next. */
+  private final @Nullable LetterId[] latest = new LetterId[2 * MAX_OUTCOMES];
+
+  private int nextPlace;
 
   private int outcomes;
 
@@ -52,22 +71,33 @@ final class Deferral {
 
   /** Returns whether a change that no program can read may wait. */
   synchronized boolean defersNote() {
-    boolean paused = ticksLeft == 0;
+    if (ticksLeft == 0) {
+      startTimer();
+      changesSincePause = 0;
+      hasTickedSincePause = false;
+    }
     ticksLeft = PAUSE_TICKS;
-    if (paused) {
-      worker.runAfter(TICK, this::tick);
-    } else if (phase == Phase.EMPTY) {
+    boolean defers = ++changesSincePause > FEW_CHANGES && hasTickedSincePause;
+    if (defers && phase == Phase.EMPTY) {
       phase = Phase.WAITING;
     }
-    return !paused;
+    return defers;
+  }
+
+  private void startTimer() {
+    if (ticksLeft == 0 && readerTicksLeft == 0) {
+      worker.runAfter(TICK, this::tick);
+    }
   }
 
   /** Returns whether a delivery may wait. */
-  synchronized boolean defersOutcome() {
+  synchronized boolean defersOutcome(LetterId id) {
     outcomes++;
-    if (!defersNote() || watched || outcomes > MAX_OUTCOMES) {
+    if (!defersNote() || watched || readerTicksLeft > 0 || outcomes > MAX_OUTCOMES) {
       return false;
     }
+    latest[nextPlace] = id;
+    nextPlace = (nextPlace + 1) % latest.length;
     if (!holdsOutcomes) {
       holdsOutcomes = true;
       written = new CountDownLatch(1);
@@ -78,7 +108,22 @@ final class Deferral {
   /** The program reads the outbox. Returns what it must wait for to see the deferred outcomes. */
   synchronized CountDownLatch watch() {
     watched = true;
+    if (written.getCount() > 0 || readerTicksLeft > 0) {
+      startTimer();
+      readerTicksLeft = READER_TICKS;
+    }
     return written;
+  }
+
+  /**
+   * Has the deferred outcomes written, for a reader that does not wait. Returns their ids, among
+   * those of some that are written already.
+   */
+  synchronized List<LetterId> hurry() {
+    if (holdsOutcomes) {
+      write.run();
+    }
+    return Arrays.stream(latest).filter(Objects::nonNull).toList();
   }
 
   /** Returns what the worker must open after its attempt to write, if anything. */
@@ -97,7 +142,10 @@ final class Deferral {
     } else if (phase == Phase.WAITING) {
       phase = Phase.DUE_AT_NEXT_TICK;
     }
-    if (--ticksLeft > 0) {
+    hasTickedSincePause = true;
+    ticksLeft = Math.max(0, ticksLeft - 1);
+    readerTicksLeft = Math.max(0, readerTicksLeft - 1);
+    if (ticksLeft > 0 || readerTicksLeft > 0) {
       worker.runAfter(TICK, this::tick);
     }
   }

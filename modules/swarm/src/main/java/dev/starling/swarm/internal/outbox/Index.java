@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.outbox;
 
 import dev.starling.core.api.OutboxMessage.State;
 import dev.starling.core.outbox.Handled;
+import dev.starling.core.outbox.Letter;
 import dev.starling.core.outbox.LetterId;
 import dev.starling.core.outbox.LetterKey;
 import dev.starling.core.outbox.OutboxStore;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -183,15 +185,29 @@ final class Index {
     return pending.stream().limit(limit).toList();
   }
 
-  synchronized Map<String, Long> pendingByReceiver() {
-    return usage.messagesByReceiver();
+  /** Returns the messages among these whose delivery is not stored yet. */
+  private List<Letter> unstored(List<LetterId> delivered) {
+    return delivered.stream().map(pending::get).filter(Objects::nonNull).map(Row::letter).toList();
   }
 
-  synchronized Map<String, Long> gauges() {
+  synchronized Map<String, Long> pendingByReceiver(List<LetterId> delivered) {
+    Map<String, Long> counts = usage.messagesByReceiver();
+    for (Letter each : unstored(delivered)) {
+      counts.computeIfPresent(each.to(), (receiver, count) -> count > 1 ? count - 1 : null);
+    }
+    return counts;
+  }
+
+  synchronized Map<String, Long> gauges(List<LetterId> delivered) {
+    List<Letter> gone = unstored(delivered);
     return Map.of(
-        "outbox_messages", (long) pending.size(),
-        "outbox_bytes", usage.bytes(),
+        "outbox_messages", (long) pending.size() - gone.size(),
+        "outbox_bytes", usage.bytes() - gone.stream().mapToLong(Letter::bytes).sum(),
         "outbox_used_percent", usage.percent(outcomeBytes()));
+  }
+
+  synchronized long deliveries(List<LetterId> delivered) {
+    return outcomes(State.DELIVERED) + unstored(delivered).size();
   }
 
   /**

@@ -209,6 +209,11 @@ public final class OutboxDisk implements OutboxStore {
     }
   }
 
+  /** See {@link Deferral#hurry}. */
+  List<LetterId> hurry() {
+    return deferral.hurry();
+  }
+
   private void writeDeferred() {
     CountDownLatch written = deferral.beginRound();
     Round round = requests.nextChanges();
@@ -271,7 +276,7 @@ public final class OutboxDisk implements OutboxStore {
   @Override
   public void end(LetterId id, State state, boolean mayHaveArrived) {
     requests.put(id, new Change.Status(id, state, mayHaveArrived));
-    if (state != State.DELIVERED || !deferral.defersOutcome()) {
+    if (state != State.DELIVERED || !deferral.defersOutcome(id)) {
       schedule();
     }
   }

@@ -207,8 +207,7 @@ public final class OutboxView implements Outbox, OutboxListing {
 
   @Override
   public Map<String, Long> pendingByReceiver() {
-    catchUp.run();
-    return index.pendingByReceiver();
+    return index.pendingByReceiver(delivered());
   }
 
   @Override
@@ -295,16 +294,21 @@ public final class OutboxView implements Outbox, OutboxListing {
 
   /** Returns the size of the outbox, by metric name. */
   public Map<String, Long> gauges() {
-    catchUp.run();
-    return index.gauges();
+    return index.gauges(delivered());
   }
 
   /** Returns how many messages have ended since the start, by metric name. */
   public Map<String, Long> counters() {
-    catchUp.run();
     return Map.of(
-        "outbox_delivered", index.outcomes(State.DELIVERED),
+        "outbox_delivered", index.deliveries(delivered()),
         "outbox_expired", index.outcomes(State.EXPIRED),
         "outbox_damaged", index.outcomes(State.DAMAGED));
+  }
+
+  /**
+   * Figures need not outlast a power cut, so they count deliveries without waiting for the disk.
+   */
+  private List<LetterId> delivered() {
+    return disk == null ? List.of() : disk.hurry();
   }
 }
