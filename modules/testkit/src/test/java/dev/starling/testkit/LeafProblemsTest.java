@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a base learns of the problems of its leaves, and what that costs. */
@@ -209,5 +210,28 @@ class LeafProblemsTest {
     swarm.advance(ofSeconds(1));
     assertEquals(List.of("99 [2J  x"), jams("base", "t2"));
     assertEquals(List.of(), known("base", "office"));
+  }
+
+  @Test
+  void aLeafThatStillJoinsThroughAJamDoesNotAddToIt() {
+    on("t2", (core, now) -> core.problems().report(0, Problem.Kind.QUORUM, "jam", "no base"));
+    swarm.advance(ofMinutes(1));
+    assertEquals(List.of(), sent);
+    swarm.advance(ofMinutes(2));
+    assertEquals(List.of("t2>base"), sent);
+  }
+
+  @Test
+  @Tag("slow")
+  void aTextThatKeepsChangingIsToldLessAndLessOften() {
+    for (int round = 0; round < 2; round++) {
+      sent.clear();
+      for (int i = 0; i < 25; i++) {
+        jam("t2", "door", "stuck " + i);
+        swarm.advance(ofMinutes(1));
+      }
+      assertEquals(3, sent.size());
+      solve("t2");
+    }
   }
 }

@@ -37,8 +37,13 @@ public final class ProblemReporter implements PeerListener, Timed {
   /** A figure in a text, such as a waiting time, can change all the time. */
   private static final long REWORDING_NANOS = Duration.ofMinutes(5).toNanos();
 
+  private static final long LONGEST_REWORDING_NANOS = 8 * REWORDING_NANOS;
+
   /** The problems of an outage end soon after a connection begins, and are not worth a report. */
   static final long SETTLING_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /** The same while the leaf knows no leader, as when a whole fleet joins on a narrow radio. */
+  private static final long JOINING_NANOS = Duration.ofMinutes(2).toNanos();
 
   private static final Set<String> OUTAGE_CODES =
       Set.of("quorum", "peer", "candidate", "discovery");
@@ -48,13 +53,14 @@ public final class ProblemReporter implements PeerListener, Timed {
 
   /** What a base knows, and when it may be told more. */
   private static final class Base {
-    final long settledNanos;
+    final long greetedNanos;
+    long rewordingNanos = REWORDING_NANOS;
     List<Problem> told = List.of();
     long toldNanos;
     long allowedNanos;
 
     Base(Now now) {
-      settledNanos = now.nanos() + SETTLING_NANOS;
+      greetedNanos = now.nanos();
       toldNanos = now.nanos() - BURST_NANOS;
       allowedNanos = toldNanos;
     }
@@ -63,16 +69,22 @@ public final class ProblemReporter implements PeerListener, Timed {
       if (current.equals(told)) {
         return Long.MAX_VALUE;
       }
+      boolean isJoining = current.stream().anyMatch(each -> each.kind() == Problem.Kind.QUORUM);
+      long settledNanos = greetedNanos + (isJoining ? JOINING_NANOS : SETTLING_NANOS);
       if (told.isEmpty()
           && settledNanos - now.nanos() > 0
           && current.stream().map(Problem::code).allMatch(OUTAGE_CODES::contains)) {
         return settledNanos - now.nanos();
       }
-      long gap = keys(current).equals(keys(told)) ? REWORDING_NANOS : MIN_GAP_NANOS;
+      long gap = keys(current).equals(keys(told)) ? rewordingNanos : MIN_GAP_NANOS;
       return Math.max(toldNanos + gap - now.nanos(), allowedNanos - now.nanos());
     }
 
     void noteTold(Now now, List<Problem> current) {
+      rewordingNanos =
+          keys(current).equals(keys(told))
+              ? Math.min(2 * rewordingNanos, LONGEST_REWORDING_NANOS)
+              : REWORDING_NANOS;
       told = current;
       toldNanos = now.nanos();
       allowedNanos = toldNanos + Math.max(allowedNanos - toldNanos, -BURST_NANOS) + MEAN_GAP_NANOS;
