@@ -51,7 +51,7 @@ class OutboxWearTest {
   void aMessageCostsItsSenderOneSyncAlsoAfterReadsAndPauses() {
     start();
     for (int round = 0; round < 2; round++) {
-      stream(10);
+      stream(8);
       long ofSender = sender.syncs();
       long ofReceiver = receiver.syncs();
       stream(30);
