@@ -67,7 +67,7 @@ class FleetCallsTest {
   }
 
   @Test
-  void onlyAWriterSeesPendingBodiesAndLookingMarksNothing() {
+  void onlyAWriterSeesPendingBodiesAndLookingMarksNothing() throws Exception {
     try (ServedNode base = start()) {
       String path = "outbox/" + store(base, "truck1@fleet", "unload", "k");
       for (String each : List.of(path, path + "?bodyBytes=99", "outbox?bodyBytes=99")) {
