@@ -50,6 +50,8 @@ public final class Doctor {
 
   private static final Duration CALL = Duration.ofSeconds(5);
   private static final long POLL_MILLIS = 20;
+  private static final String KEEPS_OUT =
+      " answers, but its rights keep out the name of the doctor, so its clock and voters are not checked";
   private static final Set<ConnectFailure> NO_ANSWER =
       Set.of(ConnectFailure.EPMD_UNREACHABLE, ConnectFailure.UNREACHABLE, ConnectFailure.TIMEOUT);
 
@@ -93,6 +95,10 @@ public final class Doctor {
         break;
       }
     }
+    if (!refusers().isEmpty()) {
+      refusers().forEach(node -> report(true, "found", node + KEEPS_OUT));
+      return;
+    }
     if (found.stream().noneMatch(NodeHealth::connected)) {
       diagnose(NetworkDiagnosis::whyIsolated).ifPresent(why -> report(false, "network", why));
     }
@@ -126,7 +132,7 @@ public final class Doctor {
     String other = answers ? "" : ", and is examined in place of " + wanted;
     report(true, "bases", base + " answers at " + address + other);
     // A node counts as a BEAM node until its greeting has arrived.
-    await(() -> isStarling(base));
+    await(() -> isStarling(base) || isRefusedBy(base));
     examineConnected(NodeName.parse(base), address);
   }
 
@@ -145,7 +151,7 @@ public final class Doctor {
     if (found) {
       report(true, "discovery", "finds " + node);
     }
-    if (isConnected(node) || connect(node)) {
+    if (isConnected(node) || isRefusedBy(node.toString()) || connect(node)) {
       if (!found) {
         report(
             false,
@@ -168,10 +174,15 @@ public final class Doctor {
   /** Runs the checks that need a connection. {@code target} is the name or address to dial. */
   private void examineConnected(NodeName node, String target) throws InterruptedException {
     Supplier<ErlNode> bareNodes = swarm instanceof SwarmNode real ? real.bareNodes() : null;
-    checkClock(node);
-    checkVoters(node.toString());
-    if (namesDiffer(node)) {
-      reportMixedNames(node, isStarling(node.toString()));
+    await(() -> isConnected(node) || isRefusedBy(node.toString()));
+    if (isRefusedBy(node.toString())) {
+      report(true, "rights", node + KEEPS_OUT);
+    } else {
+      checkClock(node);
+      checkVoters(node.toString());
+      if (namesDiffer(node)) {
+        reportMixedNames(node, isStarling(node.toString()));
+      }
     }
     if (bareNodes != null) {
       swarm.close();
@@ -226,7 +237,18 @@ public final class Doctor {
 
   /** Returns whether discovery has found a node that cannot be connected. */
   private boolean isFailing(NodeName node) {
-    return problemOf(node.toString()).isPresent();
+    return problemOf(node.toString()).isPresent() || isRefusedBy(node.toString());
+  }
+
+  private boolean isRefusedBy(String node) {
+    return refusers().contains(node);
+  }
+
+  private List<String> refusers() {
+    return swarm.problems().stream()
+        .filter(it -> it.code().equals("refused"))
+        .map(Problem::about)
+        .toList();
   }
 
   private boolean isStarling(String node) {
@@ -282,6 +304,9 @@ public final class Doctor {
       report(true, "connection", "works: EPMD, port and cookie are right");
       return true;
     } catch (ExecutionException | TimeoutException e) {
+      if (isRefusedBy(node.toString())) {
+        return true;
+      }
       report(false, "connection", whyNotConnected(node, e));
       return false;
     }
@@ -306,7 +331,6 @@ public final class Doctor {
   }
 
   private void checkClock(NodeName node) throws InterruptedException {
-    await(() -> isConnected(node));
     long theirs;
     try {
       theirs = clockOf(node);

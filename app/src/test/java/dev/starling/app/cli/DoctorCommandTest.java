@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Rights;
 import dev.starling.discovery.gossip.Gossip;
 import dev.starling.discovery.tailscale.FakeCommand;
 import dev.starling.discovery.tailscale.StatusJson;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -220,6 +222,33 @@ class DoctorCommandTest {
       Run run = Run.of((line + silent.getLocalPort()).split(" "));
       assertTrue(run.out().contains("ok     discovery   finds s@127.0.0.2"), run.out());
       assertEquals(1, run.exitCode(), run.out());
+    }
+  }
+
+  @Test
+  void aNodeThatRefusesUnlistedNamesStillAnswersTheTestOfThePath() throws IOException {
+    String name = "guarded@127.0.0.1";
+    Rights rights = Rights.parse("guarded@* all\nunlisted refuse");
+    try (Swarm guarded = Swarm.builder().name(name).cookie("right").rights(rights).start()) {
+      Run run =
+          Run.of(
+              "doctor",
+              name,
+              "--name",
+              "a@127.0.0.1",
+              "--cookie",
+              "right",
+              "--strategy",
+              "epmd",
+              "--hosts",
+              name);
+
+      assertTrue(
+          run.out().contains("ok     rights")
+              && run.out().contains("passes in both directions")
+              && !run.out().contains("WRONG"),
+          run.out());
+      assertEquals(List.of(), guarded.problems());
     }
   }
 }

@@ -44,6 +44,8 @@ public record CoreConfig(
     boolean leaf) {
   public CoreConfig {
     features = List.copyOf(features);
+    checkRestriction(node, rights, leaf);
+    rights = rights.appliedBy(node);
     if (leaf) {
       topology = topology.withRole(Role.OBSERVER);
     }
@@ -85,5 +87,15 @@ public record CoreConfig(
   /** Returns the intervals that this node announces; null unless it is a leaf. */
   @Nullable LeafPace leafPace() {
     return leaf ? LeafPace.of(health, overlay) : null;
+  }
+
+  /** Throws an {@link IllegalArgumentException} if the rights restrict a node that is no leaf. */
+  public static void checkRestriction(String node, Rights rights, boolean leaf) {
+    if (!leaf && rights.isRestricted(node)) {
+      throw new IllegalArgumentException(
+          "rights: they restrict "
+              + node
+              + ", and only a leaf can be restricted; set leaf, or give this node another name");
+    }
   }
 }

@@ -381,6 +381,7 @@ public final class SwarmCore implements Timed {
             this.incarnation,
             problems,
             monitor,
+            labels,
             protocols,
             (now, node) -> topology.participation(now).stageOf(node) == Profile.Stage.GONE);
     this.lifecycle =

@@ -2,6 +2,7 @@ package dev.starling.testkit;
 
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Value;
+import dev.starling.core.grant.Grants;
 import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.swarm.RemoteFunction;
 import dev.starling.swarm.Subscription;
@@ -81,6 +82,10 @@ final class VirtualCalls {
       process.input(
           CoreInput.of(CoreInput.Kind.CALL, node),
           (core, now) -> run(node, function, arguments, (value, why) -> end(result, value, why)));
+      return result;
+    }
+    if (process.core().peers().ownGrants() != null) {
+      result.completeExceptionally(new SwarmException(Grants.NO_CALLS));
       return result;
     }
     return connect(node, false)

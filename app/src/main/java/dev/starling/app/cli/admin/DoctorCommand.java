@@ -9,6 +9,7 @@ import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.cli.text.Printable;
 import dev.starling.app.doctor.CheckResult;
 import dev.starling.app.doctor.Doctor;
+import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.swarm.Mesh;
@@ -104,7 +105,8 @@ public final class DoctorCommand extends AppCommand {
     warnings.stream()
         .map(warning -> warning.replaceFirst("^doctor-\\S+: ", ""))
         // The doctor checks voters and bases itself, and its own node needs no majority.
-        .filter(warning -> !warning.startsWith("majority: "))
+        .filter(
+            warning -> !warning.startsWith("majority: ") && !warning.contains(" refuses doctor-"))
         .filter(warning -> faults.stream().noneMatch(warning::contains))
         .distinct()
         .forEach(warning -> err().println("note   " + Printable.of(warning)));
@@ -127,6 +129,7 @@ public final class DoctorCommand extends AppCommand {
     }
     return builder
         .name(uniqueName() + identity.hostPart())
+        .rights(Rights.ALL) // Those of a restricted leaf are not meant for the doctor.
         .hidden(true)
         .mesh(Mesh.PARTIAL)
         .role(Role.OBSERVER);

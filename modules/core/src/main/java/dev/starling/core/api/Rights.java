@@ -43,8 +43,9 @@ public final class Rights {
 
   private static final Pattern WORD = Pattern.compile("[^\\s\\h,=\\[\\]\"']+");
 
-  private static final String RESTRICTED = "restricted";
-  private static final Pattern UNLISTED = Pattern.compile("(?i)unlisted[:=]?");
+  private static final Pattern RESTRICTED = Pattern.compile("(?i)restricted:?");
+  private static final Pattern UNLISTED =
+      Pattern.compile("(?i)\\h*[\"']?unlisted\\b[\"']?:?([^@]*)");
 
   /** Keys and topics may contain what separates rights, so only blanks and commas end a grant. */
   private static final Pattern GRANT =
@@ -111,8 +112,10 @@ public final class Rights {
 
   /**
    * Reads one grant from each line: a pattern, and the names of rights, {@code send-own} or {@code
-   * all} in any case, separated by blanks or commas. Ignores empty lines, and what follows a {@code
-   * #}.
+   * all} in any case, separated by blanks or commas. In place of rights, a line can have the word
+   * {@code restricted} and the {@linkplain #restrict grants of a restricted leaf}. The line {@code
+   * unlisted refuse} {@linkplain #refuseUnlisted refuses all other names}. Ignores empty lines, and
+   * what follows a {@code #}.
    *
    * @throws IllegalArgumentException if a line has another form or more than 1,000 characters
    *     before its comment, or if there are more than 10,000 grants; the message names the line
@@ -135,9 +138,10 @@ public final class Rights {
                   .formatted(MAX_GRANTS, MAX_LINE_CHARACTERS));
         }
         String rest = content.substring(nodes.end());
-        if (!UNLISTED.matcher(nodes.group()).matches()) {
+        Matcher unlisted = UNLISTED.matcher(content);
+        if (!unlisted.matches()) {
           grants.add(read(pattern(nodes.group()), rest));
-        } else if (String.join(" ", words(WORD, rest)).equalsIgnoreCase("refuse")) {
+        } else if (String.join(" ", words(WORD, unlisted.group(1))).equalsIgnoreCase("refuse")) {
           refusesUnlisted = true;
         } else {
           throw new IllegalArgumentException("accepted after \"unlisted\": refuse");
@@ -162,7 +166,7 @@ public final class Rights {
 
   private static Grant read(String nodes, String list) {
     List<String> scoped = new ArrayList<>(words(GRANT, list));
-    if (scoped.removeIf(RESTRICTED::equalsIgnoreCase)) {
+    if (scoped.removeIf(RESTRICTED.asMatchPredicate())) {
       return Grant.restricting(nodes, scoped);
     }
     boolean relays = false;
@@ -262,6 +266,16 @@ public final class Rights {
         .flatMap(grant -> Objects.requireNonNull(grant.words).stream())
         .distinct()
         .toList();
+  }
+
+  /**
+   * Returns the rights that a node applies to others: these, except that a restricted leaf trusts
+   * its bases with everything if no pattern has any right.
+   */
+  public Rights appliedBy(String node) {
+    return isRestricted(node) && grants.stream().allMatch(grant -> grant.rights.isEmpty())
+        ? grant("*@*", Right.values())
+        : this;
   }
 
   /** Returns whether {@link #refuseUnlisted} applies. */

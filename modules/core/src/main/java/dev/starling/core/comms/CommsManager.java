@@ -48,6 +48,7 @@ public final class CommsManager implements Protocol {
   private final CommsConfig config;
   private final Links links;
   private final MembershipView members;
+  private final PeerView connected;
   private final ProtocolEffects effects;
   private final CommsPeers peers;
   private final OutcomeCounter outcomes = new OutcomeCounter();
@@ -73,6 +74,7 @@ public final class CommsManager implements Protocol {
       Problems problems,
       ProtocolEffects effects) {
     this.members = members;
+    this.connected = connected;
     this.self = self;
     this.config = config;
     this.links = links;
@@ -347,6 +349,16 @@ public final class CommsManager implements Protocol {
       peers.changed();
       peer.forgotten = true;
       outbound.releaseIfIdle(peer);
+    }
+  }
+
+  @Override
+  public void handleRightsChanged() {
+    for (CommsPeer peer : outbound.busy()) {
+      if (connected.ownGrants() != null && !connected.maySendTo(peer.node)) {
+        peer.dropForbidden();
+        peers.changed();
+      }
     }
   }
 

@@ -321,6 +321,13 @@ final class CommsPeer {
     }
   }
 
+  /** This restricted leaf has lost its grant for the node. Topics have grants of their own. */
+  void dropForbidden() {
+    List<QueuedMessage> forbidden = new ArrayList<>(critical.drain());
+    waiting.values().forEach(queue -> queue.removeIf(each -> !each.topical && forbidden.add(each)));
+    forbidden.forEach(message -> drop(message, Reason.NOT_ALLOWED));
+  }
+
   void drop(QueuedMessage message, Reason reason) {
     left(message);
     dropped += message.count;

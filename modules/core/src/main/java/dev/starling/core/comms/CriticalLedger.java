@@ -85,6 +85,8 @@ public final class CriticalLedger {
           "critical messages for it were rejected, because it is no member; check the name. With wait-for-absent, they wait for a configured or once known node";
       case NOT_TAKEN ->
           "critical publications that waited for it are lost, because it has restarted or unsubscribed meanwhile";
+      case NOT_ALLOWED ->
+          "critical messages for it were dropped, because this restricted leaf has no grant to: for it; add that to the rights of its bases";
       case TOO_LARGE, BAD_VALUE ->
           "critical messages for it were rejected, because they were too large or contained invalid text; correct the sending program";
       default -> null;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OutboxChannel implements Source {
   /** Sent as a critical message of topics. Releases without an outbox refuse it. */
-  static final Value QUESTION = Value.atom("$outbox");
+  public static final Value QUESTION = Value.atom("$outbox");
 
   private final CommsConfig config;
   private final CommsPeers peers;

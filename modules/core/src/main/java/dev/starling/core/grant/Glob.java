@@ -43,4 +43,15 @@ public record Glob(List<String> parts) {
     String last = parts.get(parts.size() - 1);
     return text.length() - last.length() >= at && text.endsWith(last);
   }
+
+  /** Returns whether some text matches both patterns. */
+  boolean overlaps(Glob other) {
+    if (isLiteral() || other.isLiteral()) {
+      return isLiteral() ? other.matches(prefix()) : matches(other.prefix());
+    }
+    String end = parts.get(parts.size() - 1);
+    String otherEnd = other.parts.get(other.parts.size() - 1);
+    return (prefix().startsWith(other.prefix()) || other.prefix().startsWith(prefix()))
+        && (end.endsWith(otherEnd) || otherEnd.endsWith(end));
+  }
 }

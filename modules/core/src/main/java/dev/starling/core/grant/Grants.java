@@ -13,6 +13,9 @@ public final class Grants {
 
   public static final int MAX_WORD_CHARACTERS = 1_000;
 
+  public static final String NO_CALLS =
+      "not allowed: a restricted leaf cannot call other nodes; send a message, or let a base call it";
+
   private static final long DEFAULT_QUOTA_BYTES = 1 << 20;
   private static final Pattern SIZE = Pattern.compile("(\\d{1,9})(?:([kmg])i?)?b?");
   private static final Pattern PART_OF_SEGMENT = Pattern.compile("[^/]\\{name}|\\{name}[^/@]");
@@ -166,6 +169,11 @@ public final class Grants {
     return anyMatches(receivers, canonical(node));
   }
 
+  /** Returns false if the leaf may send to no node that matches a pattern with {@code *}. */
+  public boolean maySendToSome(String nodes) {
+    return receivers.stream().anyMatch(Glob.of(canonical(nodes), NAME)::overlaps);
+  }
+
   public boolean mayPublish(String topic) {
     return anyMatches(published, topic);
   }
@@ -176,6 +184,18 @@ public final class Grants {
 
   public boolean mayTag(String key) {
     return anyMatches(tags, key);
+  }
+
+  /** Returns the patterns of the topics to which the leaf may publish. */
+  public List<Glob> published() {
+    return List.copyOf(published);
+  }
+
+  /** Says that this leaf lacks a grant such as {@code tag:zone}, and where to add it. */
+  public static String lacking(String grant) {
+    return "this node is a restricted leaf without the grant "
+        + grant
+        + "; add that to the rights of its bases";
   }
 
   /** Returns the grants for shared data. */

@@ -4,6 +4,7 @@ import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.grant.Grants;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LabelMessage;
 import dev.starling.core.message.LabelRecord;
@@ -120,7 +121,7 @@ public final class LabelExchange implements Protocol {
       PeerView sessions,
       ProtocolEffects effects) {
     this.members = members;
-    this.table = new LabelTable(LabelRecord.empty(self, creation), members, sessions.isLeaf());
+    this.table = new LabelTable(LabelRecord.empty(self, creation), members, sessions);
     this.sessions = sessions;
     this.sent = table.snapshot();
     this.effects = effects;
@@ -138,6 +139,19 @@ public final class LabelExchange implements Protocol {
   /** Returns the labels of the other members, also of those that are down and may return. */
   public Collection<LabelRecord> includingDown() {
     return table.includingDown();
+  }
+
+  /** Returns the grants of this node; null unless it is a restricted leaf. Thread-safe. */
+  public @Nullable Grants ownGrants() {
+    return sessions.ownGrants();
+  }
+
+  @Override
+  public void handleRightsChanged() {
+    table.handleRightsChanged();
+    if (ownGrants() != null) {
+      report();
+    }
   }
 
   /** Calls a listener with each new snapshot, within the input that causes it. */
@@ -326,10 +340,15 @@ public final class LabelExchange implements Protocol {
     Map<String, LabelMessage.Change> changes =
         changesOf(peers.values().stream().anyMatch(peer -> peer.follows) ? all : onlyOwn);
     all.forEach(record -> ofLeaves.handleChanged(now, sent.of(record.node()), record));
+    List<LabelRecord> ofOrdinary =
+        sessions.rights().hasRestricted()
+            ? all.stream().filter(record -> sessions.isOrdinary(record.node())).toList()
+            : all;
     sent = snapshot();
     for (Peer peer : peers.values()) {
       if (peer.greeted) {
-        sendNews(now, peer, peer.follows ? all : onlyOwn, changes);
+        List<LabelRecord> visible = sessions.grantsOf(peer.node) == null ? all : ofOrdinary;
+        sendNews(now, peer, peer.follows ? visible : onlyOwn, changes);
       } else if (!unsent.isEmpty()) {
         greet(now, peer);
       }

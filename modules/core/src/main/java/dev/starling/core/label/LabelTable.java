@@ -2,12 +2,14 @@ package dev.starling.core.label;
 
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
+import dev.starling.core.grant.Grants;
 import dev.starling.core.message.LabelMessage;
 import dev.starling.core.message.LabelRecord;
 import dev.starling.core.message.LongList;
 import dev.starling.core.message.NameHash;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -19,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The newest record of each process in the list of members. That list alone decides whose labels
@@ -29,6 +32,7 @@ final class LabelTable {
 
   private final Membership members;
   private final boolean isLeaf;
+  private final PeerView peers;
 
   /**
    * On a leaf, the records that have arrived before the roster with their process. Otherwise all
@@ -50,8 +54,9 @@ final class LabelTable {
   /** How often the labels of a member have appeared. */
   private long appearances;
 
-  LabelTable(LabelRecord own, Membership members, boolean isLeaf) {
-    this.isLeaf = isLeaf;
+  LabelTable(LabelRecord own, Membership members, PeerView peers) {
+    this.peers = peers;
+    this.isLeaf = peers.isLeaf();
     this.members = members;
     this.snapshot = new LabelSnapshot(own, Collections.emptySortedMap());
   }
@@ -87,9 +92,30 @@ final class LabelTable {
     if (known == null
         || known.creation() != record.creation()
         || known.version() < record.version()) {
-      records.put(record.node(), record);
-      touched.add(record.node());
+      keep(peers.grantsOf(record.node()) == null ? record : RestrictedLabels.bounded(record));
+    } else if (known.version() == record.version() && peers.ownGrants() != null) {
+      keep(record); // Other grants show other topics.
+    } else if (known.version() == record.version() && peers.grantsOf(record.node()) != null) {
+      keep(
+          RestrictedLabels.united(
+              RestrictedLabels.bounded(known), RestrictedLabels.bounded(record)));
     }
+  }
+
+  private void keep(LabelRecord record) {
+    records.put(record.node(), record);
+    touched.add(record.node());
+  }
+
+  void handleRightsChanged() {
+    touched.addAll(new TreeSet<>(records.keySet()));
+  }
+
+  private LabelRecord granted(LabelRecord record) {
+    Grants grants = peers.grantsOf(record.node());
+    return grants == null
+        ? record
+        : record.only((kind, name) -> RestrictedLabels.isGranted(grants, kind, name));
   }
 
   /** Returns false if the whole record is needed. */
@@ -146,7 +172,7 @@ final class LabelTable {
     SortedMap<String, LabelRecord> live = new TreeMap<>(snapshot.others());
     List<String> fresh = new ArrayList<>();
     for (String node : touched) {
-      LabelRecord record = Objects.requireNonNull(records.get(node));
+      LabelRecord record = granted(Objects.requireNonNull(records.get(node)));
       NodeHealth member = members.health(now, node);
       if (member == null || member.creation() != record.creation()) {
         records.remove(node);
@@ -181,7 +207,10 @@ final class LabelTable {
     long count = snapshot.own().version() > 0 ? 1 : 0;
     for (String node : snapshot.others().keySet()) {
       NodeHealth member = members.health(now, node);
-      if (member != null && member.status() == NodeStatus.HEALTHY && !node.equals(peer)) {
+      if (member != null
+          && member.status() == NodeStatus.HEALTHY
+          && !node.equals(peer)
+          && (peers.grantsOf(peer) == null || peers.isOrdinary(node))) {
         count++;
       }
     }

@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the three rosters of a node that is no leaf. */
+/** Writes the four rosters of a node that is no leaf. */
 final class Publisher {
   /** Each change costs a packet to each leaf, and all of them may share one radio channel. */
   private static final MemberGap TO_LEAVES = new MemberGap(0, 200_000_000, 5_000_000_000L);
@@ -36,6 +36,9 @@ final class Publisher {
 
   /** All members, for the leaves of this node. */
   private final SentRoster members;
+
+  /** The members that are no leaves, for the restricted leaves of this node. */
+  private final SentRoster ordinary;
 
   /** The leaves of this node, for its other neighbors. */
   private final SentRoster own;
@@ -59,12 +62,15 @@ final class Publisher {
     this.peers = peers;
     this.answers = answers;
     this.members = new SentRoster(effects);
+    this.ordinary = new SentRoster(effects);
     this.own = new SentRoster(effects);
     this.foreign = new SentRoster(effects);
   }
 
   void addReader(String node) {
-    if (peers.isLeaf(node)) {
+    if (peers.grantsOf(node) != null) {
+      ordinary.addReader(node);
+    } else if (peers.isLeaf(node)) {
       members.addReader(node);
     } else {
       uninformed.add(node);
@@ -77,7 +83,7 @@ final class Publisher {
 
   void handleDisconnected(String node) {
     uninformed.remove(node);
-    List.of(members, own, foreign).forEach(roster -> roster.removeReader(node));
+    List.of(members, ordinary, own, foreign).forEach(roster -> roster.removeReader(node));
   }
 
   void handleDown(Now now, String node, DownReason reason) {
@@ -85,7 +91,7 @@ final class Publisher {
       restartNanos = now.nanos();
     }
     ownLeaves.remove(node);
-    List.of(members, own, foreign).forEach(roster -> roster.handleDown(node, reason));
+    List.of(members, ordinary, own, foreign).forEach(roster -> roster.handleDown(node, reason));
   }
 
   /** Returns whether this node is a base of that process, and so judges it by its own timers. */
@@ -118,6 +124,13 @@ final class Publisher {
       return; // One entry can tell both the end and the start.
     }
     restartNanos = null;
+    ordinary.publish(
+        peers.rights().hasRestricted()
+            ? live.stream()
+                .filter(member -> peers.isOrdinary(member.node()))
+                .map(member -> entry(member, "", State.HEALTHY))
+                .toList()
+            : List.of());
     long allowed = allowedNanos == null ? now.nanos() - BURST_NANOS : allowedNanos;
     if (allowed - now.nanos() <= 0
         && members.publish(

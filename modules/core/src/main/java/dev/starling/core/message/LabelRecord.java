@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,22 @@ public record LabelRecord(
     next.putAll(labels);
     next.put(kind, values);
     return new LabelRecord(node, creation, version + 1, next);
+  }
+
+  /**
+   * Returns the same version with only the labels that pass a test, in the order of their names.
+   */
+  public LabelRecord only(BiPredicate<LabelKind, String> passes) {
+    Map<LabelKind, SortedMap<String, String>> kept = new EnumMap<>(LabelKind.class);
+    labels.forEach(
+        (kind, values) ->
+            values.forEach(
+                (name, value) -> {
+                  if (passes.test(kind, name)) {
+                    kept.computeIfAbsent(kind, first -> new TreeMap<>()).put(name, value);
+                  }
+                }));
+    return kept.equals(labels) ? this : new LabelRecord(node, creation, version, kept);
   }
 
   void check(MessageCheck check) {

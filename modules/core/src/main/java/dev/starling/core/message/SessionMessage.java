@@ -41,6 +41,8 @@ public sealed interface SessionMessage extends Message {
     void handle(Twin twin);
 
     void handle(Forget forget);
+
+    void handle(Refused refused);
   }
 
   /**
@@ -285,6 +287,22 @@ public sealed interface SessionMessage extends Message {
       return Feature.TWINS;
     }
 
+    @Override
+    public void check(MessageCheck check) {}
+
+    @Override
+    public @Nullable Right right() {
+      return null;
+    }
+
+    @Override
+    public void passTo(Handler handler) {
+      handler.handle(this);
+    }
+  }
+
+  /** The sender refuses the receiver because of their rights, and closes the connection soon. */
+  record Refused(String reason) implements SessionMessage {
     @Override
     public void check(MessageCheck check) {}
 

@@ -6,10 +6,10 @@ import dev.starling.core.api.OutboxException.Reason;
 import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayLimits;
-import dev.starling.core.api.Right;
 import dev.starling.core.api.Value;
 import dev.starling.core.comms.OutboxChannel;
 import dev.starling.core.comms.OutboxChannel.Path;
+import dev.starling.core.grant.Grants;
 import dev.starling.core.message.StoredMessage;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Greeting;
@@ -167,7 +167,7 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
       long lifetimeMillis,
       @Nullable LetterKey key,
       OutboxStore.Stored done) {
-    admit(body);
+    admit(node, body);
     if (destinations.get(node) == null && !makeRoom(now)) {
       throw new OutboxException(
           Reason.FULL, "the outbox is full: messages wait for " + MAX_RECEIVERS + " other nodes");
@@ -190,14 +190,14 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
     return id;
   }
 
-  private void admit(Value body) {
+  private void admit(String to, Value body) {
     if (closed) {
       throw new OutboxException(Reason.CLOSED, self + " has left the swarm");
     } else if (store == null) {
       throw new OutboxException(
           Reason.NO_DIRECTORY, "the outbox needs a data directory, and " + self + " has none");
-    } else if (!maySend()) {
-      throw new OutboxException(Reason.NOT_ALLOWED, self + " lacks the right to send");
+    } else if (!mayStoreFor(to)) {
+      throw new OutboxException(Reason.NOT_ALLOWED, whyNotAllowed(to));
     }
     checkBody(limits, body);
   }
@@ -236,8 +236,22 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
     }
   }
 
-  private boolean maySend() {
-    return peers.ownRights().contains(Right.SEND);
+  /** For a pattern, it is enough that the grants allow some node that matches. */
+  private boolean mayStoreFor(String to) {
+    if (peers.maySendTo(to)) {
+      return true;
+    }
+    Grants grants = peers.ownGrants();
+    return grants != null && peers.grantsOf(to) == null && grants.maySendToSome(to);
+  }
+
+  private String whyNotAllowed(String to) {
+    if (peers.isLeaf() && peers.grantsOf(to) != null) {
+      return to + " is a restricted leaf, and gets no messages from another leaf";
+    }
+    return peers.ownGrants() == null
+        ? self + " lacks the right to send"
+        : Grants.lacking("to:" + to);
   }
 
   /** Ends a stored message for a node, unless it has ended. */
@@ -310,7 +324,7 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
   }
 
   private @Nullable Path pathTo(String node) {
-    if (closed || !maySend() || (held.getAsBoolean() && !node.equals(self))) {
+    if (closed || !peers.maySendTo(node) || (held.getAsBoolean() && !node.equals(self))) {
       return null;
     }
     return node.equals(self) ? new Path(self, 0, OutboxChannel.Support.YES) : channel.pathTo(node);
@@ -376,7 +390,7 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
         .forEach(
             each -> {
               each.tick(now);
-              problems.update(now, each, maySend());
+              problems.update(now, each, mayStoreFor(each.to));
               oldestMillis = Math.max(oldestMillis, each.backlog.oldestMillis(now));
               if (each.isOver(now)) {
                 over.add(each);

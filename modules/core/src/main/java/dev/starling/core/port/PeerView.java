@@ -57,6 +57,24 @@ public interface PeerView {
     return null;
   }
 
+  /** Returns whether a node is neither a leaf nor restricted, so that restricted leaves see it. */
+  default boolean isOrdinary(String node) {
+    return !isLeaf(node) && grantsOf(node) == null;
+  }
+
+  /** Returns whether the program of this node may send messages to a node. */
+  default boolean maySendTo(String node) {
+    return ownRights().contains(Right.SEND);
+  }
+
+  /**
+   * Returns whether a node that may be behind a relay takes part in messages and topics. To and
+   * from a restricted leaf, its base has decided that.
+   */
+  default boolean takesPartInMessages(String node) {
+    return rights().allows(node, Right.SEND) || grantsOf(node) != null || ownGrants() != null;
+  }
+
   /** Returns whether this node is a leaf. */
   default boolean isLeaf() {
     return false;

@@ -7,6 +7,7 @@ import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.RosterMessage;
+import dev.starling.core.message.SessionMessage;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
@@ -41,8 +42,20 @@ final class Admission {
     return refusals;
   }
 
-  /** Returns whether a message may be handled. */
-  boolean admits(Now now, Session session, Message message) {
+  /** Returns what may be handled of a message; null if nothing. */
+  @Nullable Message admitted(Now now, Session session, Message message) {
+    Door door = session.door;
+    if (door == null || !door.isAtBase()) {
+      return admits(now, session, message) ? message : null;
+    }
+    return session.features != null
+            || message instanceof SessionMessage.Hello
+            || message instanceof SessionMessage.Refused
+        ? door.received(message)
+        : null;
+  }
+
+  private boolean admits(Now now, Session session, Message message) {
     if (message instanceof TopologyMessage.State state
         && state.role() != Role.OBSERVER
         && !session.rights.contains(Right.LEAD)) {
@@ -78,9 +91,7 @@ final class Admission {
       if (!session.rights.contains(Right.SEND)) {
         return sender;
       }
-      return right == null || peers.rights().allows(relayed.origin(), right)
-          ? null
-          : relayed.origin();
+      return right == null || peers.takesPartInMessages(relayed.origin()) ? null : relayed.origin();
     }
     return right == null || session.rights.contains(right) ? null : sender;
   }

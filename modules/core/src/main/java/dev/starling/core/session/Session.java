@@ -38,6 +38,9 @@ public final class Session implements LinkPeer {
   /** What the peer has announced as a leaf, capped; null for other nodes. */
   @Nullable LeafPace leafPace;
 
+  /** Null unless one of the two ends is restricted. */
+  @Nullable Door door;
+
   boolean leafLink;
 
   boolean member;
@@ -77,7 +80,11 @@ public final class Session implements LinkPeer {
   }
 
   @Override
-  public @Nullable Message readable(Message message) {
+  public @Nullable Message readable(Message offered) {
+    Message message = door == null ? offered : door.sent(offered);
+    if (message == null) {
+      return null;
+    }
     Feature feature = message.feature();
     if (feature != null && features != null && !supports(feature)) {
       return null;

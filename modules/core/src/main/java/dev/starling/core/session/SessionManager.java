@@ -5,8 +5,11 @@ import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
+import dev.starling.core.label.LabelExchange;
 import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.LabelMessage;
+import dev.starling.core.message.LabelRecord;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
@@ -22,6 +25,7 @@ import dev.starling.core.port.Transport;
 import dev.starling.core.problem.Problems;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -52,6 +56,9 @@ public final class SessionManager implements Timed, HealthListener {
   private final Problems problems;
   private final Admission admission;
   private final Twins twins;
+  private final Refusals refusals;
+  private final GrantProblems grantProblems;
+  private final LabelExchange labels;
   private final Forgetting forgetting;
   private final NodeMonitor monitor;
   private final ProtocolList protocols;
@@ -60,6 +67,9 @@ public final class SessionManager implements Timed, HealthListener {
   private final long downAfterNanos;
   private final String self;
   private boolean left;
+
+  /** False spares a swarm without restricted or refused names their timers. */
+  private boolean guards;
 
   /** Creates the sessions of a node that starts. */
   public SessionManager(
@@ -71,6 +81,7 @@ public final class SessionManager implements Timed, HealthListener {
       OwnIncarnation incarnation,
       Problems problems,
       NodeMonitor monitor,
+      LabelExchange labels,
       ProtocolList protocols,
       BiPredicate<Now, String> hasSaidItIsGone) {
     this.hasSaidItIsGone = hasSaidItIsGone;
@@ -83,6 +94,10 @@ public final class SessionManager implements Timed, HealthListener {
     this.monitor = monitor;
     this.protocols = protocols;
     this.admission = new Admission(sessions, problems);
+    this.labels = labels;
+    this.refusals = new Refusals(self, sessions, links, problems, protocols);
+    this.grantProblems = new GrantProblems(self, sessions, labels, problems);
+    this.guards = sessions.rights().hasRestricted() || sessions.rights().refusesUnlisted();
     this.twins = new Twins(self, monitor.members(), sessions, links, problems);
     this.forgetting = new Forgetting(sessions, monitor, protocols, links);
     this.intervalNanos = health.pingInterval().toNanos();
@@ -102,7 +117,7 @@ public final class SessionManager implements Timed, HealthListener {
       links.disconnect(peer.node());
       return;
     }
-    if (twins.refuse(now, peer)) {
+    if (refuseUnlisted(now, peer) || twins.refuse(now, peer)) {
       protocols.handleEnded(now, peer.node(), Ending.REFUSED);
       return;
     }
@@ -112,6 +127,13 @@ public final class SessionManager implements Timed, HealthListener {
             sessions.rights(),
             now.nanos() + intervalNanos,
             now.nanos() - peer.handshakeNanos());
+    if (sessions.ownGrants() != null || sessions.grantsOf(peer.node()) != null) {
+      session.door = new Door(self, peer.node(), sessions, labels::snapshot, grantProblems);
+      grantProblems.handleChanged();
+      if (!peer.visible()) {
+        refusals.tolerate(now, peer.node());
+      }
+    }
     sessions.add(session);
     links.open(now, session);
     protocols.handleConnected(now, peer);
@@ -126,9 +148,52 @@ public final class SessionManager implements Timed, HealthListener {
     }
   }
 
+  private boolean refuseUnlisted(Now now, ConnectedPeer peer) {
+    refusals.cancel(peer.node());
+    boolean unlisted = sessions.rights().refuses(peer.node());
+    if (unlisted && peer.takesFirstMessage()) {
+      refusals.refuse(now, peer.node(), Refusals.UNLISTED);
+    } else if (unlisted) {
+      refusals.tolerate(now, peer.node());
+    }
+    return unlisted;
+  }
+
+  /**
+   * Refuses a peer if the rights demand it, and returns whether it did. A BEAM node has no hello.
+   */
+  private boolean refuse(Now now, String node, SessionMessage.@Nullable Hello hello) {
+    String reason = refusals.reason(node, hello);
+    if (reason != null) {
+      guards = true;
+      refusals.refuse(now, node, reason);
+      if (sessions.isConnected(node)) {
+        endRefused(now, node);
+      }
+    }
+    return reason != null;
+  }
+
+  /** The node may have been a member already, but is dialed again only after a pause. */
+  private void endRefused(Now now, String node) {
+    monitor.handleEnded(now, node, Ending.BROKEN);
+    end(now, node, Ending.CLOSED);
+  }
+
+  /** A restricted or unlisted name has sent a signal of Erlang that the door has dropped. */
+  public void handleForbiddenSignal(Now now, String from) {
+    Session session = sessions.get(from);
+    if (session != null && session.features != null) {
+      grantProblems.dropped(from, "a request or signal to an Erlang process");
+    } else if (session != null || refusals.isTolerated(from)) {
+      refuse(now, from, null);
+    }
+  }
+
   /** A connection ended that this node did not close. */
   public void handleDisconnected(Now now, String node) {
     twins.handleDisconnected(node);
+    refusals.handleDisconnected(now, node);
     if (hasSaidItIsGone.test(now, node)) {
       end(now, node, Ending.LEFT);
     } else if (sessions.isConnected(node)) {
@@ -154,6 +219,12 @@ public final class SessionManager implements Timed, HealthListener {
       return;
     }
     Session session = sessions.get(node);
+    if (session != null
+        && session.door != null
+        && session.features == null
+        && refuse(now, node, null)) {
+      return;
+    }
     if (session != null && session.peer.visible() && !closeIfOutdated(now, session)) {
       join(now, session, now.nanos());
       if (session.member && !session.supports(Feature.COMMS)) {
@@ -167,33 +238,50 @@ public final class SessionManager implements Timed, HealthListener {
   /** A Starling node sent a message. */
   public void handleMessage(Now now, String from, Message message) {
     Session session = sessions.get(from);
+    if (session == null && refusals.isTolerated(from)) {
+      refusals.refuse(now, from, Refusals.UNLISTED);
+    }
     if (session == null || closeIfOutdated(now, session)) {
       return;
     }
-    if (!admission.admits(now, session, message)) {
-      protocols.handleRefused(from, message);
-    } else if (message instanceof SessionMessage own) {
+    Message admitted = admission.admitted(now, session, message);
+    if (admitted == null) {
+      if (session.door == null) {
+        protocols.handleRefused(from, message);
+      }
+    } else if (admitted instanceof SessionMessage own) {
       own.passTo(new Received(now, session));
     } else {
-      protocols.handleMessage(now, from, message);
+      protocols.handleMessage(now, from, admitted);
     }
   }
 
   /**
    * The rights of members have changed. Starling nodes with other rights than before are
-   * disconnected, and connect again: the protocols consider rights when a member connects.
+   * disconnected, and connect again: the protocols consider rights when a member connects. New
+   * grants apply to open connections.
    */
   public void handleRights(Rights changed) {
     sessions.changeRights(changed);
+    guards |= changed.hasRestricted() || changed.refusesUnlisted();
+    grantProblems.handleChanged();
     protocols.handleRightsChanged();
     for (Session session : sessions.all()) {
       Set<Right> before = session.rights;
       boolean relayed = session.mayRelay;
-      session.rights = changed.of(session.node());
-      session.mayRelay = changed.mayRelay(session.node());
-      if (session.kind == PeerKind.STARLING
+      session.rights = sessions.rights().of(session.node());
+      session.mayRelay = sessions.rights().mayRelay(session.node());
+      Door door = session.door;
+      if (sessions.rights().refuses(session.node())
+          || (door != null && door.isAtBase()) != (sessions.grantsOf(session.node()) != null)) {
+        links.disconnect(session.node());
+      } else if (session.kind == PeerKind.STARLING
           && (!session.rights.equals(before) || session.mayRelay != relayed)) {
         links.disconnect(session.node());
+      } else if (door != null) {
+        for (LabelRecord record : door.labels().outdated()) {
+          links.send(session.node(), new LabelMessage.Records(List.of(record), 0));
+        }
       }
     }
   }
@@ -205,7 +293,7 @@ public final class SessionManager implements Timed, HealthListener {
 
   /** Returns how often a node was refused what it has no right to. */
   public long refusals() {
-    return admission.refusals();
+    return admission.refusals() + grantProblems.drops();
   }
 
   /** Handles one message of the session itself. */
@@ -258,7 +346,15 @@ public final class SessionManager implements Timed, HealthListener {
 
     @Override
     public void handle(SessionMessage.Started started) {
+      problems.solved(Refusals.REFUSED, from); // It has accepted the hello of this node.
       twins.handleIncarnation(session, started.incarnation());
+    }
+
+    @Override
+    public void handle(SessionMessage.Refused refused) {
+      refusals.handleRefusedBy(now, from, refused.reason());
+      endRefused(now, from);
+      links.disconnect(from);
     }
 
     @Override
@@ -291,9 +387,17 @@ public final class SessionManager implements Timed, HealthListener {
 
   private void handleHello(Now now, Session session, SessionMessage.Hello hello) {
     String node = session.node();
-    if (session.kind != PeerKind.STARLING && !session.peer.takesFirstMessage()) {
+    boolean restricted = sessions.grantsOf(node) != null;
+    // Also before a refusal, or an earlier release would send its messages as to a BEAM node.
+    if (session.kind != PeerKind.STARLING
+        && !session.peer.takesFirstMessage()
+        && !(restricted && Refusals.isDoctor(node))) {
       incarnation.sendHello(node);
     }
+    if (refuse(now, node, hello)) {
+      return;
+    }
+    refusals.cancel(node);
     if (swarm.refuses(now, node, hello.swarm())) {
       close(now, node);
       // An earlier member may have had this name and address.
@@ -310,13 +414,16 @@ public final class SessionManager implements Timed, HealthListener {
       return;
     }
     session.kind = PeerKind.STARLING;
-    if (swarm.adopt(hello.swarm())) {
+    if (!restricted && swarm.adopt(hello.swarm())) {
       incarnation.sendHellos();
     }
     Set<Feature> before = session.features == null ? Set.of() : session.features;
     Set<Feature> features = EnumSet.noneOf(Feature.class);
     features.addAll(before);
     features.addAll(Feature.named(hello.features()));
+    if (restricted) {
+      features.removeAll(Door.CLOSED_FEATURES);
+    }
     session.features = features;
     LeafPace pace = hello.leaf();
     session.leafPace = pace == null ? null : pace.capped();
@@ -518,12 +625,22 @@ public final class SessionManager implements Timed, HealthListener {
       first = sessions.firstOverdue();
     }
     twins.advance(now);
+    if (guards) {
+      refusals.advance(now);
+      grantProblems.advance(now);
+    }
   }
 
   @Override
   public long untilNextNanos(Now now) {
+    long until = twins.untilNextNanos(now);
+    if (guards) {
+      until =
+          Math.min(
+              until, Math.min(refusals.untilNextNanos(now), grantProblems.untilNextNanos(now)));
+    }
     return Math.min(
-        twins.untilNextNanos(now),
+        until,
         Math.min(
             untilDueNanos(now, sessions.firstPending()),
             untilDueNanos(now, sessions.firstOverdue())));

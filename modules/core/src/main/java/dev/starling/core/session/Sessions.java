@@ -38,7 +38,7 @@ public final class Sessions implements PeerView {
   private final @Nullable LeafPace ownPace;
   private final KnownLeaves leaves;
   private final Map<String, Optional<Grants>> grants = new HashMap<>();
-  private @Nullable Grants ownGrants;
+  private volatile @Nullable Grants ownGrants;
   private Rights rights;
   private Set<Right> ownRights;
   private @Nullable String twinRefusal;
@@ -55,8 +55,9 @@ public final class Sessions implements PeerView {
   }
 
   void changeRights(Rights changed) {
-    rights = changed;
-    ownRights = ownGrants == null ? changed.of(self) : Set.of();
+    rights = changed.appliedBy(self);
+    // Only a restart converts a node, and it keeps its writes and messages until then.
+    ownRights = ownGrants != null || changed.isRestricted(self) ? ownRights : changed.of(self);
     grants.clear();
   }
 
@@ -72,7 +73,7 @@ public final class Sessions implements PeerView {
 
   @Override
   public @Nullable Grants grantsOf(String node) {
-    if (!rights.hasRestricted()) {
+    if (rights == Rights.ALL || !rights.hasRestricted()) {
       return null;
     } else if (grants.size() >= MAX_CACHED_GRANTS) {
       grants.clear();
@@ -85,6 +86,19 @@ public final class Sessions implements PeerView {
                     ? Optional.of(Grants.of(name, rights.grantsOf(name)))
                     : Optional.empty())
         .orElse(null);
+  }
+
+  @Override
+  public boolean maySendTo(String node) {
+    if (ownPace == null) {
+      return ownRights.contains(Right.SEND);
+    }
+    Grants own = ownGrants;
+    if (node.equals(self)) {
+      return own != null || ownRights.contains(Right.SEND);
+    }
+    return grantsOf(node) == null
+        && (own == null ? ownRights.contains(Right.SEND) : own.maySendTo(node));
   }
 
   void setTwinRefusal(@Nullable String why) {

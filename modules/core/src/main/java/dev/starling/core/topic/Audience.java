@@ -1,16 +1,17 @@
 package dev.starling.core.topic;
 
+import dev.starling.core.grant.Grants;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelRecord;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 
 /** Reads from the labels who subscribes to a topic. */
 final class Audience {
@@ -18,7 +19,7 @@ final class Audience {
 
   private final LabelExchange labels;
   private final AbsentSubscribers absent;
-  private final Predicate<String> mayReceive;
+  private final PeerView peers;
 
   /** Only for topics with a subscriber, so the labels bound its size. */
   private final Map<String, List<Subscriber>> cache = new HashMap<>();
@@ -52,8 +53,8 @@ final class Audience {
 
   private long ownVersion;
 
-  Audience(LabelExchange labels, AbsentSubscribers absent, Predicate<String> mayReceive) {
-    this.mayReceive = mayReceive;
+  Audience(LabelExchange labels, AbsentSubscribers absent, PeerView peers) {
+    this.peers = peers;
     this.labels = labels;
     this.absent = absent;
   }
@@ -93,7 +94,7 @@ final class Audience {
       all = new ArrayList<>();
       for (LabelRecord record : records()) {
         long id = id(record, topic);
-        if (id != NONE) {
+        if (id != NONE && isGranted(record.node(), topic)) {
           all.add(new Subscriber(record.node(), id, reach(record.node())));
         }
       }
@@ -103,6 +104,12 @@ final class Audience {
       }
     }
     return all;
+  }
+
+  /** Returns false for a restricted leaf that may not subscribe to a topic. */
+  boolean isGranted(String node, String topic) {
+    Grants grants = peers.grantsOf(node);
+    return grants == null || grants.maySubscribe(topic);
   }
 
   private Collection<LabelRecord> records() {
@@ -117,7 +124,7 @@ final class Audience {
   }
 
   private Reach reach(String node) {
-    if (!mayReceive.test(node)) {
+    if (!peers.takesPartInMessages(node)) {
       return Reach.NONE;
     }
     return labels.snapshot().of(node) != null

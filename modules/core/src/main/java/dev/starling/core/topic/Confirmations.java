@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * Finds out when other nodes and this one know each other's subscriptions. Labels spread without
@@ -73,11 +74,12 @@ final class Confirmations implements Timed {
    * Returns the members that may publish. The distant ones of a large swarm are a sample. Leaves do
    * not ask each other, which would grow with the square of a fleet.
    */
-  List<String> publishers(Now now) {
+  List<String> publishers(Now now, Predicate<String> mayPublish) {
     int seed = labels.snapshot().own().node().hashCode() | 1;
     return members.snapshot(now).stream()
         .filter(member -> member.kind() == PeerKind.STARLING && member.status() != NodeStatus.DOWN)
         .filter(member -> !(peers.isLeaf() && peers.isLeaf(member.node())))
+        .filter(member -> mayPublish.test(member.node()))
         .sorted(
             Comparator.comparing(NodeHealth::connected)
                 .reversed()

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param number of the last of these messages. A stream counts from 1
  * @param values empty for a <i>mark</i>, which only tells the number of the last message
  */
-record Envelope(
+public record Envelope(
     String topic,
     @Nullable String speaker,
     long to,
@@ -81,7 +81,7 @@ record Envelope(
   }
 
   /** Returns null if the body is malformed. */
-  static @Nullable Envelope of(Value body) {
+  public static @Nullable Envelope of(Value body) {
     List<Value> parts = body instanceof Value.Tuple tuple ? tuple.elements() : List.of();
     Value first = parts.size() < HEAD ? null : parts.get(0);
     String speaker = null;

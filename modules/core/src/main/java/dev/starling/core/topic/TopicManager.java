@@ -30,7 +30,6 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,10 +64,14 @@ public final class TopicManager implements Protocol {
   private final Confirmations confirmations;
   private final TopicChannel channel;
   private final Gaps gaps;
+  private final RestrictedTopics restricted;
   private final JoinGaps joinGaps;
 
   /** The last number of each received stream. Those that were used last come last. */
   private final Map<Received, Long> received = new LinkedHashMap<>(16, 0.75f, true);
+
+  /** The same for restricted leaves, whose streams must not displace those of other nodes. */
+  private final Map<Received, Long> ofRestricted = new LinkedHashMap<>(16, 0.75f, true);
 
   /** Members that have connected since the last publication, with the time. */
   private final Map<String, Long> newcomers = new LinkedHashMap<>();
@@ -150,13 +153,16 @@ public final class TopicManager implements Protocol {
     this.self = labels.snapshot().own().node();
     this.peers = peers;
     this.joined = joined;
-    Predicate<String> maySubscribe = node -> peers.rights().allows(node, Right.SEND);
+    this.restricted =
+        new RestrictedTopics(
+            peers, members, labels, (topic, why) -> subscribers.mayHaveMissed(topic, why));
     this.channel = comms.topics();
     this.absent = new AbsentSubscribers(labels, members, comms);
-    this.audience = new Audience(labels, absent, maySubscribe);
+    this.audience = new Audience(labels, absent, peers);
     this.silent = new SilentReaders(peers::silentNanos);
     this.streams = new Streams(channel, audience, silent, absent, comms.ledger(), random);
-    this.gaps = new Gaps(members, maySubscribe);
+    this.gaps =
+        new Gaps(members, node -> peers.grantsOf(node) == null && peers.takesPartInMessages(node));
     this.joinGaps = new JoinGaps(audience);
     this.confirmations = new Confirmations(channel, labels, members, peers);
     labels.listen(absent::handleLabels);
@@ -197,7 +203,7 @@ public final class TopicManager implements Protocol {
   public void publish(Now now, Publication message) {
     if (!newcomers.isEmpty()) {
       try {
-        awaitNewcomers(now);
+        awaitNewcomers(now, message.topic);
       } catch (RuntimeException | Error e) {
         message.fail(e);
         throw e;
@@ -210,10 +216,11 @@ public final class TopicManager implements Protocol {
     }
   }
 
-  private void awaitNewcomers(Now now) {
+  private void awaitNewcomers(Now now, String topic) {
     newcomers.values().removeIf(nanos -> now.nanos() - nanos >= NEWCOMER_NANOS);
-    List<String> recent = List.copyOf(newcomers.keySet());
-    newcomers.clear();
+    List<String> recent =
+        newcomers.keySet().stream().filter(node -> audience.isGranted(node, topic)).toList();
+    recent.forEach(newcomers::remove);
     Held batch = new Held();
     confirmations.request(
         now,
@@ -291,9 +298,14 @@ public final class TopicManager implements Protocol {
    * @param done called once, with the members that have not confirmed in time
    */
   public void awaitKnown(Now now, Consumer<Set<String>> done) {
+    awaitKnown(now, null, done);
+  }
+
+  /** The same without the restricted leaves that cannot publish to a topic, unless that is null. */
+  public void awaitKnown(Now now, @Nullable String topic, Consumer<Set<String>> done) {
     confirmations.request(
         now,
-        confirmations.publishers(now),
+        confirmations.publishers(now, node -> topic == null || restricted.mayPublish(node, topic)),
         ANNOUNCE_NANOS,
         (then, missing) -> {
           missing.forEach(confirmations::giveUp);
@@ -344,6 +356,7 @@ public final class TopicManager implements Protocol {
     if (why != null) {
       subscribers.mayHaveMissed(null, why);
     }
+    restricted.handleMemberChanged(now, event);
     if (event instanceof SwarmEvent.NodeUp up) {
       joinGaps.handleUp(now, up.node());
       if (peers.supports(up.node(), Feature.TOPICS)) {
@@ -378,6 +391,7 @@ public final class TopicManager implements Protocol {
 
   @Override
   public void handleRightsChanged() {
+    restricted.handleRightsChanged();
     handleAudienceChanged();
   }
 
@@ -425,15 +439,16 @@ public final class TopicManager implements Protocol {
         return named.add(new Named(from, message));
       }
       Received stream = new Received(from, message.to(), message.stream());
-      long last = received.getOrDefault(stream, message.settled());
+      Map<Received, Long> numbers = peers.grantsOf(from) == null ? received : ofRestricted;
+      long last = numbers.getOrDefault(stream, message.settled());
       List<Value> values = message.values();
       long lost = message.number() - values.size() - last;
       if (message.number() <= last || lost < 0) {
         return false; // A duplicate, or it was overtaken on another path and counted as lost.
       }
-      received.put(stream, message.number());
-      if (received.size() > MAX_STREAMS) {
-        received.remove(received.keySet().iterator().next());
+      numbers.put(stream, message.number());
+      if (numbers.size() > MAX_STREAMS) {
+        numbers.remove(numbers.keySet().iterator().next());
       }
       if (lost > 0) {
         subscribers.lost(message.topic(), from, priority, lost);
@@ -448,7 +463,9 @@ public final class TopicManager implements Protocol {
       if (speaker == null) {
         return subscribers.take(message.topic(), from, via, priority, message.values());
       }
-      if (!peers.rights().mayRelay(from) || !peers.rights().allows(speaker, Right.SEND)) {
+      // The base of a restricted leaf has checked that, by newer rights.
+      if (peers.ownGrants() == null
+          && (!peers.rights().mayRelay(from) || !peers.rights().allows(speaker, Right.SEND))) {
         subscribers.lost(message.topic(), from, priority, message.values().size());
         return false;
       }

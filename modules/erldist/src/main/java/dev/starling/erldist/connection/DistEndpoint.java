@@ -4,6 +4,7 @@ import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.HostPort;
+import dev.starling.erldist.internal.Listening;
 import dev.starling.erldist.internal.LogLimiter;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -61,6 +62,14 @@ public final class DistEndpoint implements AutoCloseable {
     if (!startCalled.compareAndSet(false, true)) {
       throw new IllegalStateException("the endpoint was already started");
     }
+    if (!listens()) {
+      return onLoop(
+          () -> {
+            table.setListenAddress(settings.listenAddress());
+            startTicker();
+            return CompletableFuture.completedStage(this);
+          });
+    }
     CompletableFuture<DistEndpoint> started = new CompletableFuture<>();
     SocketTransport.server(settings.eventLoop())
         .childHandler(
@@ -94,6 +103,9 @@ public final class DistEndpoint implements AutoCloseable {
    * @throws IllegalStateException if the endpoint does not listen yet
    */
   public int port() {
+    if (!listens()) {
+      return 0;
+    }
     Channel bound = listener;
     if (bound == null) {
       throw new IllegalStateException("the endpoint does not listen yet");
@@ -169,6 +181,10 @@ public final class DistEndpoint implements AutoCloseable {
     } else {
       CompletableFuture.runAsync(this::closeOnLoop, settings.eventLoop()).join();
     }
+  }
+
+  private boolean listens() {
+    return !(settings.handler() instanceof Listening owner) || owner.listens();
   }
 
   private void closeOnLoop() {

@@ -30,7 +30,7 @@ final class FragmentAssembler {
   private static final int PIECE_BYTES = 64 * 1024;
 
   private final int maxMessageBytes;
-  private final long maxBytes;
+  private long maxBytes;
   private final MemoryBudget shared;
   private final ByteBufAllocator allocator;
   private final Map<Long, Sequence> sequences = new HashMap<>();
@@ -124,6 +124,10 @@ final class FragmentAssembler {
     }
     complete = null;
     return taken;
+  }
+
+  void limit(int bytes) {
+    maxBytes = Math.min(maxBytes, bytes);
   }
 
   String problem() {

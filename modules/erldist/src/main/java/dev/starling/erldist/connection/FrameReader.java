@@ -36,6 +36,7 @@ final class FrameReader {
 
   private boolean decoding;
   private boolean released;
+  private int maxMissingBytes = Integer.MAX_VALUE;
 
   /** Bytes that follow a payload that is being decoded; at most those of one read. */
   private final Deque<ByteBuf> backlog = new ArrayDeque<>();
@@ -95,6 +96,10 @@ final class FrameReader {
     skip(in);
     ByteBuf started = partial;
     if (started != null) {
+      if (missing > maxMissingBytes) {
+        throw new FrameException(
+            "a frame beyond the limit of " + maxMissingBytes + " bytes for this peer");
+      }
       continueFrame(started, in);
     }
     while (missing == 0 && in.isReadable() && !decoding) {
@@ -238,6 +243,15 @@ final class FrameReader {
       } finally {
         next.release();
       }
+    }
+  }
+
+  /** Lowers the memory for a frame that has begun, and that for fragments. */
+  void limit(int bytes) {
+    maxMissingBytes = bytes;
+    FragmentAssembler fragments = stream.fragments();
+    if (fragments != null) {
+      fragments.limit(bytes);
     }
   }
 }

@@ -71,4 +71,7 @@ public interface PacedConnection {
    * @param step the shortest time between two probes
    */
   void preferInOrder(List<String> addresses, Duration step);
+
+  /** Lowers the limits for one frame of the peer, and for all of its unfinished messages. */
+  void limitUnfinished(int bytes);
 }

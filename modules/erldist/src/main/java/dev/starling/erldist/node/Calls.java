@@ -156,6 +156,11 @@ final class Calls {
     }
   }
 
+  boolean awaits(PeerNode peer, Reference reference) {
+    PendingCall call = pending.get(reference);
+    return call != null && call.peer() == peer;
+  }
+
   void peerDown(PeerNode peer) {
     for (PendingCall call : List.copyOf(pending.values())) {
       if (call.peer() == peer && remove(call.reference()) != null) {

@@ -5,6 +5,9 @@ import dev.starling.erldist.connection.ConnectFailure;
 import dev.starling.erldist.connection.Connection;
 import dev.starling.erldist.connection.DistHandler;
 import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.internal.Doorkeeper;
+import dev.starling.erldist.internal.Listening;
+import dev.starling.erldist.internal.PacedConnection;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Reference;
@@ -28,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * All parts of a node above the transport: control messages, processes and calls. It runs on the
  * event loop and never blocks.
  */
-final class NodeCore implements DistHandler {
+final class NodeCore implements DistHandler, Listening {
   private static final int MAX_REASON_CHARACTERS = 100;
   private static final Atom LOGGER_PROXY = Atom.of("logger_proxy");
 
@@ -50,6 +53,7 @@ final class NodeCore implements DistHandler {
   private final Map<String, ProcessGroups> groups = new ConcurrentHashMap<>();
 
   private boolean shutDown;
+  private volatile @Nullable Doorkeeper keeper;
 
   /**
    * The last name that was sent to. Threads access it without synchronization, which is safe
@@ -150,11 +154,34 @@ final class NodeCore implements DistHandler {
 
   void addListener(NodeListener listener) {
     listeners.add(listener);
+    if (listener instanceof Doorkeeper doorkeeper) {
+      keeper = doorkeeper;
+    }
+  }
+
+  @Override
+  public boolean listens() {
+    return keeper == null || keeper.listens();
+  }
+
+  boolean screens(PeerNode peer) {
+    return keeper != null && keeper.screens(peer.info().node());
+  }
+
+  private boolean admits(Connection connection, TupleTerm control, @Nullable Term payload) {
+    Doorkeeper door = keeper;
+    return door == null
+        || !door.screens(connection.peer().node())
+        || connection instanceof LocalConnection
+        || new SignalScreen(this, door).admits(connection, control, payload);
   }
 
   @Override
   public void connected(Connection connection) {
     PeerNode peer = peers.add(connection);
+    if (screens(peer) && connection instanceof PacedConnection paced) {
+      paced.limitUnfinished(Doorkeeper.MAX_UNFINISHED_BYTES);
+    }
     globalResponder.connected(peer);
     groups.values().forEach(scope -> scope.connected(peer));
     for (NodeListener listener : listeners) {
@@ -164,13 +191,15 @@ final class NodeCore implements DistHandler {
 
   @Override
   public void received(Connection connection, TupleTerm control, @Nullable Term payload) {
-    receiver.receive(connection, control, payload);
+    if (admits(connection, control, payload)) {
+      receiver.receive(connection, control, payload);
+    }
   }
 
   @Override
   public void lost(Connection connection, @Nullable TupleTerm control) {
     context.anomalies().count(Anomaly.LOST);
-    if (control != null) {
+    if (control != null && admits(connection, control, null)) {
       receiver.lost(connection, control);
     }
   }

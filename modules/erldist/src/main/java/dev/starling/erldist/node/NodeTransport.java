@@ -106,7 +106,9 @@ final class NodeTransport {
     if (closing.get() || service == null) {
       return CompletableFuture.failedStage(new IllegalStateException("the node was closed"));
     }
-    return service.register(options.name.alive(), listening.port(), options.hidden);
+    return !core.listens()
+        ? CompletableFuture.completedStage(null)
+        : service.register(options.name.alive(), listening.port(), options.hidden);
   }
 
   int port() {

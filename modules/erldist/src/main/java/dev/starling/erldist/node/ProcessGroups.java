@@ -141,7 +141,7 @@ public final class ProcessGroups {
   /** Asks a node for its groups. If it lacks this scope, the monitor answers instead. */
   void connected(PeerNode peer) {
     PeerInfo info = peer.info();
-    if (mayBeAsked(info)) {
+    if (mayBeAsked(info) && !core.screens(peer)) {
       questions.asked(Atom.of(info.node()));
       peer.regSend(server.pid(), Atom.of(scope), discover());
       server.monitor(scope, info.node());
@@ -159,7 +159,10 @@ public final class ProcessGroups {
         sources.keySet().stream().map(pid -> pid.node().name()).collect(Collectors.toSet());
     for (PeerNode peer : core.peers().others()) {
       PeerInfo info = peer.info();
-      if (!info.visible() && mayBeAsked(info) && !known.contains(info.node())) {
+      if (!info.visible()
+          && mayBeAsked(info)
+          && !known.contains(info.node())
+          && !core.screens(peer)) {
         peer.regSend(server.pid(), Atom.of(scope), discover());
       }
     }

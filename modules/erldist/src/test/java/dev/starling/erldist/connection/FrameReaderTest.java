@@ -66,6 +66,13 @@ class FrameReaderTest {
   }
 
   @Test
+  void onePeerCanHaveALowerLimit() throws FrameException {
+    reader.limit(100);
+    read(FRAME + "00000096 70");
+    assertThrows(FrameException.class, () -> read("83"));
+  }
+
+  @Test
   void frameCanArriveByteByByte() throws FrameException {
     for (byte b : bytes(FRAME + TICK + FRAME)) {
       ByteBuf in = Unpooled.wrappedBuffer(new byte[] {b});

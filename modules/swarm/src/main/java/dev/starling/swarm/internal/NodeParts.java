@@ -3,6 +3,7 @@ package dev.starling.swarm.internal;
 import dev.starling.core.CoreConfig;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Right;
+import dev.starling.core.api.Rights;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.Message;
@@ -50,6 +51,7 @@ import dev.starling.swarm.internal.outbox.OutboxDisk;
 import dev.starling.swarm.internal.outbox.OutboxThread;
 import dev.starling.swarm.internal.outbox.OutboxView;
 import dev.starling.swarm.internal.security.CookieInFile;
+import dev.starling.swarm.internal.security.ErlangDoor;
 import dev.starling.swarm.internal.security.Permissions;
 import dev.starling.swarm.internal.security.WatchedIdentity;
 import dev.starling.swarm.internal.topic.TopicHub;
@@ -124,6 +126,7 @@ final class NodeParts {
     long incarnation = disk == null ? Incarnations.next() : disk.incarnation();
     this.cookieFile = ErlNodeFactory.cookieFile(settings);
     ErlNodeBuilder builder = ErlNodeFactory.builder(settings, cookieFile);
+    CoreConfig.checkRestriction(builder.name().toString(), settings.rights(), settings.leaf());
     this.certificates = ErlNodeFactory.addTls(builder, settings);
     this.node =
         builder
@@ -170,7 +173,7 @@ final class NodeParts {
     this.outbox = startOutbox(outboxThread == null ? null : outboxThread.disk());
     this.permissions =
         new Permissions(
-            settings.rights(),
+            settings.rights().appliedBy(node.name()),
             settings.strict(),
             (from, right) ->
                 loop.input((core, now) -> core.sessions().handleNotAllowed(now, from, right)));
@@ -187,9 +190,21 @@ final class NodeParts {
     LocalSwarm local = beamViews.toLocalSwarm(node.name(), permissions, executor.beam());
     this.beamServers = new BeamServers(node, this::self, local, loop, beamViews.calls);
     this.counters = startServers();
+    if (settings.rights() != Rights.ALL) {
+      addDoor();
+    }
     boolean preferTls = settings.tls() != null && settings.tls().mode() == TlsMode.PREFER;
     node.addListener(
         new ConnectionReports(loop, transport, connector, mesh, preferTls, this::emit));
+  }
+
+  private void addDoor() {
+    node.addListener(
+        new ErlangDoor(
+            permissions,
+            labels.ownGrants() == null,
+            from -> loop.input((core, now) -> core.sessions().handleForbiddenSignal(now, from))));
+    bundles.restrict(peer -> permissions.rights().isRestricted(peer));
   }
 
   private void after(Duration delay, Runnable task) {
@@ -283,7 +298,13 @@ final class NodeParts {
     StarlingServer server =
         new StarlingServer(bundles, this::received, this::refused, requests, System::nanoTime);
     node.spawn(MessageCodec.NAME, server).permanent();
-    node.registerFunction("erlang", "nodes", 0, call -> MeshCompletion.nodes(node, loop::isLeaf));
+    node.registerFunction(
+        "erlang",
+        "nodes",
+        0,
+        call ->
+            MeshCompletion.nodes(
+                node, peer -> loop.isLeaf(peer) || permissions.rights().isRestricted(peer)));
     PlainMessageServer plain =
         new PlainMessageServer(
             settings.comms().maxMessageBytes(), this::receivedPlain, this::refused);

@@ -18,6 +18,7 @@ import dev.starling.core.leaf.LeafProblems;
 import dev.starling.core.lifecycle.LastMessages;
 import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.message.LabelKind;
+import dev.starling.core.problem.Problems;
 import dev.starling.erldist.callback.Advice;
 import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.erldist.connection.PeerInfo;
@@ -44,6 +45,7 @@ import dev.starling.swarm.SharedSet;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.TlsMode;
 import dev.starling.swarm.Topic;
 import dev.starling.swarm.Topology;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
@@ -89,6 +91,9 @@ import org.jspecify.annotations.Nullable;
 public final class SwarmNode implements Swarm, HostedNode {
   private static final System.Logger LOG = System.getLogger("dev.starling.swarm");
   private static final String MISSED = "this node could not hand over ";
+
+  private static final Problems.Cause UNPROVEN =
+      new Problems.Cause(Problem.Kind.RIGHTS, "restricted-without-tls");
 
   private final SwarmSettings settings;
   private final NodeParts parts;
@@ -188,6 +193,9 @@ public final class SwarmNode implements Swarm, HostedNode {
     }
     if (parts.cookieFile != null) {
       watch(parts.cookieFile::refresh);
+    }
+    if (settings.rights().hasRestricted()) {
+      checkProofOfNames(settings.rights());
     }
     RightsInFile rights = settings.rightsFile();
     if (rights != null) {
@@ -291,6 +299,11 @@ public final class SwarmNode implements Swarm, HostedNode {
     return parts.permissions.allow(parts.node.name(), Right.CALL);
   }
 
+  @Override
+  public boolean isRestricted() {
+    return parts.labels.ownGrants() != null;
+  }
+
   private String describeStart() {
     Quorum quorum = settings.topology().quorum();
     String election =
@@ -298,7 +311,9 @@ public final class SwarmNode implements Swarm, HostedNode {
             ? "the lease is in a store"
             : quorum.seats() > 0 ? "voters: " + quorum.seats() : "quorum size: " + quorum.size();
     Path data = settings.dataDirectory();
-    return ("starts Starling " + Build.OWN.describe() + " on port " + parts.node.port())
+    return ("starts Starling "
+            + Build.OWN.describe()
+            + (isRestricted() ? " as a restricted leaf" : " on port " + parts.node.port()))
         + ("; " + election)
         + (data == null ? "; no data directory" : "; data in " + data);
   }
@@ -367,8 +382,26 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   private void changeRights(Rights rights) {
-    parts.permissions.change(rights);
+    parts.permissions.change(rights.appliedBy(parts.node.name()));
+    checkProofOfNames(rights);
     loop.input((core, now) -> core.sessions().handleRights(rights));
+  }
+
+  private void checkProofOfNames(Rights rights) {
+    boolean plain = settings.tls() == null || settings.tls().mode() == TlsMode.PREFER;
+    loop.input(
+        (core, now) -> {
+          if (plain && rights.hasRestricted() && !settings.leaf()) {
+            core.problems()
+                .report(
+                    now.epochMillis(),
+                    UNPROVEN,
+                    "rights",
+                    "some leaves are restricted, but without TLS each of them can take the name of a base; require TLS, with a certificate for each leaf");
+          } else {
+            core.problems().solved(UNPROVEN, "rights");
+          }
+        });
   }
 
   /** Reads a file regularly. */

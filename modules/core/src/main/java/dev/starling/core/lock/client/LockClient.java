@@ -109,9 +109,9 @@ public final class LockClient {
     return claim;
   }
 
-  private static LockException notAllowed() {
+  private LockException notAllowed() {
     return new LockException(
-        Reason.NOT_ALLOWED, "this node may not take locks: it lacks the right \"write\"");
+        Reason.NOT_ALLOWED, "this node may not take locks: " + link.whyNotAllowed());
   }
 
   /**
@@ -144,7 +144,11 @@ public final class LockClient {
   }
 
   private void read(Now now, Action action, LockTerms terms, Claim.Caller caller) {
-    add(now, new Claim(now, ids.getAsLong(), action, terms, 0, null), caller);
+    if (link.isRestricted()) {
+      caller.failed(notAllowed());
+    } else {
+      add(now, new Claim(now, ids.getAsLong(), action, terms, 0, null), caller);
+    }
   }
 
   private boolean add(Now now, Claim claim, Claim.Caller caller) {

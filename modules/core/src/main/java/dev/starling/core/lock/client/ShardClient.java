@@ -316,7 +316,7 @@ public final class ShardClient {
     claim.sendNanos = now.nanos() + untilRenewalMillis(now) * NANOS_PER_MILLI;
     Now sent = claim.sent;
     Commander commander = link.mandate.commander();
-    String refusal = link.mayLock() ? link.whyUnsupported() : "it lacks the right \"write\"";
+    String refusal = link.mayLock() ? link.whyUnsupported() : link.whyNotAllowed();
     if (refusal == null && claim.leaveEnd == null) {
       refusal = link.mandate.strictRefusal();
     }

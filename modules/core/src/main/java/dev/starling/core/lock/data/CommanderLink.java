@@ -158,6 +158,18 @@ public final class CommanderLink {
     return peers.ownRights().contains(Right.WRITE);
   }
 
+  /** Returns whether this node cannot even ask who holds a lock. */
+  public boolean isRestricted() {
+    return peers.ownGrants() != null;
+  }
+
+  /** Returns the reason if not {@link #mayLock}. */
+  public String whyNotAllowed() {
+    return isRestricted()
+        ? "it is a restricted leaf, which has no part in locks and shards"
+        : "it lacks the right \"write\"";
+  }
+
   /** Describes this node's own pause; null unless one of at least that length has just ended. */
   public @Nullable String ownPause(Now now, long minNanos) {
     long nanos = slowness.pauseNanos(now);

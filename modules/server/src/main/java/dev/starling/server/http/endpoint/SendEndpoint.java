@@ -13,6 +13,7 @@ import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.JsonValueReader;
 import dev.starling.swarm.Comms;
 import dev.starling.swarm.Dispatch;
+import dev.starling.swarm.internal.host.HostedNode;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -58,6 +59,14 @@ record SendEndpoint(NodeHandle node) implements Endpoint {
             : WriteRequests.checked(() -> comms.send(to, content, priority, lifetime));
     SendOutcome outcome = WriteRequests.await(dispatch.outcome());
     SendOutcome.Reason reason = outcome.reason();
+    if (reason == SendOutcome.Reason.NOT_ALLOWED
+        && node.swarm() instanceof HostedNode self
+        && self.isRestricted()) {
+      throw new ApiError(
+          HttpStatus.FORBIDDEN,
+          "This restricted leaf may not send to \"%s\"; that needs a grant to: in the rights of its bases, and a receiver that is no leaf."
+              .formatted(to));
+    }
     if (outcome.kind() == SendOutcome.Kind.REJECTED && reason != null) {
       refuse(to, reason);
     }

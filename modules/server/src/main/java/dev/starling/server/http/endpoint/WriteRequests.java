@@ -10,6 +10,7 @@ import dev.starling.server.json.JsonValueReader;
 import dev.starling.server.json.ValueJsonException;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.TopicException;
+import dev.starling.swarm.internal.host.NotGrantedException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -216,6 +217,8 @@ final class WriteRequests {
       return action.get();
     } catch (OverlayException | TopicException | SwarmException e) {
       throw refusal(e);
+    } catch (NotGrantedException e) {
+      throw new ApiError(HttpStatus.FORBIDDEN, sentence(e));
     } catch (IllegalArgumentException e) {
       throw new ApiError(HttpStatus.UNPROCESSABLE_CONTENT, sentence(e));
     }

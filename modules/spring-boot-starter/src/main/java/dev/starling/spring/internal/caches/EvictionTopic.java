@@ -6,6 +6,7 @@ import dev.starling.swarm.Swarm;
 import dev.starling.swarm.Topic;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicException;
+import dev.starling.swarm.internal.host.StandingListener;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Set;
@@ -78,8 +79,8 @@ public final class EvictionTopic implements AutoCloseable {
   void open(Swarm swarm, String group) {
     String self = swarm.self().name();
     Topic<Notice> topic = swarm.topic(KeyNames.fit(PREFIX + group, TOPIC_BYTES), Notice.class);
-    Open opened =
-        new Open(topic, topic.listen(event -> handle(event, self)), self, System.nanoTime());
+    StandingListener<TopicEvent<Notice>> listener = event -> handle(event, self);
+    Open opened = new Open(topic, topic.listen(listener), self, System.nanoTime());
     open = opened;
     var unused =
         timer.scheduleWithFixedDelay(() -> look(opened), 0, LOOK_MILLIS, TimeUnit.MILLISECONDS);

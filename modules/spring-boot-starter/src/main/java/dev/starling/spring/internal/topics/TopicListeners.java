@@ -13,6 +13,7 @@ import dev.starling.swarm.Swarm;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicSubscription;
 import dev.starling.swarm.internal.host.HostedNode;
+import dev.starling.swarm.internal.host.StandingListener;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.GenericArrayType;
 import java.util.ArrayList;
@@ -117,7 +118,8 @@ public final class TopicListeners extends MethodLifecycle<TopicListener> {
     return node.subscribe(
         swarm -> {
           subscribed = swarm;
-          return swarm.topic(topic, codec(method)).listen(receiver::receive);
+          StandingListener<TopicEvent<?>> listener = receiver::receive;
+          return swarm.topic(topic, codec(method)).listen(listener);
         });
   }
 

@@ -79,4 +79,9 @@ public interface HostedNode {
    * @param keptTopics selects by name the topics whose subscribers stay
    */
   void endCallbacks(Predicate<String> keptTopics);
+
+  /** Returns whether this node is a restricted leaf. */
+  default boolean isRestricted() {
+    return false;
+  }
 }

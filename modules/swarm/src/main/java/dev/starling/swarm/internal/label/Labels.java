@@ -1,11 +1,14 @@
 package dev.starling.swarm.internal.label;
 
+import dev.starling.core.grant.Grants;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.label.LabelSnapshot;
+import dev.starling.core.label.RestrictedLabels;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelRecord;
 import dev.starling.core.port.Now;
 import dev.starling.swarm.Subscription;
+import dev.starling.swarm.internal.host.NotGrantedException;
 import dev.starling.swarm.internal.host.TagHold;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import java.util.List;
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Labels {
   private final CoreAccess access;
+  private final LabelExchange exchange;
   private final AtomicReference<LabelSnapshot> snapshot;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
@@ -33,6 +37,9 @@ public final class Labels {
 
   /** Set until the first tags are announced, or withdrawn for good. Written with the lock. */
   private volatile @Nullable TagHold hold;
+
+  /** The grants under which the labels of this restricted leaf were last announced. */
+  private @Nullable List<String> granted;
 
   /**
    * Call before the core gets its first input.
@@ -56,6 +63,7 @@ public final class Labels {
     this.withdrawn = hold == null ? null : tagged;
     this.hold = hold;
     this.access = access;
+    this.exchange = exchange;
     this.snapshot = new AtomicReference<>(exchange.snapshot());
     exchange.listen(this::handleChanged);
   }
@@ -120,7 +128,22 @@ public final class Labels {
    * @throws IllegalArgumentException if it exceeds a limit of {@link LabelKind}; nothing changes
    */
   public void set(LabelKind kind, String name, String value) {
+    Grants grants = ownGrants();
+    if (grants != null) {
+      if (kind == LabelKind.TAG && !grants.mayTag(name)) {
+        throw new NotGrantedException("tag: " + Grants.lacking("tag:" + name));
+      }
+      LabelRecord next = snapshot().own().with(kind, name, value);
+      if (!RestrictedLabels.bounded(next).of(kind).equals(next.of(kind))) {
+        throw new IllegalArgumentException(name + ": " + RestrictedLabels.LIMITS);
+      }
+    }
     change(kind, name, Objects.requireNonNull(value));
+  }
+
+  /** Returns the grants of this node; null unless it is a restricted leaf. */
+  public @Nullable Grants ownGrants() {
+    return exchange.ownGrants();
   }
 
   /** Removes a label of this process, if it exists. */
@@ -202,5 +225,24 @@ public final class Labels {
                 ? new LabelSnapshot(current.own(), next.others())
                 : next);
     listeners.forEach(access::afterInput);
+    Grants grants = ownGrants();
+    if (grants != null && !grants.words().equals(granted)) {
+      granted = grants.words();
+      access.afterInput(this::renew);
+    }
+  }
+
+  /** Only a new version carries the effect of new grants to nodes that have no rights file. */
+  private void renew() {
+    snapshot.updateAndGet(
+        current -> {
+          LabelRecord own = current.own();
+          return own.labels().isEmpty()
+              ? current
+              : new LabelSnapshot(
+                  new LabelRecord(own.node(), own.creation(), own.version() + 1, own.labels()),
+                  current.others());
+        });
+    announce();
   }
 }

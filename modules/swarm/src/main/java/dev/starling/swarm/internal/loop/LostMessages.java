@@ -142,7 +142,8 @@ public final class LostMessages {
       case TOO_LARGE -> "it is too large or nested too deeply; split it";
       case BAD_VALUE -> "it has text that is not valid Unicode; send that as bytes";
       case CLOSED -> "this node is leaving the swarm" + stronger;
-      case NOT_ALLOWED -> "grant this node the right \"send\"";
+      case NOT_ALLOWED ->
+          "grant this node the right \"send\", or \"to:\" if it is restricted. No message passes between a restricted leaf and another leaf";
       case NOT_TAKEN -> "that node no longer subscribes, or its subscriber is too slow";
     };
   }

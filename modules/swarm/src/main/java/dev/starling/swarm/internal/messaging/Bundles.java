@@ -7,6 +7,7 @@ import dev.starling.erldist.bytes.MemoryBudget;
 import dev.starling.erldist.codec.TermDecoder;
 import dev.starling.erldist.codec.TermLimits;
 import dev.starling.erldist.connection.Connection;
+import dev.starling.erldist.internal.Doorkeeper;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.LocalProcess;
 import dev.starling.erldist.term.BinaryTerm;
@@ -19,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The connections that carry bundles. Used only on the event loop. */
@@ -43,6 +45,11 @@ public final class Bundles {
   private final Runnable endOfTurn = this::endOfTurn;
   private boolean endScheduled;
 
+  /** Apart from {@link #unfinished}, so that no fleet takes the memory of the ordinary nodes. */
+  private final MemoryBudget ofRestricted;
+
+  private Predicate<String> isRestricted = peer -> false;
+
   /**
    * Creates an instance without connections.
    *
@@ -54,6 +61,13 @@ public final class Bundles {
     this.node = node;
     this.maxMessageBytes = maxMessageBytes;
     this.unfinished = new MemoryBudget(2L * maxMessageBytes);
+    this.ofRestricted =
+        new MemoryBudget(Math.max(maxMessageBytes, 2L * Doorkeeper.MAX_UNFINISHED_BYTES));
+  }
+
+  /** Sets which peers are restricted leaves. Each of these has a limit of its own. */
+  public void restrict(Predicate<String> peers) {
+    isRestricted = peers;
   }
 
   /** From now on, the current connection to a node carries bundles in both directions. */
@@ -121,7 +135,7 @@ public final class Bundles {
 
   private final class Stream implements LinkWriter {
     final BundleWriter writer;
-    final BundleReader reader = new BundleReader(maxMessageBytes, unfinished);
+    final BundleReader reader;
     boolean isOpen;
     boolean ended;
 
@@ -129,6 +143,10 @@ public final class Bundles {
     private final TermWriter terms;
 
     Stream(String peer, TermWriter.Senders senders, boolean encrypted) {
+      this.reader =
+          isRestricted.test(peer)
+              ? new BundleReader(maxMessageBytes, Doorkeeper.MAX_UNFINISHED_BYTES, ofRestricted)
+              : new BundleReader(maxMessageBytes, unfinished);
       this.terms = new TermWriter(senders, peer, false);
       LocalProcess sender = senders.of(Lane.SIGNAL); // It has sent the hello.
       this.writer =

@@ -7,7 +7,6 @@ import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.api.MessageCounts;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Problem;
-import dev.starling.core.api.Right;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
@@ -117,9 +116,9 @@ public final class CommsView implements Comms, ClientInbox.Source {
     @Override
     public void accept(SwarmCore core, Now now) {
       loop.backlog().leave(all.size(), bytes);
-      boolean allowed = core.peers().ownRights().contains(Right.SEND);
+
       for (Call call : all) {
-        if (!allowed) {
+        if (!core.peers().maySendTo(call.node())) {
           SendOutcome refused = SendOutcome.rejected(SendOutcome.Reason.NOT_ALLOWED);
           call.outcome().complete(refused);
           complete(call, refused);

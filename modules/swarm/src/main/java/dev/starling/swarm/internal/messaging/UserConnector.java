@@ -2,10 +2,13 @@ package dev.starling.swarm.internal.messaging;
 
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Problem;
+import dev.starling.core.grant.Grants;
 import dev.starling.core.port.Now;
+import dev.starling.core.session.Refusals;
 import dev.starling.erldist.connection.DistFlags;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.node.ErlNode;
+import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +75,10 @@ public final class UserConnector {
         loop.input(
             (core, now) -> {
               if (call.isDone()) {
+                return;
+              }
+              if (!asBase && core.peers().ownGrants() != null) {
+                call.completeExceptionally(new SwarmException(Grants.NO_CALLS));
                 return;
               }
               core.view().pin(to);
@@ -148,7 +155,11 @@ public final class UserConnector {
 
   private static String why(SwarmCore core, String other) {
     return core.problems().all().stream()
-        .filter(problem -> problem.kind() == Problem.Kind.SWARM && problem.subject().equals(other))
+        .filter(
+            problem ->
+                (problem.kind() == Problem.Kind.SWARM
+                        || problem.code().equals(Refusals.REFUSED.code()))
+                    && problem.about().equals(other))
         .map(problem -> ": " + problem.text())
         .findAny()
         .orElse(" has closed the connection again");

@@ -26,6 +26,10 @@ public final class Permissions {
     this.refusals = refusals;
   }
 
+  public Rights rights() {
+    return rights;
+  }
+
   public void change(Rights changed) {
     rights = changed;
     watchers.forEach(Runnable::run);

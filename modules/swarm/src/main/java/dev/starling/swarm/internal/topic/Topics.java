@@ -11,6 +11,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueMemory;
 import dev.starling.core.comms.Bodies;
 import dev.starling.core.comms.CommsManager;
+import dev.starling.core.grant.Grants;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelRecord;
 import dev.starling.core.port.Now;
@@ -25,6 +26,7 @@ import dev.starling.swarm.TopicException;
 import dev.starling.swarm.TopicException.Reason;
 import dev.starling.swarm.TopicSubscription;
 import dev.starling.swarm.internal.events.Unfinished;
+import dev.starling.swarm.internal.host.StandingListener;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.InputQueue;
 import dev.starling.swarm.internal.loop.Lifetime;
@@ -225,7 +227,10 @@ public final class Topics {
         values.add(call.value());
         wireBytes += call.wireBytes();
       }
-      if (core.peers().ownRights().contains(Right.SEND)) {
+      Grants grants = core.peers().ownGrants();
+      if (grants == null
+          ? core.peers().ownRights().contains(Right.SEND)
+          : grants.mayPublish(topic)) {
         hub.published.add(values.size());
         Publication publication =
             new Publication(
@@ -298,7 +303,10 @@ public final class Topics {
   }
 
   private void refuse(String topic, String action, CompletableFuture<?> call) {
-    String why = "this node may not " + action + ", because it lacks the right \"send\"";
+    String why =
+        hub.labels.ownGrants() != null
+            ? Grants.lacking(action + ":" + topic)
+            : "this node may not " + action + ", because it lacks the right \"send\"";
     TopicException refusal = new TopicException(Reason.NOT_ALLOWED, "topic " + topic + ": " + why);
     hub.refusals.logFailure("a topic has refused a request", refusal);
     call.completeExceptionally(refusal);
@@ -343,7 +351,13 @@ public final class Topics {
     return Unfinished.anyOf(queues.stream().map(SubscriberQueue::running).toList());
   }
 
-  private Opened open(SubscriberQueue<?> queue) {
+  private Opened open(SubscriberQueue<?> queue, boolean awaitsGrant) {
+    Grants grants = hub.labels.ownGrants();
+    if (grants != null && !awaitsGrant && !grants.maySubscribe(queue.topic)) {
+      Opened refused = new Opened(calls.open(), queue, queue::close);
+      refuse(queue.topic, "subscribe", refused.announced());
+      return refused;
+    }
     hub.add(queue);
     queues.add(queue);
     Opened opened =
@@ -362,7 +376,7 @@ public final class Topics {
 
   private void announce(SwarmCore core, Now now, String topic, Opened opened) {
     CompletableFuture<Void> announced = opened.announced();
-    if (!core.peers().ownRights().contains(Right.SEND)) {
+    if (core.peers().ownGrants() == null && !core.peers().ownRights().contains(Right.SEND)) {
       loop.afterInput(
           () -> {
             opened.close();
@@ -375,6 +389,7 @@ public final class Topics {
     core.topics()
         .awaitKnown(
             now,
+            topic,
             missing -> {
               warn(topic, missing);
               loop.afterInput(() -> announced.complete(null));
@@ -460,7 +475,8 @@ public final class Topics {
               missed.accept(gap);
             }
           };
-      Opened subscription = open(new SubscriberQueue<>(name, codec, listener, executor, hub));
+      Opened subscription =
+          open(new SubscriberQueue<>(name, codec, listener, executor, hub), false);
       waiter.accept(subscription.announced());
       try {
         subscription.announced().getNow(null);
@@ -482,7 +498,9 @@ public final class Topics {
       Objects.requireNonNull(own, "the executor is null");
       // Not on the event loop, since the executor of a user may block or run the task itself.
       Executor handOver = task -> executor.execute(() -> submit(own, task));
-      return open(new SubscriberQueue<>(name, codec, listener, handOver, hub));
+      return open(
+          new SubscriberQueue<>(name, codec, listener, handOver, hub),
+          listener instanceof StandingListener<?>);
     }
 
     private void submit(Executor own, Runnable task) {

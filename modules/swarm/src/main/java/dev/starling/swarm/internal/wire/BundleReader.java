@@ -21,6 +21,7 @@ public final class BundleReader {
       BundleWriter.LANE | BundleWriter.MORE | BundleWriter.DEFLATED;
 
   private final int maxMessageBytes;
+  private final long maxHeldBytes;
   private final MemoryBudget memory;
   private final Map<Lane, ByteArrayOutputStream> unfinished = new EnumMap<>(Lane.class);
 
@@ -29,6 +30,7 @@ public final class BundleReader {
 
   private @Nullable Inflater inflater;
   private boolean closed;
+  private long heldBytes;
 
   /** Receives the content of bundles. */
   public interface Messages {
@@ -50,6 +52,12 @@ public final class BundleReader {
    * @param memory for the unfinished messages of all connections
    */
   public BundleReader(int maxMessageBytes, MemoryBudget memory) {
+    this(maxMessageBytes, Long.MAX_VALUE, memory);
+  }
+
+  /** The same for a connection that may take only {@code maxHeldBytes} of that memory. */
+  public BundleReader(int maxMessageBytes, long maxHeldBytes, MemoryBudget memory) {
+    this.maxHeldBytes = maxHeldBytes;
     this.maxMessageBytes = maxMessageBytes;
     this.memory = memory;
   }
@@ -115,7 +123,9 @@ public final class BundleReader {
       }
     } else if (begun == null && last) {
       messages.received(lane, Unpooled.wrappedBuffer(bytes).setIndex(start, start + size));
-    } else if ((begun != null && begun.size() + size > maxMessageBytes) || !memory.reserve(size)) {
+    } else if ((begun != null && begun.size() + size > maxMessageBytes)
+        || heldBytes + size > maxHeldBytes
+        || !memory.reserve(size)) {
       release(lane);
       if (!last) {
         skipping.add(lane);
@@ -124,6 +134,7 @@ public final class BundleReader {
     } else {
       begun = unfinished.computeIfAbsent(lane, none -> new ByteArrayOutputStream(2 * size));
       begun.write(bytes, start, size);
+      heldBytes += size;
       if (last) {
         release(lane);
         messages.received(lane, Unpooled.wrappedBuffer(begun.toByteArray()));
@@ -139,7 +150,9 @@ public final class BundleReader {
 
   private void release(Lane lane) {
     ByteArrayOutputStream begun = unfinished.remove(lane);
-    memory.release(begun == null ? 0 : begun.size());
+    int bytes = begun == null ? 0 : begun.size();
+    heldBytes -= bytes;
+    memory.release(bytes);
   }
 
   /** Frees the memory. */

@@ -69,6 +69,11 @@ final class SessionCodec {
               "forget",
               (forget, out) -> out.put("target", forget.target()),
               in -> new SessionMessage.Forget(in.text("target"))),
+          MessageType.of(
+              SessionMessage.Refused.class,
+              "refused_by_rights",
+              (refused, out) -> out.put("reason", refused.reason()),
+              in -> new SessionMessage.Refused(in.text("reason"))),
           MessageType.of(Leave.class, "leave", (leave, out) -> {}, in -> new Leave()));
 
   private SessionCodec() {}

@@ -171,4 +171,22 @@ class BundlesTest {
             () -> reader.read(Arrays.copyOf(bundle, 3 + size), messages));
     assertTrue(refusal.getMessage().contains("exceeds 16000 bytes"), refusal.getMessage());
   }
+
+  @Test
+  void aConnectionWithItsOwnLimitLosesOnlyWhatExceedsIt() throws DataFormatException {
+    BundleReader limited = new BundleReader(60_000, 30_000, memory);
+    for (int size : List.of(40_000, 25_000, 40_000, 25_000)) {
+      boolean done = write(Lane.HIGH, new byte[size], 1_000);
+      while (!done) {
+        done = writer.resume(Lane.HIGH, 1_000);
+      }
+    }
+    writer.flush();
+    for (byte[] bundle : bundles) {
+      limited.read(bundle, messages);
+    }
+
+    String small = describe(Lane.HIGH, new byte[25_000]);
+    assertEquals(List.of("HIGH lost", small, "HIGH lost", small), read);
+  }
 }

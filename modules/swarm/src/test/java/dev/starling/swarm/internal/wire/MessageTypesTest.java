@@ -53,6 +53,7 @@ class MessageTypesTest {
             "comms",
             "relays",
             "links",
+            "door",
             "views",
             "labels",
             "leaves",

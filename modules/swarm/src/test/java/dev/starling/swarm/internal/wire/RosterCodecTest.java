@@ -73,4 +73,10 @@ class RosterCodecTest {
   private static MessageCodec.Decoded receive(Message message) {
     return MessageCodec.receive(MessageCodec.encode(message), 0);
   }
+
+  @Test
+  void theExampleOfARefusalIsCorrect() throws Exception {
+    MessageCodecTest.assertPageIsTrue(
+        "door.md", Map.of("refused_by_rights", new SessionMessage.Refused("why")));
+  }
 }

@@ -1,0 +1,143 @@
+package dev.starling.core.session;
+
+import dev.starling.core.api.Problem;
+import dev.starling.core.link.LinkScheduler;
+import dev.starling.core.message.Feature;
+import dev.starling.core.message.SessionMessage;
+import dev.starling.core.port.Ending;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerListener;
+import dev.starling.core.port.PeerView;
+import dev.starling.core.port.Timed;
+import dev.starling.core.problem.Problems;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which peers the rights keep out, tells them why, and closes their connections. */
+public final class Refusals implements Timed {
+  /** Reported by both ends, about the other one. */
+  public static final Problems.Cause REFUSED = new Problems.Cause(Problem.Kind.RIGHTS, "refused");
+
+  // Each reason is read at both ends, after "A refuses B: ".
+  static final String UNLISTED =
+      "its rights say \"unlisted refuse\", and have no line for that name; add one if the node belongs to the swarm";
+  private static final String NO_RESTRICTED_LEAF =
+      "its rights restrict that name, but the node is no restricted leaf; start that node with this release, as a leaf, and with rights that restrict it";
+  private static final String NOT_RESTRICTED =
+      "that node is a restricted leaf, but the rights of the base do not restrict it; add a line with \"restricted\" and its grants there";
+  private static final String NO_BASE =
+      "a restricted leaf needs a Starling node that knows grants as its base; upgrade all ordinary nodes first";
+
+  /** Closing at once could reset the connection before the reason is read. */
+  private static final long CLOSE_NANOS = 1_000_000_000;
+
+  /** A doctor tests the path as a hidden node without a hello. */
+  private static final long PATH_TEST_NANOS = 120 * CLOSE_NANOS;
+
+  private final String self;
+  private final PeerView peers;
+  private final LinkScheduler links;
+  private final Problems problems;
+  private final PeerListener protocols;
+
+  /** When to close the connections of those that were told why, earliest first. */
+  private final Map<String, Long> told = new LinkedHashMap<>();
+
+  /** The same for hidden nodes with a restricted or unlisted name that have sent no hello. */
+  private final Map<String, Long> tolerated = new LinkedHashMap<>();
+
+  Refusals(
+      String self, PeerView peers, LinkScheduler links, Problems problems, PeerListener protocols) {
+    this.protocols = protocols;
+    this.self = self;
+    this.peers = peers;
+    this.links = links;
+    this.problems = problems;
+  }
+
+  /**
+   * Returns why a peer is refused; null if it is not.
+   *
+   * @param hello null for a BEAM node
+   */
+  @Nullable String reason(String node, SessionMessage.@Nullable Hello hello) {
+    boolean isRestrictedLeaf =
+        hello != null && hello.leaf() != null && has(hello, Feature.RESTRICTED);
+    if (peers.rights().refuses(node)) {
+      return UNLISTED;
+    } else if (isRestrictedLeaf != (peers.grantsOf(node) != null)) {
+      return isRestrictedLeaf ? NOT_RESTRICTED : NO_RESTRICTED_LEAF;
+    }
+    return peers.ownGrants() != null && (hello == null || !has(hello, Feature.GRANTS))
+        ? NO_BASE
+        : null;
+  }
+
+  private static boolean has(SessionMessage.Hello hello, Feature feature) {
+    return hello.features().contains(feature.wireName());
+  }
+
+  /** Anybody can take such a name, so it gives no access. */
+  static boolean isDoctor(String node) {
+    return node.startsWith("doctor-");
+  }
+
+  void tolerate(Now now, String node) {
+    tolerated.put(node, now.nanos() + PATH_TEST_NANOS);
+  }
+
+  boolean isTolerated(String node) {
+    return tolerated.containsKey(node);
+  }
+
+  void refuse(Now now, String node, String reason) {
+    if (tolerated.remove(node) == null || !isDoctor(node)) {
+      problems.occurred(now, REFUSED, node, 1, self + " refuses " + node + ": " + reason);
+    }
+    links.send(node, new SessionMessage.Refused(reason));
+    told.putIfAbsent(node, now.nanos() + CLOSE_NANOS);
+  }
+
+  void handleRefusedBy(Now now, String node, String reason) {
+    problems.occurred(now, REFUSED, node, 1, node + " refuses " + self + ": " + reason);
+  }
+
+  /** A dial that was made while the refused connection lingered has had no result until now. */
+  void handleDisconnected(Now now, String node) {
+    boolean lingered = told.containsKey(node) || tolerated.containsKey(node);
+    cancel(node);
+    if (lingered && !peers.isConnected(node)) {
+      protocols.handleEnded(now, node, Ending.REFUSED);
+    }
+  }
+
+  /** The connection to a node is a new one, or may stay. */
+  void cancel(String node) {
+    told.remove(node);
+    tolerated.remove(node);
+  }
+
+  @Override
+  public void advance(Now now) {
+    closeDue(now, told);
+    closeDue(now, tolerated);
+  }
+
+  private void closeDue(Now now, Map<String, Long> ends) {
+    while (untilFirstNanos(now, ends) <= 0) {
+      String node = ends.keySet().iterator().next();
+      handleDisconnected(now, node);
+      links.disconnect(node);
+    }
+  }
+
+  @Override
+  public long untilNextNanos(Now now) {
+    return Math.min(untilFirstNanos(now, told), untilFirstNanos(now, tolerated));
+  }
+
+  private static long untilFirstNanos(Now now, Map<String, Long> ends) {
+    return ends.isEmpty() ? Long.MAX_VALUE : ends.values().iterator().next() - now.nanos();
+  }
+}

@@ -1,0 +1,89 @@
+package dev.starling.swarm.internal.security;
+
+import dev.starling.core.api.Rights;
+import dev.starling.erldist.connection.CloseReason;
+import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.internal.Doorkeeper;
+import dev.starling.erldist.node.NodeListener;
+import dev.starling.erldist.term.BinaryTerm;
+import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.internal.wire.MessageCodec;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Applies the rights to the Erlang signals of restricted and unlisted names. See {@code
+ * docs/protocols/door.md}.
+ */
+public final class ErlangDoor implements Doorkeeper, NodeListener {
+  private final Permissions permissions;
+  private final boolean listens;
+  private final Consumer<String> dropped;
+
+  /**
+   * Whether {@link #rights} screen each connected node. Matching patterns takes too long for each
+   * signal.
+   */
+  private final Map<String, Boolean> screened = new HashMap<>();
+
+  private Rights rights = Rights.ALL;
+
+  public ErlangDoor(Permissions permissions, boolean listens, Consumer<String> dropped) {
+    this.permissions = permissions;
+    this.listens = listens;
+    this.dropped = dropped;
+  }
+
+  @Override
+  public boolean listens() {
+    return listens;
+  }
+
+  @Override
+  public boolean screens(String node) {
+    Rights current = permissions.rights();
+    if (current != rights) {
+      rights = current;
+      screened.clear();
+    }
+    Boolean known = screened.get(node);
+    if (known == null) {
+      known = rights.isRestricted(node) || rights.refuses(node);
+      screened.put(node, known);
+    }
+    return known;
+  }
+
+  @Override
+  public boolean admits(String process, Term message) {
+    return process.equals(MessageCodec.NAME)
+        && (message instanceof BinaryTerm
+            || (message instanceof TupleTerm tuple
+                && tuple.arity() > 0
+                && tuple.get(0).equals(MessageCodec.TAG)));
+  }
+
+  /**
+   * An unlisted node gets no hello. An earlier release would take an answer for that of a BEAM
+   * node, and so for the receipt of its messages.
+   */
+  @Override
+  public boolean answersPing(String node, Term tag) {
+    return tag instanceof BinaryTerm || rights.isRestricted(node);
+  }
+
+  @Override
+  public void dropped(String node) {
+    dropped.accept(node);
+  }
+
+  @Override
+  public void up(PeerInfo peer) {}
+
+  @Override
+  public void down(PeerInfo peer, CloseReason reason) {
+    screened.remove(peer.node());
+  }
+}
