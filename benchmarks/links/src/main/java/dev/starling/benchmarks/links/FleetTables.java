@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** Prints the figures of fleets that are too large for real processes on one machine. */
 final class FleetTables {
   private static final String USAGE =
-      "usage: benchmarks/links/run simulated radio|mobile|sizes|bases [--quick]";
+      "usage: benchmarks/links/run simulated radio|mobile|sizes|bases|restricted [--quick]";
   private static final int RADIO_BITS = 8 * Profile.RADIO.bytesPerSecond();
   private static final int NARROW_BITS = 9_600;
   private static final int MAX_AGE_SECONDS = 40;
@@ -33,6 +33,7 @@ final class FleetTables {
       case "mobile" -> tables.mobile();
       case "sizes" -> tables.sizes();
       case "bases" -> tables.bases();
+      case "restricted" -> tables.restricted();
       default -> {
         System.err.println(USAGE);
         System.exit(2);
@@ -104,6 +105,16 @@ final class FleetTables {
     basesRow("leaves with pings of 60 s, idle", Vehicle.leaf(60, 30_000));
   }
 
+  private void restricted() {
+    head("restricted leaves", "fit 9.6 kbit/s", "fit 64 kbit/s", "MB a month", "with three bases");
+    restrictedRow("with pings of 10 s and a sync interval of 30 s, idle", QUIET.restricted());
+    restrictedRow("the same, each with a position every 5 s", QUIET.restricted().movingEvery(5));
+  }
+
+  private void restrictedRow(String title, Vehicle kind) {
+    line(title, "" + mostThatFit(kind, NARROW_BITS), "" + mostThatFit(kind, RADIO_BITS), monthlyMegabytes(1, kind), monthlyMegabytes(3, kind));
+  }
+
   private void basesRow(String title, Vehicle kind) {
     line(title, monthlyMegabytes(1, kind), monthlyMegabytes(3, kind));
   }
@@ -144,12 +155,12 @@ final class FleetTables {
     return Results.cell(values.toList(), samples, Results::number);
   }
 
-  private static void head(String... titles) {
+  static void head(String... titles) {
     line(titles);
     System.out.println("|" + " --- |".repeat(titles.length));
   }
 
-  private static void line(String... cells) {
+  static void line(String... cells) {
     System.out.println("| " + String.join(" | ", cells) + " |");
   }
 }

@@ -61,13 +61,17 @@ interface Node {
     return process.info().totalCpuDuration().orElseThrow().toMillis();
   }
 
-  /** The arguments are the contender and the host. */
-  static void main(String[] arguments) throws IOException {
+  static void haltOnFailure() {
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, error) -> {
           error.printStackTrace();
           Runtime.getRuntime().halt(1);
         });
+  }
+
+  /** The arguments are the contender and the host. */
+  static void main(String[] arguments) throws IOException {
+    haltOnFailure();
     Host host = Host.valueOf(arguments[1]);
     Node node =
         switch (Contender.valueOf(arguments[0])) {

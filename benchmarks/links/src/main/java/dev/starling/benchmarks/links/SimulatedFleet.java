@@ -34,20 +34,24 @@ final class SimulatedFleet {
    *
    * @param moveMillis the time between two of its positions; 0 if it writes none
    */
-  record Vehicle(Consumer<SwarmBuilder> settings, int moveMillis) {
-    static final Vehicle ORDINARY = new Vehicle(builder -> {}, 0);
-    static final Vehicle LEAF = new Vehicle(builder -> builder.leaf(true), 0);
+  record Vehicle(Consumer<SwarmBuilder> settings, int moveMillis, boolean isRestricted) {
+    static final Vehicle ORDINARY = new Vehicle(builder -> {}, 0, false);
+    static final Vehicle LEAF = new Vehicle(builder -> builder.leaf(true), 0, false);
 
     static Vehicle leaf(int pingSeconds, int syncMillis) {
       return new Vehicle(
           builder ->
               StarlingNode.leaf(
                   builder, Duration.ofSeconds(pingSeconds), Duration.ofMillis(syncMillis)),
-          0);
+          0, false);
     }
 
     Vehicle movingEvery(int seconds) {
-      return new Vehicle(settings, seconds * 1_000);
+      return new Vehicle(settings, seconds * 1_000, isRestricted);
+    }
+
+    Vehicle restricted() {
+      return new Vehicle(settings, moveMillis, true);
     }
   }
 
@@ -89,11 +93,14 @@ final class SimulatedFleet {
       swarm.configure(base, builder -> builder.discovery("epmd", hosts));
     }
     for (int i = 1; i <= size; i++) {
-      String name = "truck" + i + "@10.0.1." + i;
+      String name = kind.isRestricted() ? RestrictedFleet.truck(i - 1) : "truck" + i + "@10.0.1." + i;
       vehicles.add(name);
       swarm.add(name);
       swarm.configure(name, builder -> builder.discovery("epmd", hosts));
       swarm.configure(name, kind.settings());
+    }
+    if (kind.isRestricted()) {
+      swarm.nodes().forEach(node -> swarm.configure(node, it -> it.rights(RestrictedFleet.RIGHTS)));
     }
   }
 
@@ -104,9 +111,9 @@ final class SimulatedFleet {
     oldestMillis = 0;
     double used = 800 * bytesPerSecond(channel) / bitsPerSecond;
     double orders = orderMillis();
-    for (String node : swarm.nodes()) {
+    for (String node : kind.isRestricted() ? bases : swarm.nodes()) {
       for (int unit = 0; unit < moving.size(); unit++) {
-        replacePosition(node, "unit-" + unit, nowMillis());
+        replacePosition(node, entity(unit), nowMillis());
       }
     }
     return new OnChannel(used, orders, oldestMillis / 1e3, downs);
@@ -124,7 +131,8 @@ final class SimulatedFleet {
             .roundTrip(Duration.ofMillis(Profile.MOBILE.roundTripMillis()));
     start(vehicles.subList(onlyFollows ? 1 : 0, vehicles.size()));
     double bytes = bytesPerSecond(modem);
-    if (downs > 0 || swarm.node(vehicles.get(0)).monitor().healthy().size() < vehicles.size()) {
+    String observer = kind.isRestricted() ? BASE : vehicles.get(0);
+    if (downs > 0 || swarm.node(observer).monitor().healthy().size() < vehicles.size()) {
       throw new IllegalStateException("the vehicles behind routers do not see each other");
     }
     return bytes;
@@ -200,11 +208,15 @@ final class SimulatedFleet {
         long ownMillis = nowMillis() + (long) unit * kind.moveMillis() / vehicles.size();
         if (ownMillis % kind.moveMillis() < STEP_MILLIS) {
           Position position = Position.random(random, nowMillis());
-          swarm.node(moving.get(unit)).overlay().updateEntity("unit-" + unit, Value.from(position));
+          swarm.node(moving.get(unit)).overlay().updateEntity(entity(unit), Value.from(position));
         }
       }
       swarm.advance(Duration.ofMillis(STEP_MILLIS));
     }
+  }
+
+  private String entity(int unit) {
+    return kind.isRestricted() ? RestrictedFleet.entity(unit) : "unit-" + unit;
   }
 
   private long nowMillis() {
