@@ -88,7 +88,7 @@ public final class VirtualSwarm {
    * The tests of users are checked only with default settings, and where each node can be dialed.
    */
   private void stopCheckingHealth() {
-    if (STRICT) {
+    if (STRICT || !checksHealth) {
       return;
     }
     checksHealth = false;

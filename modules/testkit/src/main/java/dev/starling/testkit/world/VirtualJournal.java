@@ -24,6 +24,8 @@ final class VirtualJournal implements ProcessJournal {
   /** Small, so that checkpoints are frequent. */
   private static final long LONG_LOG_BYTES = 8_192;
 
+  private static final long LOG_BYTES_PER_NODE = 64;
+
   private record Item(long number, @Nullable Entry entry, @Nullable Image image, boolean syncs) {}
 
   private final World world;
@@ -162,7 +164,9 @@ final class VirtualJournal implements ProcessJournal {
       return;
     }
     busy = false;
-    boolean ask = files.logBytes() > LONG_LOG_BYTES && !checkpointAsked;
+    // The base of a large fleet would otherwise do little else.
+    long longBytes = Math.max(LONG_LOG_BYTES, LOG_BYTES_PER_NODE * world.nodes().size());
+    boolean ask = files.logBytes() > longBytes && !checkpointAsked;
     checkpointAsked |= ask;
     reportToCore(
         CoreInput.of(CoreInput.Kind.KEPT, Long.toString(last)),
