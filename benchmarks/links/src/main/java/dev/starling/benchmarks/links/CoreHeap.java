@@ -20,7 +20,19 @@ final class CoreHeap {
   private static final int OBJECT_HEADER_BYTES = 12;
   private static final int ARRAY_HEADER_BYTES = 16;
   private static final Map<Class<?>, Integer> WIDTHS =
-      Map.of(long.class, 8, double.class, 8, char.class, 2, short.class, 2, byte.class, 1, boolean.class, 1);
+      Map.of(
+          long.class,
+          8,
+          double.class,
+          8,
+          char.class,
+          2,
+          short.class,
+          2,
+          byte.class,
+          1,
+          boolean.class,
+          1);
 
   private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
   private final Queue<Object> waiting = new ArrayDeque<>();

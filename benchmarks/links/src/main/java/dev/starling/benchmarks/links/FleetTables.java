@@ -112,7 +112,12 @@ final class FleetTables {
   }
 
   private void restrictedRow(String title, Vehicle kind) {
-    line(title, "" + mostThatFit(kind, NARROW_BITS), "" + mostThatFit(kind, RADIO_BITS), monthlyMegabytes(1, kind), monthlyMegabytes(3, kind));
+    line(
+        title,
+        "" + mostThatFit(kind, NARROW_BITS),
+        "" + mostThatFit(kind, RADIO_BITS),
+        monthlyMegabytes(1, kind),
+        monthlyMegabytes(3, kind));
   }
 
   private void basesRow(String title, Vehicle kind) {

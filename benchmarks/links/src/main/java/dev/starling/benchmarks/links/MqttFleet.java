@@ -42,19 +42,27 @@ final class MqttFleet implements WarmBase.Fleet {
     this.port = port;
     String host = WarmBase.HOST;
     String settings =
-        BROKER.formatted(port, host, authority.certificate(), authority.certificate(host), authority.key(host))
+        BROKER.formatted(
+                port,
+                host,
+                authority.certificate(),
+                authority.certificate(host),
+                authority.key(host))
             + (savesEachChange ? "autosave_on_changes true\nautosave_interval 1\n" : "");
     Files.writeString(Path.of("acl"), "pattern write unit/%c\npattern read unit/#\n");
     Path file = Files.writeString(Path.of(port + ".conf"), settings);
     Path log = Path.of(port + ".log");
-    broker = new ProcessBuilder("mosquitto", "-c", file.toString()).redirectError(log.toFile()).start();
+    broker =
+        new ProcessBuilder("mosquitto", "-c", file.toString()).redirectError(log.toFile()).start();
     if (!Measurements.until(() -> Files.readString(log).contains(" running"))) {
       throw new IOException("the broker does not start; see " + log);
     }
     var tls =
         SslContextBuilder.forClient()
             .sslProvider(SslProvider.JDK)
-            .keyManager(authority.certificate(WarmBase.FLEET).toFile(), authority.key(WarmBase.FLEET).toFile())
+            .keyManager(
+                authority.certificate(WarmBase.FLEET).toFile(),
+                authority.key(WarmBase.FLEET).toFile())
             .trustManager(authority.certificate().toFile())
             .build();
     options.setSocketFactory(((JdkSslContext) tls).context().getSocketFactory());

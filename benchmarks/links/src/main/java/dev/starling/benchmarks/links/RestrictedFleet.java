@@ -32,6 +32,9 @@ final class RestrictedFleet {
   private static final String BASE = "base@10.0.0.1";
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
+  /** At exactly 5 s, all positions would meet the same moment of the base's rounds. */
+  private static final int MOVE_MILLIS = 5_037;
+
   private final VirtualSwarm swarm = new VirtualSwarm(1);
   private final SplittableRandom random = new SplittableRandom(1);
   private final Map<String, Value> positions = new HashMap<>();
@@ -56,7 +59,12 @@ final class RestrictedFleet {
       new RestrictedFleet(size).printStarts();
       return;
     }
-    FleetTables.head("leaves", "a start, bytes", "a minute, bytes", "heap of the leaf, bytes", "heap of the base, bytes");
+    FleetTables.head(
+        "leaves",
+        "a start, bytes",
+        "a minute, bytes",
+        "heap of the leaf, bytes",
+        "heap of the base, bytes");
     for (int each : List.of(10, size)) {
       new RestrictedFleet(each).printOneLeaf();
     }
@@ -74,11 +82,18 @@ final class RestrictedFleet {
     swarm.add(node);
     swarm.configure(
         node,
-        it -> it.rights(RIGHTS).dataDirectory(Path.of("data")).discovery("epmd", Map.of("hosts", BASE)));
+        it ->
+            it.rights(RIGHTS)
+                .dataDirectory(Path.of("data"))
+                .discovery("epmd", Map.of("hosts", BASE)));
   }
 
   private void printStarts() throws ReflectiveOperationException {
-    FleetTables.head("starts of each leaf", "entries of the vector", "keys of the base", "heap of its store, bytes");
+    FleetTables.head(
+        "starts of each leaf",
+        "entries of the vector",
+        "keys of the base",
+        "heap of its store, bytes");
     for (int starts = 1; starts <= 4; starts++) {
       restartFrom(0);
       requirePositions();
@@ -101,14 +116,15 @@ final class RestrictedFleet {
     workForOneMinute();
     long minuteBytes = modem.bytes() - startBytes;
     requirePositions();
-    print(size, startBytes, minuteBytes, CoreHeap.bytes(core(truck(0))), CoreHeap.bytes(core(BASE)));
+    print(
+        size, startBytes, minuteBytes, CoreHeap.bytes(core(truck(0))), CoreHeap.bytes(core(BASE)));
   }
 
   /** Each other leaf writes and changes a tag. One in ten restarts before that. */
   private void workForOneMinute() {
     int unit = 1;
     for (long millis = 0; millis < MINUTE.toMillis(); millis++) {
-      if (millis % (Vehicles.MOVE_SECONDS * 1_000) == 0) {
+      if (millis % MOVE_MILLIS == 0) {
         move(0);
       }
       for (; unit * MINUTE.toMillis() <= millis * size; unit++) {
@@ -146,8 +162,10 @@ final class RestrictedFleet {
   private void requirePositions() {
     swarm.advance(ofSeconds(15));
     var base = swarm.node(BASE);
-    if (!base.overlay().snapshot().entities().equals(positions) || base.monitor().healthy().size() != size) {
-      throw new IllegalStateException("the base lacks leaves or their last positions: " + base.problems());
+    if (!base.overlay().snapshot().entities().equals(positions)
+        || base.monitor().healthy().size() != size) {
+      throw new IllegalStateException(
+          "the base lacks leaves or their last positions: " + base.problems());
     }
   }
 

@@ -43,7 +43,8 @@ final class SimulatedFleet {
           builder ->
               StarlingNode.leaf(
                   builder, Duration.ofSeconds(pingSeconds), Duration.ofMillis(syncMillis)),
-          0, false);
+          0,
+          false);
     }
 
     Vehicle movingEvery(int seconds) {
@@ -93,7 +94,8 @@ final class SimulatedFleet {
       swarm.configure(base, builder -> builder.discovery("epmd", hosts));
     }
     for (int i = 1; i <= size; i++) {
-      String name = kind.isRestricted() ? RestrictedFleet.truck(i - 1) : "truck" + i + "@10.0.1." + i;
+      String name =
+          kind.isRestricted() ? RestrictedFleet.truck(i - 1) : "truck" + i + "@10.0.1." + i;
       vehicles.add(name);
       swarm.add(name);
       swarm.configure(name, builder -> builder.discovery("epmd", hosts));

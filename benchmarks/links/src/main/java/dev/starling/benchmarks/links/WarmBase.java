@@ -25,6 +25,7 @@ final class WarmBase {
   private static final int SAMPLE_SECONDS = 10;
   private static final int WARM_UP_SECONDS = 60;
   private static final int WARM_UP_SPEED = 20;
+  private static final int SETTLE_SECONDS = 30;
 
   /** A server with its connected vehicles. */
   interface Fleet {
@@ -47,6 +48,7 @@ final class WarmBase {
     }
     Fleet leaves = new LeafFleet(authority);
     drive(leaves, WARM_UP_SECONDS, WARM_UP_SPEED);
+    drive(leaves, SETTLE_SECONDS, 1); // The compilers catch up.
     Map<String, Fleet> fleets = new LinkedHashMap<>();
     fleets.put("Starling", leaves);
     fleets.put("Mosquitto, saving each change", new MqttFleet(authority, 8883, true));

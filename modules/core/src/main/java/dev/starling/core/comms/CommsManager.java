@@ -316,9 +316,9 @@ public final class CommsManager implements Protocol {
       handleQuality(now, peer, before);
       choosePath(now, peer);
       if (answering) {
-        relays.gained(now);
+        relays.gained(now, node);
       } else {
-        relays.lost();
+        relays.lost(now, node);
       }
     }
   }
@@ -330,10 +330,10 @@ public final class CommsManager implements Protocol {
       return;
     }
     if (members.hasAnsweredRecently(now, node)) {
-      relays.gained(now);
+      relays.gained(now, node);
     } else if (peer.gauge.isMeasured()) {
       // Others were informed of a link only after it was measured.
-      relays.lost();
+      relays.lost(now, node);
     }
   }
 
@@ -386,7 +386,7 @@ public final class CommsManager implements Protocol {
     peer.gauge.sample(LinkQuality.of(rttNanos, loss));
     peers.changed();
     if (first) {
-      relays.gained(now);
+      relays.gained(now, node);
     }
     handleQuality(now, peer, before);
   }

@@ -206,9 +206,9 @@ final class Relays {
   }
 
   /** A link was added. Among many neighbors that happens often, and others hardly ever need it. */
-  void gained(Now now) {
+  void gained(Now now, String node) {
     outdated = true;
-    due(now, isCrowd() ? INTERVAL_NANOS : SOON_NANOS);
+    due(now, isCrowd() || mayWait(node) ? INTERVAL_NANOS : SOON_NANOS);
   }
 
   /** Links have changed. Schedules an update soon. */
@@ -218,9 +218,18 @@ final class Relays {
   }
 
   /** A link was lost. Schedules an update as soon as the minimum interval allows. */
-  void lost() {
+  void lost(Now now, String node) {
     outdated = true;
-    overdue = true;
+    if (mayWait(node)) {
+      due(now, INTERVAL_NANOS);
+    } else {
+      overdue = true;
+    }
+  }
+
+  /** Rosters carry the routes to restricted leaves, and each update here visits all of them. */
+  private boolean mayWait(String node) {
+    return sessions.grantsOf(node) != null;
   }
 
   /** A node was disconnected, and may be reachable through a relay. Schedules an update. */
@@ -237,7 +246,7 @@ final class Relays {
     holders.remove(node);
     unanswered.remove(node);
     outdated = true;
-    due(now, 0);
+    due(now, mayWait(node) ? INTERVAL_NANOS : 0);
   }
 
   private long untilAfterLossNanos(Now now, long pauseNanos) {
@@ -249,7 +258,7 @@ final class Relays {
     if (getsLists(node)) {
       uninformed.add(node);
     }
-    gained(now);
+    gained(now, node);
   }
 
   /** A leaf relays nothing, and has its routes from a roster. */

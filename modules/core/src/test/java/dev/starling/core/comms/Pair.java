@@ -3,6 +3,7 @@ package dev.starling.core.comms;
 import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.grant.Grants;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Several {@link CommsManager}s connected by queues, on a virtual clock. */
 final class Pair {
@@ -36,6 +38,7 @@ final class Pair {
     final Queue<Sent> sent = new ArrayDeque<>();
     final List<SwarmEvent.MessageReceived> received = new ArrayList<>();
     final List<Route> routes = new ArrayList<>();
+    final Set<String> restricted = new HashSet<>();
     final Set<String> silent = new HashSet<>();
     final UnlimitedLinks links = new UnlimitedLinks(Pair.this::now, this::send);
     boolean readsBatches = true;
@@ -45,6 +48,11 @@ final class Pair {
       this.incarnation = incarnation;
       FakePeers peers =
           new FakePeers() {
+            @Override
+            public @Nullable Grants grantsOf(String node) {
+              return restricted.contains(node) ? Grants.UNKNOWN : null;
+            }
+
             @Override
             public boolean supports(String node, Feature feature) {
               return feature != Feature.BATCHES || readsBatches;

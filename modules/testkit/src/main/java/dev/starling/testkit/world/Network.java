@@ -70,7 +70,12 @@ final class Network {
 
   void setPower(String host, boolean on) {
     if (on ? withoutPower.remove(host) : withoutPower.add(host)) {
-      forEachWire((from, to) -> wire(from, to).setEndsWithoutPower(endsWithoutPower(from, to)));
+      forEachWire(
+          (from, to) -> {
+            if (from.equals(host) || to.equals(host)) {
+              wire(from, to).setEndsWithoutPower(endsWithoutPower(from, to));
+            }
+          });
     }
   }
 

@@ -104,13 +104,14 @@ final class CoreSnapshots {
   }
 
   /**
-   * Returns whether the loop may skip an update if no event is pending. The commander never skips
-   * one, because its snapshot contains the expiry of its lease.
+   * Returns whether the loop may skip an update if no event is pending. The snapshot of a commander
+   * contains the expiry of its lease, so it skips updates only if it may have thousands of
+   * restricted leaves.
    */
   boolean areRecentEnough(Now now) {
     return nodes.size() >= MANY_MEMBERS
         && now.nanos() - updatedNanos < FIGURES_GAP_NANOS
-        && !core.topology().commands()
+        && (!core.topology().commands() || core.peers().rights().hasRestricted())
         && (commander == null
             || topology.snapshot().commander(now.nanos() + MIN_VALID_NANOS) != null);
   }
