@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds up the objects of one simulated node, whose heap holds all other nodes too. It follows all
- * references except those into the test kit, and assumes compressed pointers. The JVM must open the
- * packages of the JDK that it meets.
+ * references except those to classes, loggers and the test kit, and assumes compressed pointers.
+ * The JVM must open the packages of the JDK that it meets.
  */
 final class CoreHeap {
   private static final int OBJECT_HEADER_BYTES = 12;
