@@ -205,10 +205,12 @@ final class LabelTable {
   /** Returns the number of healthy members with a record, with this node and without a peer. */
   long countHealthy(Now now, String peer) {
     long count = snapshot.own().version() > 0 ? 1 : 0;
-    boolean seesAll = peers.grantsOf(peer) == null;
     for (String node : snapshot.others().keySet()) {
-      NodeHealth member = seesAll || peers.isOrdinary(node) ? members.health(now, node) : null;
-      if (member != null && member.status() == NodeStatus.HEALTHY && !node.equals(peer)) {
+      NodeHealth member = members.health(now, node);
+      if (member != null
+          && member.status() == NodeStatus.HEALTHY
+          && !node.equals(peer)
+          && (peers.grantsOf(peer) == null || peers.isOrdinary(node))) {
         count++;
       }
     }
