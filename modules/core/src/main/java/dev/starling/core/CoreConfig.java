@@ -7,6 +7,7 @@ import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.comms.WaitForAbsent;
+import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.view.PartialView;
@@ -45,7 +46,7 @@ public record CoreConfig(
   public CoreConfig {
     features = List.copyOf(features);
     checkRestriction(node, rights, leaf);
-    rights = rights.appliedBy(node);
+    rights = RightsAccess.of(rights).appliedBy(node);
     if (leaf) {
       topology = topology.withRole(Role.OBSERVER);
     }
@@ -91,7 +92,7 @@ public record CoreConfig(
 
   /** Throws an {@link IllegalArgumentException} if the rights restrict a node that is no leaf. */
   public static void checkRestriction(String node, Rights rights, boolean leaf) {
-    if (!leaf && rights.isRestricted(node)) {
+    if (!leaf && RightsAccess.of(rights).isRestricted(node)) {
       throw new IllegalArgumentException(
           "rights: they restrict "
               + node

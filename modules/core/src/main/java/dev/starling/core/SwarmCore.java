@@ -10,6 +10,7 @@ import dev.starling.core.dial.Connector;
 import dev.starling.core.dial.DialReports;
 import dev.starling.core.dial.PathProblems;
 import dev.starling.core.grant.Grants;
+import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.leaf.LeafProblems;
 import dev.starling.core.leaf.ProblemReporter;
@@ -520,7 +521,7 @@ public final class SwarmCore implements Timed {
     if (!config.view().isEnabled()) {
       all.remove(Feature.VIEWS.wireName());
     }
-    if (config.rights().isRestricted(config.node())) {
+    if (RightsAccess.of(config.rights()).isRestricted(config.node())) {
       all.remove(Feature.OVERLAY.wireName());
       all.add(Feature.RESTRICTED.wireName());
     }

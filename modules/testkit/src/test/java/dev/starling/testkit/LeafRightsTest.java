@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Rights;
+import dev.starling.core.grant.RightsAccess;
 import dev.starling.testkit.world.CoreInput;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -80,10 +81,10 @@ class LeafRightsTest {
     star.start("truck1", node -> node.leaf(true).rights(rights), "gateway");
     swarm.advance(ofSeconds(15));
     assertEquals(Readiness.READY, swarm.node("truck1").readiness());
-    assertFalse(rights.mayBeBaseOf("drone1", "truck1"));
-    assertFalse(rights.mayBeBaseOf("stranger", "truck1"));
-    assertFalse(rights.grantSendOwn("truck2@*").mayBeBaseOf("truck2", "truck1"));
-    assertFalse(rights.grantSendOwn("crane@*").mayBeBaseOf("gateway", "crane"));
-    assertFalse(rights.restrict("truck*@*").mayBeBaseOf("gateway", "truck1"));
+    assertFalse(RightsAccess.of(rights).mayBeBaseOf("drone1", "truck1"));
+    assertFalse(RightsAccess.of(rights).mayBeBaseOf("stranger", "truck1"));
+    assertFalse(RightsAccess.of(rights.grantSendOwn("truck2@*")).mayBeBaseOf("truck2", "truck1"));
+    assertFalse(RightsAccess.of(rights.grantSendOwn("crane@*")).mayBeBaseOf("gateway", "crane"));
+    assertFalse(RightsAccess.of(rights.restrict("truck*@*")).mayBeBaseOf("gateway", "truck1"));
   }
 }

@@ -1,6 +1,7 @@
 package dev.starling.core.api;
 
 import dev.starling.core.grant.Grants;
+import dev.starling.core.grant.RightsAccess;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -51,6 +52,11 @@ public final class Rights {
   private static final Pattern GRANT =
       Pattern.compile("[^\\s\\h,=\\[\\]\"'](?:[^\\s\\h,]*[^\\s\\h,\\]\"'])?");
 
+  static {
+    RightsAccess.grant(rights -> ((Rights) rights).access);
+  }
+
+  private final Access access = new Access();
   private final List<Grant> grants;
   private final List<Grant> restrictions;
   private final boolean refusesUnlisted;
@@ -207,7 +213,7 @@ public final class Rights {
   public Set<Right> of(String node) {
     if (this == ALL) {
       return grants.get(0).rights;
-    } else if (isRestricted(node)) {
+    } else if (access.isRestricted(node)) {
       return Set.of();
     }
     Set<Right> rights = EnumSet.noneOf(Right.class);
@@ -227,72 +233,75 @@ public final class Rights {
   /** Returns whether a node may pass on the messages, links and tags of other nodes. */
   public boolean mayRelay(String node) {
     return this == ALL
-        || (!isRestricted(node)
+        || (!access.isRestricted(node)
             && grants.stream().anyMatch(grant -> grant.relays && grant.matches(node)));
   }
 
-  /**
-   * Returns whether a leaf with these rights counts a node as a base. It does not if the node lacks
-   * the rights to write, lead and relay, while a pattern that does not match the leaf grants one of
-   * them. A node that may send counts nevertheless if the rights name it apart from the vehicles.
-   */
-  public boolean mayBeBaseOf(String node, String leaf) {
-    List<Grant> ofBases =
-        grants.stream()
-            .filter(
-                it ->
-                    it.relays || it.rights.contains(Right.WRITE) || it.rights.contains(Right.LEAD))
-            .toList();
-    return mayRelay(node)
-        || allows(node, Right.WRITE)
-        || allows(node, Right.LEAD)
-        || ofBases.stream().allMatch(grant -> grant.matches(leaf))
-        || (allows(node, Right.SEND) && !isRestricted(leaf) && isNamedApart(node, leaf));
-  }
+  private final class Access extends RightsAccess<Rights> {
+    @Override
+    public boolean mayBeBaseOf(String node, String leaf) {
+      List<Grant> ofBases =
+          grants.stream()
+              .filter(
+                  it ->
+                      it.relays
+                          || it.rights.contains(Right.WRITE)
+                          || it.rights.contains(Right.LEAD))
+              .toList();
+      return mayRelay(node)
+          || allows(node, Right.WRITE)
+          || allows(node, Right.LEAD)
+          || ofBases.stream().allMatch(grant -> grant.matches(leaf))
+          || (allows(node, Right.SEND) && !isRestricted(leaf) && isNamedApart(node, leaf));
+    }
 
-  /** Whether only literal names match a node, such as a gateway, and only wildcards the leaf. */
-  private boolean isNamedApart(String node, String leaf) {
-    return grants.stream().anyMatch(grant -> grant.matches(leaf))
-        && grants.stream().noneMatch(grant -> grant.matches(grant.hasLiteralName() ? leaf : node));
-  }
+    /** Whether only literal names match a node, such as a gateway, and only wildcards the leaf. */
+    private boolean isNamedApart(String node, String leaf) {
+      return grants.stream().anyMatch(grant -> grant.matches(leaf))
+          && grants.stream()
+              .noneMatch(grant -> grant.matches(grant.hasLiteralName() ? leaf : node));
+    }
 
-  /** Returns whether a node is {@linkplain #restrict restricted}. */
-  public boolean isRestricted(String node) {
-    return hasRestricted() && restrictions.stream().anyMatch(grant -> grant.matches(node));
-  }
+    @Override
+    public boolean isRestricted(String node) {
+      return hasRestricted() && restrictions.stream().anyMatch(grant -> grant.matches(node));
+    }
 
-  /** Returns whether any pattern is {@linkplain #restrict restricted}. */
-  public boolean hasRestricted() {
-    return !restrictions.isEmpty();
-  }
+    @Override
+    public boolean hasRestricted() {
+      return !restrictions.isEmpty();
+    }
 
-  /** Returns the grants of a restricted leaf as they were written; empty for other nodes. */
-  public List<String> grantsOf(String node) {
-    return restrictions.stream()
-        .filter(grant -> grant.matches(node))
-        .flatMap(grant -> Objects.requireNonNull(grant.words).stream())
-        .distinct()
-        .toList();
-  }
+    @Override
+    public List<String> grantsOf(String node) {
+      return restrictions.stream()
+          .filter(grant -> grant.matches(node))
+          .flatMap(grant -> Objects.requireNonNull(grant.words).stream())
+          .distinct()
+          .toList();
+    }
 
-  /**
-   * Returns the rights that a node applies to others: these, except that a restricted leaf trusts
-   * its bases with everything if no pattern has any right.
-   */
-  public Rights appliedBy(String node) {
-    return isRestricted(node) && grants.stream().allMatch(grant -> grant.rights.isEmpty())
-        ? grant("*@*", Right.values())
-        : this;
-  }
+    @Override
+    public Rights appliedBy(String node) {
+      return isRestricted(node) && onlyRestricts()
+          ? Rights.this.grant("*@*", Right.values())
+          : Rights.this;
+    }
 
-  /** Returns whether {@link #refuseUnlisted} applies. */
-  public boolean refusesUnlisted() {
-    return refusesUnlisted;
-  }
+    @Override
+    public boolean onlyRestricts() {
+      return hasRestricted() && grants.stream().allMatch(grant -> grant.rights.isEmpty());
+    }
 
-  /** Returns whether a node is refused because no pattern matches it. */
-  public boolean refuses(String node) {
-    return refusesUnlisted && grants.stream().noneMatch(grant -> grant.matches(node));
+    @Override
+    public boolean refusesUnlisted() {
+      return refusesUnlisted;
+    }
+
+    @Override
+    public boolean refuses(String node) {
+      return refusesUnlisted && grants.stream().noneMatch(grant -> grant.matches(node));
+    }
   }
 
   /** The rights of the nodes with matching names. Only a restricting one has words. */

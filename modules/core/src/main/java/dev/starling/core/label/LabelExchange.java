@@ -341,7 +341,7 @@ public final class LabelExchange implements Protocol {
         changesOf(peers.values().stream().anyMatch(peer -> peer.follows) ? all : onlyOwn);
     all.forEach(record -> ofLeaves.handleChanged(now, sent.of(record.node()), record));
     List<LabelRecord> ofOrdinary =
-        sessions.rights().hasRestricted()
+        sessions.hasRestricted()
             ? all.stream().filter(record -> sessions.isOrdinary(record.node())).toList()
             : all;
     sent = snapshot();

@@ -125,7 +125,7 @@ final class Publisher {
     }
     restartNanos = null;
     ordinary.publish(
-        peers.rights().hasRestricted()
+        peers.hasRestricted()
             ? live.stream()
                 .filter(member -> peers.isOrdinary(member.node()))
                 .map(member -> entry(member, "", State.HEALTHY))

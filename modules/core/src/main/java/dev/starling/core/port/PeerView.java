@@ -3,6 +3,7 @@ package dev.starling.core.port;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.grant.Grants;
+import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
 import java.util.Set;
@@ -47,6 +48,11 @@ public interface PeerView {
    */
   @Nullable String twinRefusal();
 
+  /** Returns whether the rights of this node restrict any name. */
+  default boolean hasRestricted() {
+    return false;
+  }
+
   /** Returns what the rights of this node grant another one; null unless they restrict it. */
   default @Nullable Grants grantsOf(String node) {
     return null;
@@ -85,7 +91,7 @@ public interface PeerView {
     return false;
   }
 
-  /** See {@link Rights#mayBeBaseOf}. */
+  /** See {@link RightsAccess#mayBeBaseOf}. */
   default boolean mayBeBase(String node) {
     return true;
   }

@@ -4,6 +4,7 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.api.Rights;
 import dev.starling.core.grant.Glob;
 import dev.starling.core.grant.Grants;
+import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.label.RestrictedLabels;
 import dev.starling.core.message.LabelKind;
@@ -69,7 +70,7 @@ final class GrantProblems implements Timed {
 
   /** Rights, labels or connected leaves have changed. */
   void handleChanged() {
-    changed |= reviewedNanos != null || sessions.rights().hasRestricted();
+    changed |= reviewedNanos != null || sessions.hasRestricted();
   }
 
   void lacks(String leaf, String grant) {
@@ -130,14 +131,16 @@ final class GrantProblems implements Timed {
         now,
         UNLISTED_READ,
         "rights",
-        rights.hasRestricted() && !rights.refusesUnlisted() && !sessions.isLeaf()
+        RightsAccess.of(rights).hasRestricted()
+                && !RightsAccess.of(rights).refusesUnlisted()
+                && !sessions.isLeaf()
             ? "some leaves are restricted, but a name without a line still reads all shared data; add the line \"unlisted refuse\""
             : null);
     show(
         now,
         RESTART,
         "rights",
-        rights.isRestricted(self) == (own == null)
+        RightsAccess.of(rights).isRestricted(self) == (own == null)
             ? "the new rights change whether this node is a restricted leaf; restart it to apply that"
             : null);
     show(now, NOT_GRANTED, "tags and topics", own == null ? null : idleLabel(own));

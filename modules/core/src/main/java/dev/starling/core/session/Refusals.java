@@ -1,6 +1,7 @@
 package dev.starling.core.session;
 
 import dev.starling.core.api.Problem;
+import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.SessionMessage;
@@ -64,7 +65,7 @@ public final class Refusals implements Timed {
   @Nullable String reason(String node, SessionMessage.@Nullable Hello hello) {
     boolean isRestrictedLeaf =
         hello != null && hello.leaf() != null && has(hello, Feature.RESTRICTED);
-    if (peers.rights().refuses(node)) {
+    if (RightsAccess.of(peers.rights()).refuses(node)) {
       return UNLISTED;
     } else if (isRestrictedLeaf != (peers.grantsOf(node) != null)) {
       return isRestrictedLeaf ? NOT_RESTRICTED : NO_RESTRICTED_LEAF;

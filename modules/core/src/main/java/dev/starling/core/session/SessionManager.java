@@ -5,6 +5,7 @@ import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
+import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.Feature;
@@ -97,7 +98,7 @@ public final class SessionManager implements Timed, HealthListener {
     this.labels = labels;
     this.refusals = new Refusals(self, sessions, links, problems, protocols);
     this.grantProblems = new GrantProblems(self, sessions, labels, problems);
-    this.guards = sessions.rights().hasRestricted() || sessions.rights().refusesUnlisted();
+    this.guards = sessions.hasRestricted() || RightsAccess.of(sessions.rights()).refusesUnlisted();
     this.twins = new Twins(self, monitor.members(), sessions, links, problems);
     this.forgetting = new Forgetting(sessions, monitor, protocols, links);
     this.intervalNanos = health.pingInterval().toNanos();
@@ -150,7 +151,7 @@ public final class SessionManager implements Timed, HealthListener {
 
   private boolean refuseUnlisted(Now now, ConnectedPeer peer) {
     refusals.cancel(peer.node());
-    boolean unlisted = sessions.rights().refuses(peer.node());
+    boolean unlisted = RightsAccess.of(sessions.rights()).refuses(peer.node());
     if (unlisted && peer.takesFirstMessage()) {
       refusals.refuse(now, peer.node(), Refusals.UNLISTED);
     } else if (unlisted) {
@@ -263,7 +264,8 @@ public final class SessionManager implements Timed, HealthListener {
    */
   public void handleRights(Rights changed) {
     sessions.changeRights(changed);
-    guards |= changed.hasRestricted() || changed.refusesUnlisted();
+    guards |=
+        RightsAccess.of(changed).hasRestricted() || RightsAccess.of(changed).refusesUnlisted();
     grantProblems.handleChanged();
     protocols.handleRightsChanged();
     for (Session session : sessions.all()) {
@@ -272,7 +274,7 @@ public final class SessionManager implements Timed, HealthListener {
       session.rights = sessions.rights().of(session.node());
       session.mayRelay = sessions.rights().mayRelay(session.node());
       Door door = session.door;
-      if (sessions.rights().refuses(session.node())
+      if (RightsAccess.of(sessions.rights()).refuses(session.node())
           || (door != null && door.isAtBase()) != (sessions.grantsOf(session.node()) != null)) {
         links.disconnect(session.node());
       } else if (session.kind == PeerKind.STARLING

@@ -3,6 +3,7 @@ package dev.starling.core.session;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.grant.Grants;
+import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.leaf.KnownLeaves;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
@@ -40,6 +41,7 @@ public final class Sessions implements PeerView {
   private final Map<String, Optional<Grants>> grants = new HashMap<>();
   private volatile @Nullable Grants ownGrants;
   private Rights rights;
+  private boolean hasRestricted;
   private Set<Right> ownRights;
   private @Nullable String twinRefusal;
 
@@ -50,14 +52,19 @@ public final class Sessions implements PeerView {
     this.self = self;
     this.transport = transport;
     this.rights = rights;
+    this.hasRestricted = RightsAccess.of(rights).hasRestricted();
     this.ownRights = rights.of(self);
-    this.ownGrants = rights.isRestricted(self) ? Grants.UNKNOWN : null;
+    this.ownGrants = RightsAccess.of(rights).isRestricted(self) ? Grants.UNKNOWN : null;
   }
 
   void changeRights(Rights changed) {
-    rights = changed.appliedBy(self);
+    rights = RightsAccess.of(changed).appliedBy(self);
+    hasRestricted = RightsAccess.of(changed).hasRestricted();
     // Only a restart converts a node, and it keeps its writes and messages until then.
-    ownRights = ownGrants != null || changed.isRestricted(self) ? ownRights : changed.of(self);
+    ownRights =
+        ownGrants != null || RightsAccess.of(changed).isRestricted(self)
+            ? ownRights
+            : changed.of(self);
     grants.clear();
   }
 
@@ -72,8 +79,13 @@ public final class Sessions implements PeerView {
   }
 
   @Override
+  public boolean hasRestricted() {
+    return hasRestricted;
+  }
+
+  @Override
   public @Nullable Grants grantsOf(String node) {
-    if (rights == Rights.ALL || !rights.hasRestricted()) {
+    if (!hasRestricted) {
       return null;
     } else if (grants.size() >= MAX_CACHED_GRANTS) {
       grants.clear();
@@ -82,8 +94,8 @@ public final class Sessions implements PeerView {
         .computeIfAbsent(
             node,
             name ->
-                rights.isRestricted(name)
-                    ? Optional.of(Grants.of(name, rights.grantsOf(name)))
+                RightsAccess.of(rights).isRestricted(name)
+                    ? Optional.of(Grants.of(name, RightsAccess.of(rights).grantsOf(name)))
                     : Optional.empty())
         .orElse(null);
   }
@@ -198,7 +210,7 @@ public final class Sessions implements PeerView {
 
   @Override
   public boolean mayBeBase(String node) {
-    return may(node, Right.WRITE) || rights.mayBeBaseOf(node, self);
+    return may(node, Right.WRITE) || RightsAccess.of(rights).mayBeBaseOf(node, self);
   }
 
   /** Returns the table behind {@link #isLeaf(String)}. */

@@ -16,7 +16,7 @@ class GrantsTest {
   private static final String TRUCK = "truck1@fleet";
 
   private static Grants grants(String text, String node) {
-    return Grants.of(node, Rights.parse(text).grantsOf(node));
+    return Grants.of(node, RightsAccess.of(Rights.parse(text)).grantsOf(node));
   }
 
   @Test
@@ -38,8 +38,8 @@ class GrantsTest {
               || grants.maySubscribe("alarms/truck1"),
           text);
       assertEquals(Set.of(), rights.of(TRUCK));
-      assertFalse(rights.mayRelay(TRUCK) || rights.refuses(TRUCK));
-      assertTrue(rights.refuses("guest@home"), text);
+      assertFalse(rights.mayRelay(TRUCK) || RightsAccess.of(rights).refuses(TRUCK));
+      assertTrue(RightsAccess.of(rights).refuses("guest@home"), text);
     }
   }
 
@@ -82,9 +82,11 @@ class GrantsTest {
   @Test
   void aLeafTrustsItsBasesUnlessItsRightsNameThem() {
     Rights minimal = Rights.NONE.restrict(TRUCK).refuseUnlisted();
-    assertTrue(minimal.appliedBy(TRUCK).mayRelay("base@hq"));
-    assertTrue(minimal.appliedBy("office@hq").refuses("base@hq"));
-    assertTrue(minimal.grant("depot@*", Right.values()).appliedBy(TRUCK).refuses("base@hq"));
+    assertTrue(RightsAccess.of(minimal).appliedBy(TRUCK).mayRelay("base@hq"));
+    assertTrue(RightsAccess.of(RightsAccess.of(minimal).appliedBy("office@hq")).refuses("base@hq"));
+    assertTrue(
+        RightsAccess.of(RightsAccess.of(minimal.grant("depot@*", Right.values())).appliedBy(TRUCK))
+            .refuses("base@hq"));
   }
 
   @Test

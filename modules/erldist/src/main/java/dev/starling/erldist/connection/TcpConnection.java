@@ -130,15 +130,15 @@ final class TcpConnection implements Connection, PacedConnection {
     }
   }
 
-  /**
-   * Limits one connection to half of the shared budget, or to one message of the maximum size if
-   * that is more. The limit never exceeds two such messages.
-   */
   @Override
   public void limitUnfinished(int bytes) {
     reader.limit(bytes);
   }
 
+  /**
+   * Limits one connection to half of the shared budget, or to one message of the maximum size if
+   * that is more. The limit never exceeds two such messages.
+   */
   private FragmentAssembler assembler(MemoryBudget ofAll) {
     int largest = settings.maxFrameBytes();
     long maxBytes = Math.max(largest + PIECE_ROUNDING_BYTES, ofAll.maxBytes() / 2);

@@ -6,6 +6,7 @@ import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.message.StoredMessage;
@@ -173,7 +174,7 @@ final class NodeParts {
     this.outbox = startOutbox(outboxThread == null ? null : outboxThread.disk());
     this.permissions =
         new Permissions(
-            settings.rights().appliedBy(node.name()),
+            RightsAccess.of(settings.rights()).appliedBy(node.name()),
             settings.strict(),
             (from, right) ->
                 loop.input((core, now) -> core.sessions().handleNotAllowed(now, from, right)));
@@ -204,7 +205,7 @@ final class NodeParts {
             permissions,
             labels.ownGrants() == null,
             from -> loop.input((core, now) -> core.sessions().handleForbiddenSignal(now, from))));
-    bundles.restrict(peer -> permissions.rights().isRestricted(peer));
+    bundles.restrict(peer -> RightsAccess.of(permissions.rights()).isRestricted(peer));
   }
 
   private void after(Duration delay, Runnable task) {
@@ -304,7 +305,9 @@ final class NodeParts {
         0,
         call ->
             MeshCompletion.nodes(
-                node, peer -> loop.isLeaf(peer) || permissions.rights().isRestricted(peer)));
+                node,
+                peer ->
+                    loop.isLeaf(peer) || RightsAccess.of(permissions.rights()).isRestricted(peer)));
     PlainMessageServer plain =
         new PlainMessageServer(
             settings.comms().maxMessageBytes(), this::receivedPlain, this::refused);

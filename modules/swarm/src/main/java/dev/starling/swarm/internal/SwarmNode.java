@@ -12,6 +12,7 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.leaf.LeafProblems;
 import dev.starling.core.lifecycle.LastMessages;
 import dev.starling.core.lifecycle.Lifecycle;
@@ -192,7 +193,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     if (parts.cookieFile != null) {
       watch(parts.cookieFile::refresh);
     }
-    if (settings.rights().hasRestricted()) {
+    if (RightsAccess.of(settings.rights()).hasRestricted()) {
       checkProofOfNames(settings.rights());
     }
     RightsInFile rights = settings.rightsFile();
@@ -380,7 +381,7 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   private void changeRights(Rights rights) {
-    parts.permissions.change(rights.appliedBy(parts.node.name()));
+    parts.permissions.change(RightsAccess.of(rights).appliedBy(parts.node.name()));
     checkProofOfNames(rights);
     loop.input((core, now) -> core.sessions().handleRights(rights));
   }
@@ -389,7 +390,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     boolean plain = settings.tls() == null || settings.tls().mode() == TlsMode.PREFER;
     loop.input(
         (core, now) -> {
-          if (plain && rights.hasRestricted() && !settings.leaf()) {
+          if (plain && RightsAccess.of(rights).hasRestricted() && !settings.leaf()) {
             core.problems()
                 .report(
                     now.epochMillis(),

@@ -111,7 +111,7 @@ final class CoreSnapshots {
   boolean areRecentEnough(Now now) {
     return nodes.size() >= MANY_MEMBERS
         && now.nanos() - updatedNanos < FIGURES_GAP_NANOS
-        && (!core.topology().commands() || core.peers().rights().hasRestricted())
+        && (!core.topology().commands() || core.peers().hasRestricted())
         && (commander == null
             || topology.snapshot().commander(now.nanos() + MIN_VALID_NANOS) != null);
   }

@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.security;
 
 import dev.starling.core.api.Rights;
+import dev.starling.core.grant.RightsAccess;
 import dev.starling.erldist.connection.CloseReason;
 import dev.starling.erldist.connection.PeerInfo;
 import dev.starling.erldist.internal.Doorkeeper;
@@ -50,7 +51,7 @@ public final class ErlangDoor implements Doorkeeper, NodeListener {
     }
     Boolean known = screened.get(node);
     if (known == null) {
-      known = rights.isRestricted(node) || rights.refuses(node);
+      known = RightsAccess.of(rights).isRestricted(node) || RightsAccess.of(rights).refuses(node);
       screened.put(node, known);
     }
     return known;
@@ -71,7 +72,7 @@ public final class ErlangDoor implements Doorkeeper, NodeListener {
    */
   @Override
   public boolean answersPing(String node, Term tag) {
-    return tag instanceof BinaryTerm || rights.isRestricted(node);
+    return tag instanceof BinaryTerm || RightsAccess.of(rights).isRestricted(node);
   }
 
   @Override
