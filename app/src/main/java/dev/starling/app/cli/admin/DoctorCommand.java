@@ -11,11 +11,13 @@ import dev.starling.app.doctor.CheckResult;
 import dev.starling.app.doctor.Doctor;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
+import dev.starling.core.grant.RightsAccess;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.swarm.Mesh;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.internal.BuilderAccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -127,12 +129,13 @@ public final class DoctorCommand extends AppCommand {
       // The port in the settings belongs to the node on this machine.
       builder.distPort(0);
     }
-    return builder
-        .name(uniqueName() + identity.hostPart())
-        .rights(Rights.ALL) // Those of a restricted leaf are not meant for the doctor.
-        .hidden(true)
-        .mesh(Mesh.PARTIAL)
-        .role(Role.OBSERVER);
+    String name = uniqueName() + identity.hostPart();
+    builder.name(name).hidden(true).mesh(Mesh.PARTIAL).role(Role.OBSERVER);
+    RightsAccess<Rights> rights = RightsAccess.of(BuilderAccess.settingsOf(builder).rights());
+    // The doctor is no restricted leaf, and could not work under rights that suit only one.
+    return rights.onlyRestricts() || rights.isRestricted(name)
+        ? builder.rights(Rights.ALL)
+        : builder;
   }
 
   /** Not with the process id, which containers on one host may have in common. */
