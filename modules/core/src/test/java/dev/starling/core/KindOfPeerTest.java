@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.HealthConfig;
+import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Problem;
+import dev.starling.core.api.Rights;
 import dev.starling.core.api.SwarmEvent;
 import java.time.Duration;
 import java.util.List;
@@ -70,5 +72,23 @@ class KindOfPeerTest {
         .filter(SwarmEvent.NodeUp.class::isInstance)
         .map(event -> ((SwarmEvent.NodeUp) event).kind())
         .toList();
+  }
+
+  /** Raxol's sync gives all entities to each connected BEAM member. */
+  @Test
+  void aBeamMemberWhoseNameBecomesRestrictedDoesNotReturnBySilence() {
+    bench.connect(B, 7);
+    bench.input((core, now) -> core.sessions().handleBeamAnswer(now, B, 0));
+    bench.input((core, now) -> core.sessions().handleRights(Rights.ALL.restrict(B)));
+    for (int round = 0; round < 2; round++) {
+      bench.input((core, now) -> core.sessions().handleDisconnected(now, B));
+      bench.connect(B, 7);
+      bench.advance(HealthConfig.DEFAULT.pingInterval());
+      assertEquals(
+          List.of(),
+          bench.core.monitor().members().snapshot(bench.now()).stream()
+              .filter(NodeHealth::connected)
+              .toList());
+    }
   }
 }

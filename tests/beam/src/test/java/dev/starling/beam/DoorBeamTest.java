@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Value;
+import dev.starling.erldist.node.ErlNode;
+import dev.starling.erldist.term.Atom;
+import dev.starling.swarm.PubSub;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import java.time.Duration;
@@ -94,6 +97,50 @@ class DoorBeamTest {
       assertEquals(0, truck.self().port());
       assertEquals(0, base.counters().get("refused_by_rights"));
       awaitProblem(base, "restricted-without-tls", "rights");
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aNameThatCannotBroadcastCausesNoGapInPubSub() throws Exception {
+    try (Epmd epmd = Epmd.start();
+        Swarm base = node(BASE, epmd).start()) {
+      CompletableFuture<Object> first = new CompletableFuture<>();
+      PubSub pubSub = base.beam().pubSub("App.PubSub");
+      pubSub.subscribe("news", first::complete, first::complete);
+      for (String name : List.of(TRUCK, "guest@127.0.0.1")) {
+        try (ErlNode peer = ErlNodes.start(name, epmd.port())) {
+          for (int round = 0; round < 2; round++) {
+            ErlNodes.get(peer.connect(BASE));
+            Await.until("the refusal", LIMIT, () -> peer.nodes().isEmpty());
+          }
+        }
+      }
+      pubSub.broadcast("news", Value.of(1));
+      assertEquals(Value.of(1), ErlNodes.get(first));
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aLeafWithASmallerNameIsNotLeftToSyncWithRaxol() throws Exception {
+    Rights rights = Rights.ALL.restrict("agv@*");
+    try (Epmd epmd = Epmd.start();
+        Swarm base = node(BASE, epmd).rights(rights).start();
+        Swarm leaf = node("agv@127.0.0.1", epmd).leaf(true).rights(rights).start();
+        ErlNode raxol = ErlNodes.start("raxol@127.0.0.1", epmd.port())) {
+      CompletableFuture<Boolean> asked = new CompletableFuture<>();
+      raxol.registerFunction(
+          "sys",
+          "get_state",
+          2,
+          call -> {
+            asked.complete(true);
+            return Atom.OK;
+          });
+      ErlNodes.get(leaf.connect(BASE));
+      ErlNodes.get(base.connect(raxol.name()));
+      assertTrue(ErlNodes.get(asked));
     }
   }
 }

@@ -606,13 +606,15 @@ public final class SessionManager implements Timed, HealthListener {
 
   /**
    * Handles visible peers that have been silent since the handshake. Silence does not show the kind
-   * of a node, so only a process that was a member before becomes one now.
+   * of a node, so only a process that was a member before becomes one now. With a restricted name,
+   * it must have been a leaf.
    */
   @Override
   public void advance(Now now) {
     Session first = sessions.firstPending();
     while (first != null && now.nanos() - first.joinNanos >= 0) {
-      if (monitor.members().hasProcess(first.node(), first.peer.creation())) {
+      if (monitor.members().hasProcess(first.node(), first.peer.creation())
+          && (sessions.grantsOf(first.node()) == null || sessions.isLeaf(first.node()))) {
         join(now, first, now.nanos() - intervalNanos);
       } else if (!closeIfOutdated(now, first)) {
         first.joinNanos = now.nanos() + downAfterNanos;

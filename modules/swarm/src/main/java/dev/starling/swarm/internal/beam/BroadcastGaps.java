@@ -8,6 +8,7 @@ import dev.starling.erldist.connection.PeerInfo;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.NodeListener;
 import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.security.Permissions;
 import java.util.List;
 import java.util.Map;
 
@@ -19,16 +20,18 @@ import java.util.Map;
 final class BroadcastGaps implements NodeListener {
   private static final int MAX_NODES = 4_096;
 
+  private final Permissions permissions;
   private final Runnable missed;
   private final Map<String, Long> disconnectedCreations = new BoundedMap<>(MAX_NODES, false);
 
-  private BroadcastGaps(Runnable missed) {
+  private BroadcastGaps(Permissions permissions, Runnable missed) {
+    this.permissions = permissions;
     this.missed = missed;
   }
 
   /** Calls {@code missed} on the event loop for each gap, as long as the node runs. */
-  static void watch(ErlNode node, EventHub events, Runnable missed) {
-    BroadcastGaps gaps = new BroadcastGaps(missed);
+  static void watch(ErlNode node, EventHub events, Permissions permissions, Runnable missed) {
+    BroadcastGaps gaps = new BroadcastGaps(permissions, missed);
     node.addListener(gaps);
     var unused =
         events.subscribe(
@@ -43,7 +46,7 @@ final class BroadcastGaps implements NodeListener {
   /** The verdict can arrive before or after the end of the connection. */
   private void handleTimedOut(String node, List<PeerInfo> connected) {
     if (disconnectedCreations.containsKey(node)
-        || connected.stream().anyMatch(peer -> peer.visible() && peer.node().equals(node))) {
+        || connected.stream().anyMatch(peer -> peer.node().equals(node) && sharesGroups(peer))) {
       missed.run();
     }
   }
@@ -58,13 +61,17 @@ final class BroadcastGaps implements NodeListener {
 
   @Override
   public void down(PeerInfo peer, CloseReason reason) {
-    if (!peer.visible()) {
-      return; // Hidden nodes share no process groups.
+    if (!sharesGroups(peer)) {
+      return;
     }
     disconnectedCreations.put(peer.node(), peer.creation());
     switch (reason) {
       case UNREACHABLE, TICK_TIMEOUT, PROTOCOL_ERROR, OVERFLOW, REPLACED -> missed.run();
       case REMOTE_CLOSED, RESET, LOCAL -> {}
     }
+  }
+
+  private boolean sharesGroups(PeerInfo peer) {
+    return peer.visible() && !permissions.screens(peer.node());
   }
 }

@@ -61,7 +61,10 @@ final class PhoenixPubSub implements PubSub, ProcessHandler {
     this.receivers = receivers;
     this.connectToAll = connectToAll;
     BroadcastGaps.watch(
-        node, events, () -> topics.values().forEach(all -> all.forEach(Receiver::handleLoss)));
+        node,
+        events,
+        receivers.permissions(),
+        () -> topics.values().forEach(all -> all.forEach(Receiver::handleLoss)));
   }
 
   @Override

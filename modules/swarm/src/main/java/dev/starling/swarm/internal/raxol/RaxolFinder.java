@@ -62,6 +62,9 @@ final class RaxolFinder {
     boolean isResponsible = true;
     boolean isComplete = true;
     for (NodeHealth other : swarm.monitor().all()) {
+      if (swarm.permissions().screens(other.node())) {
+        continue;
+      }
       if (other.kind() == PeerKind.BEAM) {
         if (other.connected()) {
           beams.add(other.node());

@@ -51,7 +51,7 @@ public final class ErlangDoor implements Doorkeeper, NodeListener {
     }
     Boolean known = screened.get(node);
     if (known == null) {
-      known = RightsAccess.of(rights).isRestricted(node) || RightsAccess.of(rights).refuses(node);
+      known = permissions.screens(node);
       screened.put(node, known);
     }
     return known;

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.security;
 
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
+import dev.starling.core.grant.RightsAccess;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
@@ -28,6 +29,12 @@ public final class Permissions {
 
   public Rights rights() {
     return rights;
+  }
+
+  /** Returns whether a name is restricted or refused, and so reaches no Erlang process here. */
+  public boolean screens(String node) {
+    RightsAccess<Rights> access = RightsAccess.of(rights);
+    return access.isRestricted(node) || access.refuses(node);
   }
 
   public void change(Rights changed) {
