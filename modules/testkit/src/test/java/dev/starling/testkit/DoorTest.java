@@ -379,4 +379,51 @@ class DoorTest {
                     new SessionMessage.Hello(1, OptionalLong.empty(), "old", List.of("comms"))));
     fleet.assertProblem(TRUCK, "refused", "upgrade all ordinary nodes");
   }
+
+  @Test
+  void aNewGrantShowsSubscribersBehindTheBaseAfterAReconnect() {
+    List<Integer> news = subscribe(OFFICE, "news");
+    for (int round = 1; round <= 2; round++) {
+      fleet.grant(GRANTS);
+      fleet.input(TRUCK, (core, now) -> core.sessions().closeUnneeded(now, BASE));
+      fleet.settle();
+      fleet.grant("publish:news");
+      publish(TRUCK, "news", round);
+    }
+    assertEquals(List.of(1, 2), news);
+  }
+
+  @Test
+  void aBaseWithOldRightsHidesNoSubscriberOnceItIsGone() {
+    fleet.grant("publish:news");
+    List<Integer> atBase = subscribe(BASE, "news");
+    List<Integer> atOffice = subscribe(OFFICE, "news");
+    for (int round = 1; round <= 2; round++) {
+      String old = "old" + round + "@hq";
+      fleet.start(old, node -> node.rights(GuardedFleet.rights("")));
+      truck.connect(old).toCompletableFuture().join();
+      fleet.settle();
+      swarm.node(BASE).setTag("round", "" + round);
+      swarm.node(OFFICE).setTag("round", "" + round);
+      fleet.settle();
+      swarm.leave(old);
+      fleet.settle();
+      publish(TRUCK, "news", round);
+    }
+    assertEquals(List.of(List.of(1, 2), List.of(1, 2)), List.of(atBase, atOffice));
+  }
+
+  @Test
+  void aNodeBehindTheBaseReportsThatItGrantsLess() {
+    subscribe(TRUCK, "weather");
+    for (int round = 0; round < 2; round++) {
+      fleet.input(OFFICE, (core, now) -> core.sessions().handleRights(GuardedFleet.rights("")));
+      fleet.settle();
+      fleet.assertProblem(OFFICE, "not-granted", "subscribe:weather");
+      fleet.grant("");
+      assertEquals(List.of(), fleet.codes(OFFICE));
+      fleet.grant(GRANTS);
+      fleet.star.assertNoProblems();
+    }
+  }
 }

@@ -211,8 +211,19 @@ public final class LabelExchange implements Protocol {
   /** A connection ended. */
   @Override
   public void handleDisconnected(Now now, String node) {
-    peers.remove(node);
+    Peer ended = peers.remove(node);
     ofLeaves.handleDisconnected(node);
+    if (ended != null && ended.heard && ownGrants() != null) {
+      peers.values().forEach(this::askAgain);
+    }
+  }
+
+  /** The copies of a restricted leaf may come from a base that has filtered them by old grants. */
+  private void askAgain(Peer base) {
+    effects.send(base.node, new LabelMessage.Missing(base.node));
+    if (base.followed) {
+      effects.send(base.node, new LabelMessage.Follow(table.hashes()));
+    }
   }
 
   /** Called before a message is relayed, so that its target knows the tags of its origin. */

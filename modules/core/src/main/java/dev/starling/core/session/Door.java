@@ -18,6 +18,7 @@ import dev.starling.core.message.Feature;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.LabelMessage;
 import dev.starling.core.message.LinkMessage;
+import dev.starling.core.message.LongList;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.ProblemMessage;
 import dev.starling.core.message.RosterEntry;
@@ -112,7 +113,11 @@ final class Door {
         && relayed.origin().equals(leaf)
         && peers.isOrdinary(relayed.target())) {
       return carrying(relayed, upTo(relayed.target(), relayed.payload()));
-    } else if (message instanceof LabelMessage.Follow || message instanceof LabelMessage.Missing) {
+    } else if (message instanceof LabelMessage.Follow) {
+      labels.repeatAll();
+      // Equal hashes would not show under which grants the leaf got its copies.
+      return new LabelMessage.Follow(LongList.wrap(new long[0]));
+    } else if (message instanceof LabelMessage.Missing) {
       labels.repeatAll();
       return message;
     }

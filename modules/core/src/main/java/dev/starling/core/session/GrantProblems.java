@@ -143,19 +143,52 @@ final class GrantProblems implements Timed {
         RightsAccess.of(rights).isRestricted(self) == (own == null)
             ? "the new rights change whether this node is a restricted leaf; restart it to apply that"
             : null);
-    show(now, NOT_GRANTED, "tags and topics", own == null ? null : idleLabel(own));
+    show(
+        now,
+        NOT_GRANTED,
+        "tags and topics",
+        own == null ? labelGrantedElsewhere() : idleLabel(own));
     show(now, BETWEEN_LEAVES, "topics", sessions.isLeaf() ? null : topicBetweenLeaves());
+  }
+
+  private static @Nullable String missingGrant(Grants grants, LabelRecord record) {
+    for (LabelKind kind : LabelKind.values()) {
+      for (String name : record.of(kind).keySet()) {
+        if (!RestrictedLabels.isGranted(grants, kind, name)) {
+          return RestrictedLabels.grantFor(kind, name);
+        }
+      }
+    }
+    return null;
+  }
+
+  /** A leaf hears only of the grants of its bases, so it cannot report this. */
+  private @Nullable String labelGrantedElsewhere() {
+    for (LabelRecord record : labels.includingDown()) {
+      String leaf = record.node();
+      Grants grants = sessions.grantsOf(leaf);
+      if (grants != null
+          && !sessions.isLeaf()
+          && !sessions.isConnected(leaf)
+          && labels.snapshot().of(leaf) != null) {
+        String missing = missingGrant(grants, record);
+        if (missing != null) {
+          return "a tag or subscription of "
+              + leaf
+              + " has no effect here, because the rights of this node do not grant it "
+              + missing
+              + "; all nodes that are no leaves need that grant in their rights";
+        }
+      }
+    }
+    return null;
   }
 
   private @Nullable String idleLabel(Grants own) {
     LabelRecord record = labels.snapshot().own();
-    for (LabelKind kind : LabelKind.values()) {
-      for (String name : record.of(kind).keySet()) {
-        if (!RestrictedLabels.isGranted(own, kind, name)) {
-          return "a tag or subscription has no effect, because "
-              + Grants.lacking(RestrictedLabels.grantFor(kind, name));
-        }
-      }
+    String missing = missingGrant(own, record);
+    if (missing != null) {
+      return "a tag or subscription has no effect, because " + Grants.lacking(missing);
     }
     return RestrictedLabels.bounded(record).equals(record)
         ? null
