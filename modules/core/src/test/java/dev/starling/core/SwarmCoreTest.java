@@ -89,6 +89,7 @@ class SwarmCoreTest {
                     "labels",
                     "relabel",
                     "leaves",
+                    "grants",
                     "problems",
                     "pace",
                     "bundles",

@@ -1,0 +1,56 @@
+package dev.starling.compat;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Rights;
+import dev.starling.swarm.SetAside;
+import dev.starling.swarm.SharedMap;
+import dev.starling.swarm.Swarm;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Opens version 1 of the notes of a restricted leaf and its base. The leaf has a removal and two
+ * writes that the base lacks, one of them from a start without any contact.
+ */
+@Tag("slow")
+class StoredRestrictedTest {
+  private static final Rights RIGHTS =
+      Rights.parse(
+          "base@* all\ntruck*@* restricted write:maps/own/* read:maps/limits/*\nunlisted refuse");
+
+  private static SharedMap<String, String> map(Swarm node, String name) {
+    return node.map(name, String.class, String.class);
+  }
+
+  @Test
+  void theLeafKeepsItsGrantsWritesAndMark(@TempDir Path folder) throws Exception {
+    Path ofTruck = StoredBuilds.copy("restricted-1", "truck", folder);
+    Path ofBase = StoredBuilds.copy("restricted-1", "base", folder);
+    Map<String, String> own = Map.of("sent", "1", "dated", "2", "undated", "3");
+    try (Nodes nodes = new Nodes()) {
+      Swarm base = nodes.start("base", it -> it.rights(RIGHTS).dataDirectory(ofBase)).swarm();
+      Swarm truck =
+          nodes.start("truck", it -> it.rights(RIGHTS).dataDirectory(ofTruck).leaf(true)).swarm();
+      assertEquals(own, map(truck, "own").asMap());
+      assertEquals(Map.of("speed", "80", "lifted", "30"), map(truck, "limits").asMap());
+      assertThrows(
+          CompletionException.class,
+          map(truck, "limits").put("speed", "250").toCompletableFuture()::join);
+
+      assertTrue(map(base, "limits").remove("lifted").toCompletableFuture().join());
+      truck.connect(base.self().name()).toCompletableFuture().join();
+
+      Nodes.await("the writes", () -> own.equals(map(base, "own").asMap()));
+      Nodes.await("the removal", () -> Map.of("speed", "80").equals(map(truck, "limits").asMap()));
+      assertEquals(List.of(), SetAside.in(ofTruck));
+    }
+  }
+}
