@@ -33,6 +33,9 @@ final class CriticalReceiver {
 
   private long openBytes;
 
+  /** The same including earlier sessions, so that a restart gives a flood no new share. */
+  private long heldBytes;
+
   /** The lowest number that the sender has named as unconfirmed. */
   private long senderFloor;
 
@@ -79,6 +82,7 @@ final class CriticalReceiver {
 
   /** An accepted message will not be handled. */
   void giveUp(long ofSession, long ofReceiver, long number, long bytes) {
+    heldBytes = Math.max(0, heldBytes - bytes);
     if (ofSession == session && ofReceiver == receiver && open.contains(number)) {
       openBytes -= bytes;
       abandoned.add(number);
@@ -93,6 +97,7 @@ final class CriticalReceiver {
     expected = Math.max(expected, number + 1);
     open.add(number);
     openBytes += bytes;
+    heldBytes += bytes;
     noteSize(bytes);
     return true;
   }
@@ -102,6 +107,10 @@ final class CriticalReceiver {
     return open.isEmpty() || open.element() >= senderFloor
         ? CriticalWindow.MAX_MESSAGES
         : CriticalWindow.BASE_MESSAGES;
+  }
+
+  long heldBytes() {
+    return heldBytes;
   }
 
   long openBytes() {
@@ -129,6 +138,7 @@ final class CriticalReceiver {
 
   /** A message was handled. Returns false if its session has ended. */
   boolean handled(long ofSession, long ofReceiver, long number, long bytes) {
+    heldBytes = Math.max(0, heldBytes - bytes);
     if (ofSession != session || ofReceiver != receiver || !open.remove(number)) {
       return false;
     }

@@ -154,7 +154,7 @@ final class Inbound {
     long freeBytes = config.maxUnhandledBytes() - openBytes;
     return openBytes == 0
         || bytes <= freeBytes
-        || 8 * sender.openBytes() + 2 * bytes <= freeBytes + config.maxUnhandledBytes() / 2;
+        || 8 * sender.heldBytes() + 2 * bytes <= freeBytes + config.maxUnhandledBytes() / 2;
   }
 
   /** Offers a sender half of the memory that the others leave. */
