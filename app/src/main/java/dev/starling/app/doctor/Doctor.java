@@ -7,6 +7,7 @@ import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueException;
 import dev.starling.core.api.Voters;
+import dev.starling.core.session.Refusals;
 import dev.starling.crdt.HybridClock;
 import dev.starling.erldist.connection.ConnectException;
 import dev.starling.erldist.connection.ConnectFailure;
@@ -246,7 +247,7 @@ public final class Doctor {
 
   private List<String> refusers() {
     return swarm.problems().stream()
-        .filter(it -> it.code().equals("refused"))
+        .filter(it -> it.code().equals(Refusals.REFUSED.code()))
         .map(Problem::about)
         .toList();
   }

@@ -72,7 +72,7 @@ class FleetCallsTest {
   void onlyAWriterSeesPendingBodiesAndLookingMarksNothing() throws Exception {
     try (ServedNode base = start()) {
       String path = "outbox/" + store(base, "truck1@fleet", "unload", "k");
-      for (String each : List.of(path, path + "?bodyBytes=99", "outbox?bodyBytes=99")) {
+      for (String each : List.of(path + "?bodyBytes=99", "outbox?bodyBytes=99")) {
         Await.until(
             "the body is shown",
             () -> base.get(each).findValuesAsString("body").equals(List.of("unload")));
@@ -80,9 +80,10 @@ class FleetCallsTest {
             List.of(), base.callWith(Api.READ_TOKEN, 200, "GET " + each, "").findValues("body"));
       }
       assertEquals(List.of(), base.get("outbox").findValues("body"));
+      assertEquals(List.of(), base.get(path).findValues("body"));
       assertEquals(List.of(), ids(base, "search=unload&bodyBytes=99"));
       assertFalse(base.call(200, "DELETE " + path, "").get("mayHaveArrived").asBoolean());
-      assertFalse(base.get(path).has("body"));
+      assertFalse(base.get(path + "?bodyBytes=99").has("body"));
     }
   }
 
@@ -93,7 +94,7 @@ class FleetCallsTest {
           Stream.of("a", "b", "c")
               .map(key -> store(base, "t@fleet", key.repeat(600_000), key))
               .toList();
-      assertFalse(base.get("outbox/" + all.get(0)).has("body"));
+      assertFalse(base.get("outbox/" + all.get(0) + "?bodyBytes=99").has("body"));
       HttpResponse<String> page = base.start("GET outbox?bodyBytes=1000000", "").join();
       assertEquals(2, Api.MAPPER.readTree(page.body()).findValues("body").size());
       assertTrue(
@@ -175,13 +176,14 @@ class FleetCallsTest {
               .limit(waiting)
               .forEach(read -> assertFalse(read.isDone()));
           assertEquals(waiting > 0, outbox.bodies(List.of(id)).isCompletedExceptionally());
-          HttpResponse<String> answer = base.start("GET outbox/" + id, "").join();
+          HttpResponse<String> answer = base.start("GET outbox/" + id + "?bodyBytes=99", "").join();
           assertTrue(answer.body().contains("pending") && !answer.body().contains("unload"));
           assertTrue(answer.headers().firstValue("Starling-Warning").isPresent());
         } finally {
           repaired.complete(null);
         }
-        Await.until("the body is shown", () -> base.get("outbox/" + id).has("body"));
+        Await.until(
+            "the body is shown", () -> base.get("outbox/" + id + "?bodyBytes=99").has("body"));
       }
     }
   }

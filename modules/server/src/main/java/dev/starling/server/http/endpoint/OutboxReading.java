@@ -47,13 +47,7 @@ record OutboxReading(Exchange exchange, Outbox outbox) {
   /** The largest body. A page ends once its bodies have this size. */
   private static final int MAX_BODY_BYTES = 1_000_000;
 
-  /** Programs poll a message for its outcome, and must not get a large body each time. */
-  private static final int USUAL_BODY_BYTES = 4_096;
-
   private static final int DISK_TIMEOUT_MILLIS = 2_000;
-
-  /** A client that has not asked for a body may only want the outcome. */
-  private static final int UNASKED_TIMEOUT_MILLIS = 100;
 
   private enum Truth {
     TRUE,
@@ -77,7 +71,7 @@ record OutboxReading(Exchange exchange, Outbox outbox) {
   }
 
   void show(OutboxMessage message) {
-    exchange.json(withBodies(List.of(message), bodyBytes(USUAL_BODY_BYTES)).get(0));
+    exchange.json(withBodies(List.of(message), bodyBytes()).get(0));
   }
 
   /** A limit without other parameters may exceed that of a page. */
@@ -130,7 +124,7 @@ record OutboxReading(Exchange exchange, Outbox outbox) {
 
   private void writePage(
       Paging paging, Iterator<OutboxMessage> rest, Predicate<OutboxMessage> filter) {
-    int bodyBytes = bodyBytes(0);
+    int bodyBytes = bodyBytes();
     List<OutboxMessage> page = new ArrayList<>();
     String last = null;
     long bytes = 0;
@@ -152,8 +146,8 @@ record OutboxReading(Exchange exchange, Outbox outbox) {
   }
 
   /** Returns the size up to which this client gets bodies. */
-  private int bodyBytes(int usual) {
-    int wanted = new Query(exchange).number(BODY_BYTES, 0, MAX_BODY_BYTES, usual);
+  private int bodyBytes() {
+    int wanted = new Query(exchange).number(BODY_BYTES, 0, MAX_BODY_BYTES, 0);
     return exchange.mayChange() ? wanted : 0;
   }
 
@@ -187,14 +181,11 @@ record OutboxReading(Exchange exchange, Outbox outbox) {
     }
     exchange.header("Cache-Control", "no-store");
     try {
-      int millis = has(BODY_BYTES) ? DISK_TIMEOUT_MILLIS : UNASKED_TIMEOUT_MILLIS;
-      return listing.bodies(ids).get(millis, TimeUnit.MILLISECONDS);
+      return listing.bodies(ids).get(DISK_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      if (has(BODY_BYTES)) {
-        exchange.warn("Bodies are left out, because the disk does not answer.");
-      }
+      exchange.warn("Bodies are left out, because the disk does not answer.");
     }
     return Map.of();
   }
