@@ -79,6 +79,9 @@ class RestrictedHistoryTest extends RestrictedFleet {
       assertMap(Map.of("k", value), "own", A, TRUCK);
       assertMap(Map.of(), "limits", TRUCK);
       assertTrue(reports("history-lost"));
+      String told = swarm.node(TRUCK).problems().toString();
+      assertTrue(told.contains("sends its writable values again"), told);
+      assertTrue(told.contains("write them on a base"), told);
     }
     assertEquals(List.of("first", "second"), setAside());
   }

@@ -11,7 +11,6 @@ import dev.starling.core.message.FeedMessage.Standing;
 import dev.starling.core.message.LongList;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Now;
-import dev.starling.core.problem.Plural;
 import dev.starling.core.problem.Problems;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.HybridClock;
@@ -60,7 +59,6 @@ final class Download {
   private boolean resumed;
 
   private boolean reachedEnd;
-  private int resent;
   private int setAside;
 
   private record Listed(Dot dot, long hash) {}
@@ -209,12 +207,15 @@ final class Download {
   private void reportLoss(Now now) {
     if (standing == Standing.GONE && !scope.prefixes.isEmpty()) {
       String text =
-          "%s lacks data that this leaf had, as after the loss or restore of a disk, so removed keys may return. This leaf sends %s again"
-              .formatted(base.node(), Plural.of(resent, "value"));
+          "%s lacks data that this leaf had, as after the loss or restore of a disk, so removed keys may return. This leaf sends its writable values again"
+              .formatted(base.node());
       String others =
           setAside == 0
               ? ""
-              : ". Those that it may only read (" + setAside + ") " + store.describeAside();
+              : ". Those that it may only read ("
+                  + setAside
+                  + ") "
+                  + store.describeAside("\"starling recover\" shows them; write them on a base");
       parts.problems().occurred(now, LOST, "shared data", 1, text + others);
     }
   }
@@ -259,7 +260,6 @@ final class Download {
       return false;
     } else if (scope.mayWrite(item.key())) {
       store.send(item.key(), own.stamp());
-      resent++;
       return false;
     }
     aside.add(item.key());

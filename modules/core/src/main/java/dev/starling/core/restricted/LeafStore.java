@@ -191,9 +191,9 @@ final class LeafStore implements Timed {
   }
 
   /** Tells an operator what {@link #setAside} has done with values. */
-  String describeAside() {
+  String describeAside(String remedy) {
     return parts.durability().hasJournal()
-        ? "are set aside, and \"starling recover --restore\" writes them again"
+        ? "are set aside, and " + remedy
         : "are lost, because this leaf has no data directory";
   }
 

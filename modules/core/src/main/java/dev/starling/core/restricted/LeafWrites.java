@@ -162,7 +162,7 @@ final class LeafWrites {
                   .formatted(
                       Plural.of(erased.size(), "unconfirmed write"),
                       Scope.describe(erased.iterator().next()),
-                      store.describeAside()));
+                      store.describeAside("\"starling recover --restore\" writes them again")));
     }
     parts
         .store()

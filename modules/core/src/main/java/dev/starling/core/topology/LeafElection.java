@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeafElection implements Election {
   private static final String NO_BASE =
-      "this leaf reaches none of its bases; its other problems say why, unless it was given"
-          + " no name or address of a node that is no leaf, and has the right write, lead or send";
+      "this leaf reaches none of its bases; its other problems say why. If it has none,"
+          + " check that it was given a base: an ordinary node with the right write, lead or send";
 
   private final Electorate electorate;
   private final PeerStates peers;

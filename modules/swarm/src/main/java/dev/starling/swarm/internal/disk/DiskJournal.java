@@ -373,8 +373,8 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
     LOG.log(
         Level.WARNING,
         "{0}: {1} stored values were removed because the other nodes deleted or never received"
-            + " them; they are saved in {2}, and \"starling recover --data-dir {0}\" shows and"
-            + " restores them",
+            + " them, or do not allow them; they are saved in {2}, and"
+            + " \"starling recover --data-dir {0}\" shows and restores them",
         directory,
         superseded.writes().size(),
         file);
