@@ -216,6 +216,12 @@ public final class NodeMonitor implements PeerListener, Timed {
       handleBroken(node);
     } else if (ending == Ending.LEFT) {
       handleLeft(now, node);
+    } else if (ending == Ending.CLOSED) {
+      // A known process joins before a late hello, which can then be a reason to close.
+      MonitoredNode member = members.get(node);
+      if (member != null && member.isConnected()) {
+        disconnected(member);
+      }
     }
   }
 
