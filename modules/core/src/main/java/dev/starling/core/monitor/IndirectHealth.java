@@ -200,6 +200,9 @@ public final class IndirectHealth {
       monitor.subtractOwnDelay(now);
       member.silence.beginAt(
           member.silence.alert(now.nanos() - member.deadlines().probeAfterNanos));
+      if (member.isConnected()) {
+        member.silence.beginNoEarlierThanTraffic();
+      }
     }
     if (member.hasPath()) {
       member.address.handleHearsay(now, member.deadlines().suspectAfterNanos);

@@ -121,6 +121,10 @@ final class Silence {
     sinceNanos = WatchSchedule.earlier(sinceNanos, nanos);
   }
 
+  void beginNoEarlierThanTraffic() {
+    sinceNanos = WatchSchedule.later(sinceNanos, trafficNanos);
+  }
+
   /** The member has answered this node, or with {@code isHearsay} only another one. */
   void end(Now now, boolean isHearsay) {
     seen(now);
