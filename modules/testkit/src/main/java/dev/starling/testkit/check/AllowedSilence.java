@@ -100,6 +100,13 @@ final class AllowedSilence {
     return mostUntilDown(node) + 6 * LONGEST_INTERVAL_NANOS;
   }
 
+  /** Returns how late {@code self} may ping, to share packets. Links of leaves do not wait. */
+  long pingDelay(String self, String node) {
+    boolean follows =
+        self.compareTo(node) > 0 && !own.leaf() && settings(node).contains(own.health());
+    return follows ? own.health().pingInterval().toNanos() / 10 : 0;
+  }
+
   private long halfInterval(HealthConfig health) {
     return (health.pingInterval().toNanos() + gain(health)) / 2;
   }

@@ -130,6 +130,7 @@ public final class HealthChecker implements Observer {
   @Override
   public void disconnected(String node) {
     peers.get(node).compared = null;
+    peers.get(node).closedNanos = self.awakeNanos();
     rosters.handleDisconnected(node);
   }
 
@@ -473,6 +474,8 @@ public final class HealthChecker implements Observer {
         strict && peer.status == NodeStatus.HEALTHY && peer.shownAsConnected
             ? allowed.mostUntilSuspect(peer.node)
             : allowed.mostUntilDown(peer.node);
+    // Up to the default interval, the slack covers a late ping.
+    mostNanos += Math.max(0, allowed.pingDelay(self.node(), peer.node) - SLACK_NANOS);
     check(
         silentNanos * Math.min(1, self.clockRate()) <= mostNanos,
         "%s has sent nothing for %s ns, of which %s are allowed",
@@ -536,7 +539,7 @@ public final class HealthChecker implements Observer {
 
   private void checkEntry(ObservedPeer peer, NodeHealth health) {
     check(
-        !health.connected() || self.connectedTo().contains(peer.node),
+        !health.connected() || self.connectedTo().contains(peer.node) || awaitsEnd(peer),
         "%s has no connection",
         health);
     long incarnation = health.incarnation().orElse(peer.incarnation);
@@ -546,6 +549,11 @@ public final class HealthChecker implements Observer {
     peer.shownAsConnected = health.connected();
     peer.shownVia = health.via() != null;
     peer.compared = health;
+  }
+
+  /** The transport reports each closed connection in an input of its own, at the same moment. */
+  private boolean awaitsEnd(ObservedPeer peer) {
+    return peer.closedNanos == self.awakeNanos() && self.core().peers().isConnected(peer.node);
   }
 
   /** Returns the longest possible silence of a node, in nanoseconds. */

@@ -25,6 +25,9 @@ final class ObservedPeer {
 
   boolean visible;
 
+  /** When its last connection was closed. */
+  long closedNanos = Long.MIN_VALUE;
+
   long creation;
   long incarnation = Long.MIN_VALUE;
 
