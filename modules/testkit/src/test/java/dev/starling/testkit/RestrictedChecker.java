@@ -45,6 +45,7 @@ final class RestrictedChecker {
     final long millis;
     final Set<String> sentTo = new HashSet<>();
     final Map<String, Long> fedMillis = new HashMap<>();
+    final Map<String, Long> healedMillis = new HashMap<>();
     boolean removes;
     long ttlMillis;
 
@@ -84,6 +85,7 @@ final class RestrictedChecker {
   private final TreeMap<Long, GrantWords> grants = new TreeMap<>();
   private final Map<String, NavigableSet<Long>> events = new HashMap<>();
   private final Map<String, Map<String, Call>> shown = new HashMap<>();
+  private final Map<List<String>, List<Call>> heldUp = new HashMap<>();
 
   /**
    * Starts without calls.
@@ -170,9 +172,21 @@ final class RestrictedChecker {
     }
   }
 
-  void sentDown(String leaf, String bytes, Object message) {
+  void sentDown(String base, String leaf, String bytes, Object message) {
     checkReadable(leaf, bytes, message);
-    putsIn(bytes).forEach(put -> put.fedMillis.put(leaf, now()));
+    List<Call> puts = putsIn(bytes);
+    puts.forEach(put -> put.fedMillis.put(leaf, now()));
+    if (swarm.world().isCut(base, leaf)) {
+      heldUp.computeIfAbsent(List.of(leaf, base), none -> new ArrayList<>()).addAll(puts);
+    }
+  }
+
+  /** What a base has sent into a cut link can arrive only now. */
+  void healed(String leaf, String base) {
+    List<Call> puts = heldUp.remove(List.of(leaf, base));
+    if (puts != null) {
+      puts.forEach(put -> put.healedMillis.put(leaf, now()));
+    }
   }
 
   void setAside(String bytes) {
@@ -285,6 +299,8 @@ final class RestrictedChecker {
         || (removal.id > put.id
             && (!isLeaf(removal.node)
                 || Math.abs(removal.millis - put.fedMillis.getOrDefault(removal.node, NEVER))
+                    < slackMillis
+                || Math.abs(removal.millis - put.healedMillis.getOrDefault(removal.node, NEVER))
                     < slackMillis))
         || callsOf(put)
             .anyMatch(

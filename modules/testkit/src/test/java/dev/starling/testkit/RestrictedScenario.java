@@ -203,6 +203,7 @@ final class RestrictedScenario extends RestrictedFleet {
     log((works ? "heal " : "cut ") + a + " " + b);
     if (works) {
       swarm.heal(a, b);
+      checker.healed(a, b);
     } else {
       swarm.cut(a, b);
     }
@@ -255,7 +256,7 @@ final class RestrictedScenario extends RestrictedFleet {
     new MessageWriter(encoded).write(message);
     String bytes = new String(encoded.toArray(), StandardCharsets.ISO_8859_1);
     if (isLeaf(to)) {
-      checker.sentDown(to, bytes, message);
+      checker.sentDown(from, to, bytes, message);
       traffic.sentDown(to, bytes, message);
     } else {
       checker.sentUp(to, bytes);
