@@ -253,6 +253,28 @@ class RestrictedDataTest extends RestrictedFleet {
   }
 
   @Test
+  void aForbiddenWriteStaysUntilTheDiskCanSetItAside() throws JournalException {
+    start(A, TRUCK);
+    for (String value : List.of("first", "second")) {
+      swarm.cut(A, TRUCK);
+      put(TRUCK, "own", "k", value);
+      swarm.world().disks().makeReadOnly(TRUCK);
+      change(restricted("read:maps/*/*"));
+      put(A, "limits", "k", value);
+      swarm.heal(A, TRUCK);
+      settle();
+      assertMap(Map.of("k", value), "own", TRUCK);
+      assertMap(Map.of("k", value), "limits", TRUCK);
+      swarm.world().disks().heal(TRUCK);
+      settle();
+      assertMap(Map.of(), "own", A, TRUCK);
+      assertTrue(setAside().contains(value));
+      change(restricted(GRANTS));
+      settle();
+    }
+  }
+
+  @Test
   void aTimeToLiveCountsFromTheWriteAlsoOutOfRange() {
     start(A, TRUCK);
     put(A, "own", "short", "old");

@@ -96,6 +96,7 @@ public final class FeedClient implements Protocol, Upstream {
   private @Nullable String stall;
   private boolean mustChoose;
   private boolean moving;
+  private boolean awaitsDisk;
   private boolean hasData;
   private boolean leaving;
 
@@ -257,6 +258,9 @@ public final class FeedClient implements Protocol, Upstream {
       endFeed();
       return;
     }
+    if ((conversion.isWhole() || opened.standing() == Standing.GONE) && !maySetAside()) {
+      return;
+    }
     if (conversion.isWhole()) {
       conversion.adopt(opened.own());
       writes.limitTo(now, scope);
@@ -324,7 +328,11 @@ public final class FeedClient implements Protocol, Upstream {
     if (moving && !host.isHolding()) {
       finishMove(now);
     }
-    if (download != null && download.needsRepeat()) {
+    if (download != null
+        && (download.needsRepeat() || (download.standing() == Standing.GONE && !maySetAside()))) {
+      endFeed();
+    } else if (awaitsDisk && !parts.durability().isFailing()) {
+      awaitsDisk = false;
       endFeed();
     }
     if (mustChoose && !moving) {
@@ -378,6 +386,14 @@ public final class FeedClient implements Protocol, Upstream {
     return base.scope.grants.words().equals(newestGrants);
   }
 
+  /**
+   * A value must not leave the store before its copy is on disk. The feed begins anew when it can.
+   */
+  private boolean maySetAside() {
+    awaitsDisk |= parts.durability().isFailing();
+    return !parts.durability().isFailing();
+  }
+
   private void takeGrants(Now now, Base base) {
     boolean differs = !base.scope.grants.words().equals(scope.grants.words());
     scope = base.scope;
@@ -387,7 +403,9 @@ public final class FeedClient implements Protocol, Upstream {
     if (!host.isHolding()
         && !conversion.isWhole()
         && parts.peers().may(base.peer.node(), Right.WRITE)
-        && (differs || !scope.grants.words().equals(writes.storedGrants()))) {
+        && (differs || !scope.grants.words().equals(writes.storedGrants()))
+        && (store.allUnconfirmed().stream().allMatch(write -> scope.mayWrite(write.key()))
+            || maySetAside())) {
       conversion.handleGrantsChanged();
       writes.limitTo(now, scope);
     }
