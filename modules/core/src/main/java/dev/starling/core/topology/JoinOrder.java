@@ -6,7 +6,7 @@ import dev.starling.crdt.HybridClock;
 import java.time.Duration;
 
 /**
- * This node's place in the order in which members joined. See "Births" in {@code
+ * This node's place in the order in which members joined. See "Order of age" in {@code
  * docs/protocols/topology.md}.
  */
 final class JoinOrder {
