@@ -76,6 +76,7 @@ class DiscoveryProcessesTest {
     a.awaitStatus("beam@127.0.0.1", "healthy", SOON);
     StarlingProcess c = start("c", "--strategy=none");
     c.awaitStatus("a@127.0.0.1", "healthy", SOON);
+    a.awaitStatus("c@127.0.0.1", "healthy", SOON);
     assertEquals(Set.of("beam@127.0.0.1", "c@127.0.0.1"), peers(a));
   }
 

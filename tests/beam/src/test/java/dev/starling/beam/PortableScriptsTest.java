@@ -238,6 +238,7 @@ class PortableScriptsTest {
   @Test
   void continuousIntegrationRunsBothHalvesAndFailsWithALinter() throws IOException {
     copy(".ci/run", clone.resolve(".ci/run"));
+    program(clone.resolve("scripts/site.sh"), "");
     program(clone.resolve("lint/run"), "exit 1");
 
     String output = run("'a clone/.ci/run'; echo exit $?");
@@ -250,6 +251,12 @@ class PortableScriptsTest {
     }
     assertTrue(output.endsWith("0 failed\nexit 1\n"), output);
     assertTrue(run("'a clone/test'; echo exit $?").endsWith("exit 0\n"));
+
+    program(clone.resolve("lint/run"), "");
+    for (int status : List.of(0, 1)) {
+      program(clone.resolve("scripts/site.sh"), "exit " + status);
+      assertTrue(run("'a clone/.ci/run'; echo exit $?").endsWith("exit " + status + "\n"));
+    }
   }
 
   @Test
