@@ -14,6 +14,7 @@ import dev.starling.core.api.Ack;
 import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.message.FeedMessage;
 import dev.starling.crdt.VersionVector;
 import dev.starling.journal.JournalException;
 import java.nio.charset.StandardCharsets;
@@ -141,6 +142,32 @@ class RestrictedDataTest extends RestrictedFleet {
       swarm.heal(A, TRUCK);
       settle();
       assertMap(Map.of("early", "base", "late", "truck", "removed", "unseen"), "own", A, TRUCK);
+    }
+  }
+
+  @Test
+  void aFadeDuringTheFirstAnswerBackdatesNoWrite() {
+    rights = restricted("write:maps/*/*");
+    start(A, TRUCK);
+    for (String key : List.of("first", "second")) {
+      var base = swarm.world().requireProcess(A);
+      base.lose(
+          (to, message) -> {
+            if (message instanceof FeedMessage.Opened) {
+              swarm.cut(A, TRUCK);
+            }
+            return false;
+          });
+      restart(TRUCK);
+      assertTrue(swarm.advanceUntil(() -> swarm.world().isCut(A, TRUCK), ofSeconds(30)));
+      base.lose((to, message) -> false);
+      put(A, key, "k", "base");
+      swarm.advance(ofSeconds(3));
+      put(TRUCK, key, "k", "truck");
+      swarm.advance(ofSeconds(1));
+      swarm.heal(A, TRUCK);
+      settle();
+      assertMap(Map.of("k", "truck"), key, A, TRUCK);
     }
   }
 

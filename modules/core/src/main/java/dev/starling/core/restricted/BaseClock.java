@@ -8,10 +8,24 @@ import org.jspecify.annotations.Nullable;
  * Follows the time of the base with the leaf's monotonic clock, so its own wall clock has no say.
  */
 final class BaseClock {
+  private static final long MAX_DELAY_NANOS = 2_000_000_000;
+
+  private boolean askedAgain;
+
   /** The base's time at {@link #originNanos}; null before the first contact of this process. */
   private @Nullable Long originMillis;
 
   private long originNanos;
+
+  /**
+   * Returns whether to discard the first answer, because a fade may have held it up, and all
+   * waiting writes would seem older by that time. Only once, since a link may always be so slow.
+   */
+  boolean asksAgain(long delayNanos) {
+    boolean asks = !isKnown() && !askedAgain && delayNanos > MAX_DELAY_NANOS;
+    askedAgain |= asks;
+    return asks;
+  }
 
   boolean isKnown() {
     return originMillis != null;

@@ -242,6 +242,10 @@ public final class FeedClient implements Protocol, Upstream {
 
   private void handleOpened(Now now, Base base, Download down, FeedMessage.Opened opened) {
     String node = base.peer.node();
+    if (clock.asksAgain(now.elapsedNanos() - progressNanos - parts.links().baseNanos(node))) {
+      endFeed();
+      return;
+    }
     clock.handleAnswer(now, opened.clockMillis(), progressNanos);
     parts.writes().handleClock(now, node, clock.millis(now));
     if (host.isHolding()) {
