@@ -24,6 +24,9 @@ final class LostPings {
   /** The end of a control message for the process starling, and the tag of a binary. */
   private static final byte[] BUNDLE = "w\bstarlingm".getBytes(StandardCharsets.US_ASCII);
 
+  /** Begins a frame whose other bytes are a bundle. */
+  private static final int SHORT_FRAME = 'B';
+
   private static final int DEFLATED = 0x10;
 
   private final Inflater inflater = new Inflater(true);
@@ -81,11 +84,12 @@ final class LostPings {
 
   /** Inflates the pieces of a bundle, because later ones would refer to those that are removed. */
   private byte[] withoutPings(byte[] frame, int each) {
+    boolean isShort = frame.length > Integer.BYTES && frame[Integer.BYTES] == SHORT_FRAME;
     int found = indexOf(BUNDLE, frame);
-    if (found < 0) {
+    if (found < 0 && !isShort) {
       return frame;
     }
-    int start = found + BUNDLE.length + Integer.BYTES;
+    int start = isShort ? Integer.BYTES + 1 : found + BUNDLE.length + Integer.BYTES;
     ByteBuffer in = ByteBuffer.wrap(frame).position(start);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.write(frame, 0, start);
@@ -101,10 +105,8 @@ final class LostPings {
         out.writeBytes(piece);
       }
     }
-    return ByteBuffer.wrap(out.toByteArray())
-        .putInt(0, out.size() - Integer.BYTES)
-        .putInt(start - Integer.BYTES, out.size() - start)
-        .array();
+    ByteBuffer result = ByteBuffer.wrap(out.toByteArray()).putInt(0, out.size() - Integer.BYTES);
+    return (isShort ? result : result.putInt(start - Integer.BYTES, out.size() - start)).array();
   }
 
   private byte[] inflate(byte[] piece) {
