@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Role;
+import dev.starling.erldist.connection.Await;
 import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.time.Duration;
@@ -43,6 +44,9 @@ class LeadershipTest {
         b.topology().whileCommander(term -> record(steps, b, term));
         b.connect("a@127.0.0.1").toCompletableFuture().get(10, TimeUnit.SECONDS);
         awaitCommander(b, "a@127.0.0.1");
+        Await.until(
+            "a lists b",
+            () -> a.topology().nodes().stream().filter(it -> it.birth().isPresent()).count() == 2);
         a.topology()
             .promote("b@127.0.0.1", Role.COMMANDER)
             .toCompletableFuture()

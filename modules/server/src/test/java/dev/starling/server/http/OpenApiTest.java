@@ -245,7 +245,11 @@ class OpenApiTest {
     String named = "{\"node\":\"" + ServedNode.PEER + "\"}";
     try (Swarm peer = node.startPeer(it -> it)) {
       call(204, "POST connect", named);
-      Await.until("it has joined", () -> peer.readiness().isReady());
+      Await.until(
+          "the leader lists it",
+          () ->
+              node.swarm.topology().nodes().stream()
+                  .anyMatch(it -> it.node().equals(peer.self().name()) && it.birth().isPresent()));
       call(204, "POST topology/promote", named.replace("}", ",\"role\":\"relay\"}"));
       get("nodes", "links", "topology", "voters");
       call(409, "POST forget", named);
