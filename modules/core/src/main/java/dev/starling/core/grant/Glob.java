@@ -17,6 +17,11 @@ public record Glob(List<String> parts) {
             .toList());
   }
 
+  /** Reads a pattern for {@linkplain Grants#canonical canonical} node names. */
+  public static Glob ofNodes(String pattern) {
+    return of(Grants.canonical(pattern), Grants.NAME);
+  }
+
   /** Returns the text with which all matches begin. */
   public String prefix() {
     return parts.get(0);

@@ -171,7 +171,7 @@ public final class Grants {
 
   /** Returns false if the leaf may send to no node that matches a pattern with {@code *}. */
   public boolean maySendToSome(String nodes) {
-    return receivers.stream().anyMatch(Glob.of(canonical(nodes), NAME)::overlaps);
+    return receivers.stream().anyMatch(Glob.ofNodes(nodes)::overlaps);
   }
 
   public boolean mayPublish(String topic) {
