@@ -28,6 +28,9 @@ final class Forwarding {
   /** Counts for each message beside its bodies. */
   private static final long MESSAGE_BYTES = 128;
 
+  /** Counts for each number in a list, such as the verdicts of a receipt. */
+  private static final long NUMBER_BYTES = 32;
+
   /**
    * Small messages with a lifetime are taken up to this, so that large ones do not keep them out.
    */
@@ -119,9 +122,12 @@ final class Forwarding {
     this.links = links;
   }
 
-  /** Queues a message for a connected node, or drops it if too much waits. */
+  /**
+   * Queues a message for a connected node, or drops it if too much waits. A receipt waits among the
+   * critical messages, because its own lane has neither turns nor a window.
+   */
   void add(Now now, String hop, Relayed message) {
-    Lane lane = message.lane();
+    Lane lane = message.lane().isControl() ? Lane.CRITICAL : message.lane();
     Waiting waiting =
         hops.computeIfAbsent(hop, none -> new EnumMap<>(Lane.class))
             .computeIfAbsent(lane, none -> new Waiting());
@@ -147,7 +153,9 @@ final class Forwarding {
   }
 
   private static boolean mayPass(Relayed message) {
-    return message.lifetimeMillis() != Relayed.FOREVER && message.lane() != Lane.CRITICAL;
+    return message.lifetimeMillis() != Relayed.FOREVER
+        && message.lane() != Lane.CRITICAL
+        && !message.lane().isControl();
   }
 
   private static boolean fitsAsSmall(Waiting waiting, Relayed message) {
@@ -163,6 +171,12 @@ final class Forwarding {
       return batch.bodyBytes();
     } else if (payload instanceof CommsMessage.Critical critical) {
       return critical.bodies().stream().mapToLong(OverlayLimits::size).sum();
+    } else if (payload instanceof CommsMessage.CriticalAck ack) {
+      return NUMBER_BYTES * ack.refused().size();
+    } else if (payload instanceof StoredMessage.Answer answer) {
+      return NUMBER_BYTES * answer.verdicts().size();
+    } else if (payload instanceof StoredMessage.Ask ask) {
+      return NUMBER_BYTES * ask.withdrawn().size();
     }
     return payload instanceof CommsMessage.Ordinary one ? OverlayLimits.size(one.body()) : 0;
   }

@@ -636,7 +636,7 @@ final class Relays {
       drops++;
       return null;
     }
-    if (message.lane().isControl()) {
+    if (message.lane().isControl() && sessions.grantsOf(from) == null) {
       effects.send(next, message.forwarded(message.lifetimeMillis()));
     } else {
       forwarding.add(now, next, message);

@@ -166,7 +166,7 @@ final class Lanes {
     Message message = source == null ? null : source.poll(now, peer.node(), lane, pieceBytes);
     if (message != null) {
       picker.begin(lane);
-      write(lane, message, partBytes);
+      write(message.lane(), message, partBytes); // A relayed receipt waits in another lane.
     }
     return message != null;
   }
