@@ -20,20 +20,26 @@ import dev.starling.core.api.Rights;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
 import dev.starling.core.grant.Grants;
+import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
+import dev.starling.core.message.StoredMessage;
 import dev.starling.core.session.Sessions;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.internal.host.StandingListener;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -411,6 +417,73 @@ class DoorTest {
       publish(TRUCK, "news", round);
     }
     assertEquals(List.of(List.of(1, 2), List.of(1, 2)), List.of(atBase, atOffice));
+  }
+
+  @Test
+  void aLeafReportsBasesWhoseGrantsKeepDiffering() {
+    truck.connect(OFFICE).toCompletableFuture().join();
+    for (String more : List.of("publish:news", "subscribe:news")) {
+      Rights next = GuardedFleet.rights(GRANTS + " " + more);
+      fleet.input(BASE, (core, now) -> core.sessions().handleRights(next));
+      swarm.advance(ofSeconds(30));
+      assertEquals(List.of(), fleet.codes(TRUCK));
+      swarm.advance(ofMinutes(1));
+      fleet.assertProblem(TRUCK, "grants-differ", OFFICE + " lacks the grant " + more);
+      Rights reordered = GuardedFleet.rights(more + " " + GRANTS);
+      fleet.input(OFFICE, (core, now) -> core.sessions().handleRights(reordered));
+      fleet.settle();
+      assertEquals(List.of(), fleet.codes(TRUCK));
+      fleet.grant(GRANTS);
+    }
+  }
+
+  /** Hands the base receipts for the office, as if the truck had sent them at once. */
+  private void flood(int round, int count, Supplier<CommsMessage.Relayable> receipt) {
+    long process = fleet.star.core(TRUCK).incarnation();
+    fleet.input(
+        BASE,
+        (core, now) -> {
+          for (int i = 0; i < count; i++) {
+            long number = round * 1_000_000L + i;
+            var relayed =
+                new CommsMessage.Relayed(TRUCK, process, number, OFFICE, 1, receipt.get());
+            core.sessions().handleMessage(now, TRUCK, relayed);
+          }
+        });
+  }
+
+  @Test
+  void aFloodOfRelayedReceiptsHoldsUpNoOtherLeaf() {
+    swarm.link(BASE, OFFICE).rate(64_000).roundTrip(Duration.ofMillis(200));
+    List<Integer> alarms = subscribe(OFFICE, "alarms/truck10");
+    SplittableRandom random = new SplittableRandom(1);
+    for (int round = 1; round <= 2; round++) {
+      flood(
+          round, 10_000, () -> new CommsMessage.TopicSync(0, random.nextLong(1L << 31), 0, false));
+      publish(OTHER, "alarms/truck10", round);
+      assertEquals(round, alarms.size());
+      swarm.advance(ofMinutes(4));
+    }
+    fleet.star.assertExchange(TRUCK, OFFICE);
+  }
+
+  @Test
+  void theListsInRelayedReceiptsCountAsMemory() {
+    List<Long> numbers = LongStream.rangeClosed(1, 1_000).boxed().toList();
+    Map<Long, StoredMessage.Verdict> verdicts = new HashMap<>();
+    numbers.forEach(number -> verdicts.put(number, StoredMessage.Verdict.SKIPPED));
+    int round = 0;
+    for (CommsMessage.Relayable large :
+        List.of(
+            new CommsMessage.CriticalAck(1, 1, 1_000, 1_000, Set.copyOf(numbers), 0, 0),
+            new StoredMessage.Answer(1, 1, 1, 1_000, 0, verdicts, 0, 0, null, false),
+            new StoredMessage.Ask(1, 1, 1, numbers))) {
+      long before = fleet.star.core(BASE).comms().relayDrops();
+      flood(++round, 200, () -> large);
+      fleet.settle();
+      long dropped = fleet.star.core(BASE).comms().relayDrops() - before;
+      assertTrue(dropped > 100 && dropped < 200, dropped + " of " + large.getClass());
+    }
   }
 
   @Test

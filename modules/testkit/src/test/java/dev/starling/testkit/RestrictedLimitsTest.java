@@ -198,6 +198,20 @@ class RestrictedLimitsTest extends RestrictedFleet {
   }
 
   @Test
+  void eachDroppedBatchIsRepeatedAsSoonAsTheFirst() {
+    start(A, TRUCK);
+    var truck = swarm.world().requireProcess(TRUCK);
+    for (String value : List.of("1", "2", "3")) {
+      truck.lose((to, message) -> message instanceof FeedMessage.Writes);
+      put(TRUCK, "own", "k", value);
+      settle();
+      truck.lose((to, message) -> false);
+      swarm.advance(ofMinutes(2));
+      assertMap(Map.of("k", value), "own", A);
+    }
+  }
+
+  @Test
   void manyWritesTravelInBoundedBatches() {
     start(A, TRUCK);
     List<FeedMessage.Writes> batches = sent(TRUCK, FeedMessage.Writes.class);

@@ -37,8 +37,6 @@ public final class FeedClient implements Protocol, Upstream {
   private static final Problems.Cause STALLED =
       new Problems.Cause(Problem.Kind.STATE, "feed-stalled");
   private static final long LOOK_NANOS = Duration.ofSeconds(5).toNanos();
-  private static final long FIRST_PATIENCE_NANOS = Duration.ofMinutes(2).toNanos();
-  private static final long MAX_PATIENCE_NANOS = Duration.ofHours(1).toNanos();
 
   /** What the client needs of the sessions. */
   public interface Host {
@@ -72,6 +70,8 @@ public final class FeedClient implements Protocol, Upstream {
   private final Host host;
   private final BaseClock clock = new BaseClock();
   private final AckWaits acks = new AckWaits();
+  private final FeedTimeout timeout = new FeedTimeout();
+  private final DifferingGrants differing;
   private final LeafStore store;
   private final LeafWrites writes;
   private final Conversion conversion;
@@ -91,7 +91,6 @@ public final class FeedClient implements Protocol, Upstream {
   /** When the feed was opened, or its comparison has last advanced. */
   private long progressNanos;
 
-  private long patienceNanos = FIRST_PATIENCE_NANOS;
   private @Nullable Long lookedNanos;
   private @Nullable String stall;
   private boolean mustChoose;
@@ -110,6 +109,7 @@ public final class FeedClient implements Protocol, Upstream {
   public FeedClient(FeedParts parts, Host host, long series, boolean isAtHome) {
     this.parts = parts;
     this.host = host;
+    this.differing = new DifferingGrants(parts.problems());
     this.store = new LeafStore(parts, series, this::handleReloaded);
     this.writes = new LeafWrites(parts, store, clock, acks);
     this.conversion = new Conversion(parts, store);
@@ -299,6 +299,7 @@ public final class FeedClient implements Protocol, Upstream {
         && written.feed() == feed
         && up.awaitsAnswer()) {
       clock.handleAnswer(now, written.clockMillis(), up.sentNanos());
+      timeout.handleAnswered(now.elapsedNanos() - up.sentNanos());
       down.mark(now, written.round());
       up.handleWritten(now, written);
       if (leaving) {
@@ -311,6 +312,7 @@ public final class FeedClient implements Protocol, Upstream {
   }
 
   private void noteProgress(Now now, Download down) {
+    timeout.handleAnswered(now.elapsedNanos() - progressNanos);
     progressNanos = now.elapsedNanos();
     hasData |= !down.isComparing();
     Objects.requireNonNull(chosen).standing = down.standing();
@@ -426,22 +428,38 @@ public final class FeedClient implements Protocol, Upstream {
         upload.look();
       }
       if (isOverdue(now)) {
-        patienceNanos = Math.min(2 * patienceNanos, MAX_PATIENCE_NANOS);
+        timeout.handleExpired();
         endFeed();
+      } else if (upload != null && !lacksValues() && store.ready.isEmpty()) {
+        timeout.handleIdle();
       }
     }
   }
 
   /** A base without memory drops a request, and a leaf without memory drops values. */
   private boolean isOverdue(Now now) {
-    long limitNanos = now.elapsedNanos() - patienceNanos;
-    return (download != null
-            && (download.isComparing() || download.lackOfMemory() != null)
-            && progressNanos - limitNanos < 0)
+    long limitNanos = now.elapsedNanos() - timeout.nanos();
+    return (lacksValues() && progressNanos - limitNanos < 0)
         || (upload != null && upload.awaitsAnswer() && upload.sentNanos() - limitNanos < 0);
   }
 
+  private boolean lacksValues() {
+    return download != null && (download.isComparing() || download.lackOfMemory() != null);
+  }
+
+  private Map<String, Grants> grantsInReach() {
+    Map<String, Grants> offered = new LinkedHashMap<>();
+    bases.forEach(
+        (node, base) -> {
+          if (base.offers > 0 && !parts.members().isUnanswered(node)) {
+            offered.put(node, base.scope.grants);
+          }
+        });
+    return offered;
+  }
+
   private void report(Now now) {
+    differing.update(now, grantsInReach());
     String before = stall;
     stall = findStall();
     report(now, STALLED, before == null ? null : stall); // A rollout causes short ones.
