@@ -6,7 +6,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
 import java.time.Duration;
 import java.util.Map;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -43,10 +43,10 @@ final class DifferingGrants {
   }
 
   private static @Nullable String difference(Map<String, Grants> byBase) {
-    SortedSet<String> all = new TreeSet<>();
+    NavigableSet<String> all = new TreeSet<>();
     byBase.values().forEach(grants -> all.addAll(grants.words()));
     for (Map.Entry<String, Grants> base : byBase.entrySet()) {
-      SortedSet<String> lacked = new TreeSet<>(all);
+      NavigableSet<String> lacked = new TreeSet<>(all);
       base.getValue().words().forEach(lacked::remove);
       if (!lacked.isEmpty()) {
         return "%s lacks the grant %s, which another base gives this leaf, so what needs it can be lost; give all bases the same rights"
