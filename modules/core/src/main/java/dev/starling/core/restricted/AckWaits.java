@@ -86,6 +86,10 @@ final class AckWaits implements Timed {
     return all.isEmpty();
   }
 
+  boolean awaits(OverlayKey key) {
+    return byKey.containsKey(key);
+  }
+
   void handleConfirmed(OverlayKey key, long number) {
     for (Waiter waiter : List.copyOf(byKey.getOrDefault(key, Set.of()))) {
       if (waiter.open.getOrDefault(key, 0L) <= number) {

@@ -134,7 +134,7 @@ public final class FeedClient implements Protocol, Upstream {
       Now now,
       Map<OverlayKey, ? extends Value.@Nullable Dictionary> values,
       WriteCallback outcome) {
-    return writes.write(now, scope, values, outcome);
+    return writes.write(now, scope, upload != null, values, outcome);
   }
 
   @Override
@@ -426,6 +426,8 @@ public final class FeedClient implements Protocol, Upstream {
       report(now);
       if (upload != null) {
         upload.look();
+      } else {
+        writes.forgetTransient(now);
       }
       if (isOverdue(now)) {
         timeout.handleExpired();

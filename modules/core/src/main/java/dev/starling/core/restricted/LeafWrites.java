@@ -45,6 +45,7 @@ final class LeafWrites {
   boolean write(
       Now now,
       Scope scope,
+      boolean isFed,
       Map<OverlayKey, ? extends Value.@Nullable Dictionary> values,
       WriteCallback outcome) {
     List<Unconfirmed> made = new ArrayList<>();
@@ -62,7 +63,7 @@ final class LeafWrites {
       var old = parts.store().write(key);
       if (value != null || old != null) {
         Unconfirmed write =
-            store.numbered(timed(now, key, value == null, old == null ? 0 : old.stamp()));
+            store.numbered(timed(now, key, value == null, old == null ? 0 : old.stamp(), isFed));
         made.add(write);
         items.add(new Item(key, write.stamp(), value, 0, null));
         items.add(write.toNote());
@@ -81,7 +82,8 @@ final class LeafWrites {
     return !made.isEmpty();
   }
 
-  private Unconfirmed timed(Now now, OverlayKey key, boolean removes, long oldStamp) {
+  private Unconfirmed timed(
+      Now now, OverlayKey key, boolean removes, long oldStamp, boolean isFed) {
     Unconfirmed before = store.unconfirmed(key);
     if (removes) {
       return before != null
@@ -94,17 +96,37 @@ final class LeafWrites {
         HybridClock.stamp(Math.max(0, now.epochMillis()), (int) (store.lastNumber() & 0xffff));
     Unconfirmed write =
         new Unconfirmed(key, 0, 0, stamp, floor, Unconfirmed.NONE, now.elapsedNanos());
-    return clock.isKnown() ? write.dated(clock.millis(now)) : write;
+    if (!clock.isKnown()) {
+      return write;
+    }
+    Unconfirmed dated = write.dated(clock.millis(now));
+    return !isFed && (before == null ? write : before).isNew()
+        ? dated.withFloor(Unconfirmed.NEW)
+        : dated;
   }
 
-  /** Converts the times of the writes that were made without a base's time. */
+  /** Forgets keys that have come and gone since the last feed. Their notes would fill the store. */
+  void forgetTransient(Now now) {
+    for (Unconfirmed write : store.allUnconfirmed()) {
+      if (write.isNew() && parts.store().get(write.key()) == null && !acks.awaits(write.key())) {
+        store.remove(write);
+        store.flushLater(now);
+      }
+    }
+  }
+
+  /** A feed begins. Converts the times of the writes that were made without a base's time. */
   void date(Now now) {
+    forgetTransient(now);
     long baseMillis = clock.millis(now);
     long offsetMillis = baseMillis - now.epochMillis() + parts.overlay().time().ownStepMillis(now);
     boolean keptTime = SwarmTime.agree(offsetMillis, store.offsetMillis());
     long fedMillis = store.fedMillis(mark -> true);
     for (Unconfirmed write : store.allUnconfirmed()) {
       if (write.isDated()) {
+        if (write.isNew()) {
+          store.put(write.withFloor(Unconfirmed.NONE));
+        }
         continue;
       }
       var value = parts.store().write(write.key());

@@ -17,11 +17,14 @@ import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.Write;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -163,10 +166,18 @@ final class ServedFeed {
     LeafPace pace = parts.peers().leafPace(node);
     if (needsTurn() && pace != null) {
       turnNanos = now.nanos() + pace.syncInterval().toNanos();
-      due.putAll(changed);
+      List<OverlayKey> keys = new ArrayList<>(changed.keySet());
+      keys.sort(Comparator.comparingLong(this::stampOf));
+      keys.forEach(key -> due.put(key, changed.get(key)));
       changed.clear();
       parts.links().wake(node, Lane.STATE);
     }
+  }
+
+  /** Orders values as they were written. The time of a removal is not known, so it comes first. */
+  private long stampOf(OverlayKey key) {
+    var write = parts.store().write(key);
+    return write == null ? 0 : write.stamp();
   }
 
   void handlePage(FeedMessage.Page next) {

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * is a removal if the key has none, also after the value has expired.
  *
  * @param stamp in the time of the base; by the leaf's own clock while it is undated
- * @param floor while it is undated, the timestamp of the value that it replaces
+ * @param floor while it is undated, the timestamp of the value that it replaces, or 0; then {@link
+ *     #NONE} or {@link #NEW}
  * @param neededBytes while it is delayed, the room that it needs
  * @param madeNanos when this process has made it; null after a restart
  */
@@ -29,6 +30,9 @@ record Unconfirmed(
     long neededBytes,
     @Nullable Long madeNanos) {
   static final long NONE = -1;
+
+  /** The floor of a dated write while it {@link #isNew}. */
+  static final long NEW = -2;
 
   static Unconfirmed of(Write<OverlayKey, Value.Dictionary> note) {
     List<Value> fields = Notes.fields(note.value());
@@ -75,7 +79,16 @@ record Unconfirmed(
   }
 
   boolean isDated() {
-    return floor == NONE;
+    return floor < 0;
+  }
+
+  /** Returns whether this leaf has created the key since its last feed, so that no base knows. */
+  boolean isNew() {
+    return floor == 0 || floor == NEW;
+  }
+
+  Unconfirmed withFloor(long next) {
+    return new Unconfirmed(key, series, number, stamp, next, neededBytes, madeNanos);
   }
 
   boolean isDelayed() {

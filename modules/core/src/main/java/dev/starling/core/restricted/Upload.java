@@ -85,6 +85,7 @@ final class Upload {
       return;
     }
     FeedMessage.Writes batch = nextBatch(now);
+    removeExpired(now, batch);
     sentNanos = now.elapsedNanos();
     // Its numbers and times must be on disk before a base acts on them.
     parts
@@ -120,6 +121,20 @@ final class Upload {
         LongList.copyOf(sent.stream().map(Unconfirmed::number).toList()),
         batch.items,
         awaited);
+  }
+
+  /** The time of the base can show that a value has expired. The base would not send that back. */
+  private void removeExpired(Now now, FeedMessage.Writes batch) {
+    boolean any = false;
+    for (Item item : batch.items()) {
+      if (item.value() == null && parts.store().get(item.key()) != null) {
+        store.change(item);
+        any = true;
+      }
+    }
+    if (any) {
+      store.flush(now);
+    }
   }
 
   private Item toItem(Now now, Unconfirmed write) {
