@@ -468,6 +468,21 @@ class DoorTest {
   }
 
   @Test
+  void aRelayedReceiptPassesALargeCriticalMessage() {
+    swarm.link(BASE, OFFICE).rate(64_000).roundTrip(Duration.ofMillis(200));
+    byte[] photo = new byte[100_000];
+    new SplittableRandom(1).nextBytes(photo);
+    for (String sender : List.of(TRUCK, OTHER)) {
+      swarm.node(sender).comms().send(OFFICE, Value.from(photo), Priority.CRITICAL);
+      swarm.advance(ofSeconds(2));
+      var order = swarm.node(OFFICE).comms().send(TRUCK, Value.of(1), Priority.CRITICAL);
+      swarm.advance(ofSeconds(3));
+      assertEquals(SendOutcome.DELIVERED, order.completion().toCompletableFuture().getNow(null));
+      swarm.advance(ofMinutes(1));
+    }
+  }
+
+  @Test
   void theListsInRelayedReceiptsCountAsMemory() {
     List<Long> numbers = LongStream.rangeClosed(1, 1_000).boxed().toList();
     Map<Long, StoredMessage.Verdict> verdicts = new HashMap<>();

@@ -36,6 +36,9 @@ final class Forwarding {
    */
   private static final long MAX_WITH_SMALL_BYTES = MAX_BYTES * 3 / 2;
 
+  /** The receipts of one restricted leaf that need not wait, in each second. */
+  private static final long PROMPT_BYTES = 8 * MESSAGE_BYTES;
+
   private static final class Entry implements Overtaking.Waiting {
     final Relayed message;
     private final long bytes;
@@ -114,12 +117,28 @@ final class Forwarding {
   private final Links links;
   private final Dating dating;
   private final Map<String, Map<Lane, Waiting>> hops = new HashMap<>();
+  private final Map<String, Long> promptBytes = new HashMap<>();
+  private long promptSecond;
   private long drops;
   private long expired;
 
   Forwarding(Links links, Dating dating) {
     this.dating = dating;
     this.links = links;
+  }
+
+  /**
+   * Counts a receipt of a restricted leaf, and returns false if it must be queued. Behind a large
+   * message, it could come after the deadline of what it confirms.
+   */
+  boolean passesAtOnce(Now now, Relayed receipt) {
+    long second = now.nanos() / 1_000_000_000;
+    if (second != promptSecond) {
+      promptSecond = second;
+      promptBytes.clear();
+    }
+    long bytes = MESSAGE_BYTES + bodyBytes(receipt.payload());
+    return promptBytes.merge(receipt.origin(), bytes, Long::sum) <= PROMPT_BYTES;
   }
 
   /**

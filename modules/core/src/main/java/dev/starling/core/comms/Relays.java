@@ -636,7 +636,8 @@ final class Relays {
       drops++;
       return null;
     }
-    if (message.lane().isControl() && sessions.grantsOf(from) == null) {
+    if (message.lane().isControl()
+        && (sessions.grantsOf(from) == null || forwarding.passesAtOnce(now, message))) {
       effects.send(next, message.forwarded(message.lifetimeMillis()));
     } else {
       forwarding.add(now, next, message);
