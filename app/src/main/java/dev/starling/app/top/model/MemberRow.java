@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param rttsMs recent round-trip times, oldest first
  * @param loss share of recent pings without an answer, 0 to 1
  * @param silentMs time since its last answer
+ * @param hasProblems whether it is a leaf that has told the queried node of problems
  */
 public record MemberRow(
     String name,
@@ -24,7 +25,8 @@ public record MemberRow(
     double loss,
     @Nullable Long silentMs,
     @Nullable String via,
-    @Nullable ProcessRow process) {
+    @Nullable ProcessRow process,
+    boolean hasProblems) {
   /** Status of the queried node itself. */
   public static final String HERE = "here";
 

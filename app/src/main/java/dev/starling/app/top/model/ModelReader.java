@@ -69,7 +69,8 @@ public final class ModelReader {
         0,
         null,
         null,
-        process(node));
+        process(node),
+        false);
   }
 
   private static @Nullable ProcessRow process(JsonNode node) {
@@ -101,7 +102,8 @@ public final class ModelReader {
         node.path("loss").asDouble(0),
         seen.isNumber() && seen.asLong() > 0 ? Math.max(0, now - seen.asLong()) : null,
         optional(node, "via"),
-        process(node));
+        process(node),
+        !node.path("problems").isEmpty());
   }
 
   private static LinkRow link(JsonNode link) {

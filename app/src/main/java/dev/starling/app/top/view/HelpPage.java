@@ -24,6 +24,7 @@ final class HelpPage {
     {"healthy", "● the node answers pings"},
     {"suspect", "◐ no answer for some seconds: the node may be down or slow"},
     {"down", "✕ no answer for a long time, or known to have ended"},
+    {"problems", "▲ a leaf in trouble: starling nodes --problems says why"},
     {"RTT", "round-trip time, from a ping to its answer"},
     {"p50", "median of the last 60 round-trip times"},
     {"p99", "99th percentile of the last 60 round-trip times"},

@@ -30,7 +30,8 @@ final class NodesPane {
         text.append(", ").append(count).append(' ').append(status);
       }
     }
-    return text.toString();
+    long troubled = facts.members().stream().filter(MemberRow::hasProblems).count();
+    return troubled == 0 ? text.toString() : text + ", " + troubled + " with problems";
   }
 
   static void draw(Canvas canvas, NodeStatusReport facts, int selected) {
@@ -70,6 +71,9 @@ final class NodesPane {
   }
 
   private static StyledText mark(NodeStatusReport facts, MemberRow member) {
+    if (member.hasProblems()) {
+      return new StyledText("▲", Style.of(Color.YELLOW).inBold());
+    }
     return facts.isCommander(member)
         ? new StyledText(StatusText.COMMANDER, Style.of(Color.YELLOW).inBold())
         : StyledText.plain(" ");

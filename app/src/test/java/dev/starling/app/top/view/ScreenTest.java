@@ -232,4 +232,21 @@ class ScreenTest {
             .next(new Screen(ZoneOffset.UTC).draw(Fixture.model(), new Controls(), 160, 40, NOW));
     assertFalse(Pattern.compile("\u001b\\[0[0-9;]*;3[1-6]m").matcher(written).find());
   }
+
+  @Test
+  void marksAndCountsLeavesWithProblems() {
+    var none = Fixture.json("{}");
+    var nodes =
+        Fixture.json(
+            """
+        [{'node':'truck1@fleet','status':'healthy','problems':[]},
+         {'node':'truck2@fleet','status':'healthy','problems':[{'code':'handler-retrying'}]}]
+        """);
+    SwarmModel model = new SwarmModel("", ModelReader.report(none, nodes, none, none), NOW);
+
+    String screen = draw(model, new Controls(), 80, 24, NOW);
+
+    assertTrue(screen.contains("3, 1 with problems"), screen);
+    assertTrue(screen.matches("(?s).*▲ +truck2.*") && !screen.matches("(?s).*▲ +truck1.*"), screen);
+  }
 }
