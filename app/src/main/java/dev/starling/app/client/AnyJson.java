@@ -8,11 +8,11 @@ import tools.jackson.databind.json.JsonMapper;
 /**
  * Parses the responses of nodes. Allows longer numbers and deeper nesting than Jackson's defaults.
  */
-final class AnyJson {
+public final class AnyJson {
   private static final int MAX_DIGITS = 1 << 20;
   private static final int MAX_DEPTH = 10_000;
 
-  static final JsonMapper MAPPER =
+  public static final JsonMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()
                   .streamReadConstraints(

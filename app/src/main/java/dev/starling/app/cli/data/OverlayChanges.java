@@ -16,11 +16,12 @@ import dev.starling.server.json.JsonValueWriter;
 import dev.starling.server.json.PathId;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Map;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /** HTTP requests that change the overlay. */
 final class OverlayChanges {
@@ -46,36 +47,48 @@ final class OverlayChanges {
     SharedEntry entry = place == null ? null : SharedEntry.of(value);
     if (place != null && entry != null) {
       String ttl = entry.ttlMillis() == 0 ? "" : "?ttlMs=" + entry.ttlMillis();
-      byte[] json = JsonValueWriter.write(entry.value()).getBytes(StandardCharsets.UTF_8);
-      client
-          .client()
-          .send("PUT", path(place) + ttl, place.kind() == SharedKind.SET ? new byte[0] : json);
-      return;
+      client.client().send("PUT", path(place) + ttl, body(key, value));
+    } else if (key.kind() == OverlayKind.WAYPOINT) {
+      client.client().send("POST", OVERLAY + "waypoints", body(key, value));
+    } else {
+      String kind = key.kind() == OverlayKind.ENTITY ? "entities" : "annotations";
+      client.client().send("PUT", path(kind, key.id()), body(key, value));
     }
-    if (key.kind() == OverlayKind.WAYPOINT) {
+  }
+
+  /** Returns a stored value as the API takes and shows it. An element of a set has no body. */
+  static byte[] body(OverlayKey key, Value.Dictionary value) {
+    SharedKey place = SharedKey.of(key);
+    SharedEntry entry = place == null ? null : SharedEntry.of(value);
+    if (place != null && entry != null && place.kind() == SharedKind.SET) {
+      return new byte[0];
+    }
+    if (entry == null && key.kind() == OverlayKind.WAYPOINT) {
       ByteArrayOutputStream json = new ByteArrayOutputStream();
       try (JsonGenerator out = JsonValueWriter.generator(json)) {
         JsonValueWriter.writeWithId(key.id(), value, out);
       }
-      client.client().send("POST", OVERLAY + "waypoints", json.toByteArray());
-      return;
+      return json.toByteArray();
     }
-    String kind = key.kind() == OverlayKind.ENTITY ? "entities" : "annotations";
-    byte[] json = JsonValueWriter.write(value).getBytes(StandardCharsets.UTF_8);
-    client.client().send("PUT", path(kind, key.id()), json);
+    return JsonValueWriter.write(entry == null ? value : entry.value())
+        .getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Returns the keys of all entries of a map or set. */
-  static Set<OverlayKey> entries(ClientOptions client, SharedKind kind, String name)
+  /** Returns all entries of a map, or the elements of a set with missing values. */
+  static Map<OverlayKey, JsonNode> entries(ClientOptions client, SharedKind kind, String name)
       throws NotReachableException, ApiException {
-    Set<OverlayKey> keys = new HashSet<>();
+    Map<OverlayKey, JsonNode> values = new HashMap<>();
     JsonNode entries = client.client().get(SharedCommand.path(plural(kind), name));
-    entries.forEachEntry((key, value) -> keys.add(new SharedKey(kind, name, key).toOverlayKey()));
+    entries.forEachEntry(
+        (key, value) -> values.put(new SharedKey(kind, name, key).toOverlayKey(), value));
     if (entries.isArray()) {
-      entries.forEach(
-          element -> keys.add(new SharedKey(kind, name, element.asString("")).toOverlayKey()));
+      for (JsonNode element : entries) {
+        values.put(
+            new SharedKey(kind, name, element.asString("")).toOverlayKey(),
+            MissingNode.getInstance());
+      }
     }
-    return keys;
+    return values;
   }
 
   private static String path(SharedKey place) {

@@ -14,11 +14,13 @@ import dev.starling.core.problem.Plural;
 import dev.starling.server.json.JsonValueWriter;
 import dev.starling.swarm.SetAside;
 import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.internal.host.LeafDirectory;
 import dev.starling.swarm.internal.host.UnsentMessages;
 import dev.starling.swarm.internal.outbox.OutboxRemains;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -230,27 +232,44 @@ public final class RecoverCommand extends AppCommand {
    * Restores all values that the node accepts. If several files have a value for the same id, the
    * value in the latest file is restored.
    *
-   * @return whether the node accepted all values
+   * @return whether nothing is left to restore
    */
   private boolean restore(List<SetAside> found) throws NotReachableException, ApiException {
     Map<OverlayKey, Value.Dictionary> values = new HashMap<>();
-    found.forEach(each -> values.putAll(each.values()));
+    // Scripts rely on the simpler rules for the directories of other nodes.
+    boolean restricted = LeafDirectory.isRestricted(directory);
+    for (SetAside each : found) {
+      if (restricted && files.isEmpty() && LeafDirectory.isRestored(directory, each)) {
+        values.keySet().removeAll(each.values().keySet());
+        err()
+            .println(
+                "starling recover: "
+                    + each.files().get(0)
+                    + " was restored before; name it to restore it again");
+      } else {
+        values.putAll(each.values());
+      }
+    }
     boolean hasCounters = values.keySet().removeIf(key -> Restoration.kind(key).equals("counter"));
-    boolean done = new Restoration(this, client, overwrite).write(values);
+    Restoration restoration = new Restoration(this, client, overwrite);
+    Set<OverlayKey> missing = restricted ? restoration.compareAndWrite(values) : Set.of();
+    boolean mayMark = restricted || restoration.write(values);
     if (hasCounters) {
       err()
           .println(
               "starling recover: counters are not restored, because the nodes have counted on;"
                   + " add what is missing with \"starling counter add\"");
     }
-    if (!done) {
+    if (!mayMark) {
       return false;
     }
     try {
-      found.forEach(each -> each.markRestored(directory));
+      found.stream()
+          .filter(each -> Collections.disjoint(missing, each.values().keySet()))
+          .forEach(each -> each.markRestored(directory));
     } catch (SwarmException e) {
       err().println("starling recover: the node goes on reporting them: " + e.getMessage());
     }
-    return true;
+    return missing.isEmpty();
   }
 }

@@ -3,6 +3,7 @@ package dev.starling.app.cli.data;
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ClientOptions;
 import dev.starling.app.cli.text.Printable;
+import dev.starling.app.client.AnyJson;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.core.api.OverlayKey;
@@ -10,15 +11,19 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.problem.Plural;
+import java.net.HttpURLConnection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -61,23 +66,70 @@ final class Restoration {
       throws NotReachableException, ApiException {
     Map<OverlayKey, Value.Dictionary> values = sorted(saved);
     if (!overwrite) {
-      values.keySet().removeAll(present(saved.keySet()));
+      values.keySet().removeAll(present(saved.keySet()).keySet());
     }
-    int refused = writeAll(values.entrySet().iterator());
+    return writeAndReport(values, saved.size() - values.size()).isEmpty();
+  }
+
+  /**
+   * Same as {@link #write}, but only an equal value counts as being there already.
+   *
+   * @return the keys that do not have their saved value afterwards
+   */
+  Set<OverlayKey> compareAndWrite(Map<OverlayKey, Value.Dictionary> saved)
+      throws NotReachableException, ApiException {
+    Map<OverlayKey, JsonNode> present = present(saved.keySet());
+    Map<OverlayKey, Value.Dictionary> values = sorted(saved);
+    values
+        .entrySet()
+        .removeIf(
+            each ->
+                AnyJson.MAPPER
+                    .readTree(OverlayChanges.body(each.getKey(), each.getValue()))
+                    .equals(present.get(each.getKey())));
+    int equal = saved.size() - values.size();
+    List<OverlayKey> kept =
+        overwrite ? List.of() : values.keySet().stream().filter(present::containsKey).toList();
+    kept.forEach(values::remove);
+    Map<OverlayKey, Integer> refused = writeAndReport(values, equal);
+    if (refused.containsValue(HttpURLConnection.HTTP_FORBIDDEN)) {
+      complain(
+          "for keys that the leaf may not write, correct its grants, or give the --url of a base");
+    }
+    kept.stream()
+        .limit(MAX_REFUSALS_SHOWN)
+        .forEach(key -> complain(describe(key) + " has another value now"));
+    if (!kept.isEmpty()) {
+      complain(
+          "did not restore "
+              + Plural.of(kept.size(), "value")
+              + "; add --overwrite to replace the present ones, or keep them and delete the files");
+    }
+    Set<OverlayKey> missing = new HashSet<>(kept);
+    missing.addAll(refused.keySet());
+    return missing;
+  }
+
+  private Map<OverlayKey, Integer> writeAndReport(
+      Map<OverlayKey, Value.Dictionary> values, int present)
+      throws NotReachableException, ApiException {
+    Map<OverlayKey, Integer> refused = writeAll(values.entrySet().iterator());
     command
         .out()
         .println(
             "restored %d values; %d were there already"
-                .formatted(values.size() - refused, saved.size() - values.size()));
-    if (refused > 0) {
-      complain("the node refused " + Plural.of(refused, "value"));
+                .formatted(values.size() - refused.size(), present));
+    if (!refused.isEmpty()) {
+      complain("the node refused " + Plural.of(refused.size(), "value"));
     }
-    return refused == 0;
+    return refused;
   }
 
-  /** Writes all entries, and returns how many the node refused. */
-  private int writeAll(Iterator<Map.Entry<OverlayKey, Value.Dictionary>> entries)
+  /** Writes all entries, and returns the HTTP status of each that the node refused. */
+  private Map<OverlayKey, Integer> writeAll(
+      Iterator<Map.Entry<OverlayKey, Value.Dictionary>> entries)
       throws NotReachableException, ApiException {
+    Map<OverlayKey, Integer> statuses = new ConcurrentHashMap<>();
     AtomicInteger refused = new AtomicInteger();
     Callable<Void> worker =
         () -> {
@@ -87,6 +139,7 @@ final class Restoration {
             try {
               OverlayChanges.write(client, entry.getKey(), entry.getValue());
             } catch (ApiException e) {
+              statuses.put(entry.getKey(), e.status());
               if (refused.incrementAndGet() <= MAX_REFUSALS_SHOWN) {
                 complain("cannot restore " + describe(entry.getKey()) + ": " + e.getMessage());
               }
@@ -110,7 +163,7 @@ final class Restoration {
     } finally {
       threads.shutdownNow();
     }
-    return refused.get();
+    return statuses;
   }
 
   private static <T> @Nullable T next(Iterator<T> entries) {
@@ -127,27 +180,27 @@ final class Restoration {
     command.err().println("starling " + command.commandLine().getCommandName() + ": " + text);
   }
 
-  private Set<OverlayKey> present(Set<OverlayKey> wanted)
+  private Map<OverlayKey, JsonNode> present(Set<OverlayKey> wanted)
       throws NotReachableException, ApiException {
     JsonNode overlay = client.client().get("/api/v1/overlay");
-    Set<OverlayKey> keys = new HashSet<>();
+    Map<OverlayKey, JsonNode> values = new HashMap<>();
     overlay
         .path("entities")
-        .forEachEntry((id, value) -> keys.add(new OverlayKey(OverlayKind.ENTITY, id)));
+        .forEachEntry((id, value) -> values.put(new OverlayKey(OverlayKind.ENTITY, id), value));
     for (JsonNode waypoint : overlay.path("waypoints")) {
-      keys.add(new OverlayKey(OverlayKind.WAYPOINT, waypoint.path("id").asString("")));
+      values.put(new OverlayKey(OverlayKind.WAYPOINT, waypoint.path("id").asString("")), waypoint);
     }
     overlay
         .path("annotations")
-        .forEachEntry((id, value) -> keys.add(new OverlayKey(OverlayKind.ANNOTATION, id)));
+        .forEachEntry((id, value) -> values.put(new OverlayKey(OverlayKind.ANNOTATION, id), value));
     Set<String> collections = new HashSet<>();
     for (OverlayKey key : wanted) {
       SharedKey place = SharedKey.of(key);
       if (place != null && collections.add(place.kind() + place.collection())) {
-        keys.addAll(OverlayChanges.entries(client, place.kind(), place.collection()));
+        values.putAll(OverlayChanges.entries(client, place.kind(), place.collection()));
       }
     }
-    return keys;
+    return values;
   }
 
   static Map<OverlayKey, Value.Dictionary> sorted(Map<OverlayKey, Value.Dictionary> values) {

@@ -129,6 +129,11 @@ public final class JournalRecords {
         TupleTerm.of(VoteRecords.ALIVE, TupleTerm.of(Atom.of("shutdown"), IntegerTerm.of(1))));
   }
 
+  /** Encodes the record that each snapshot of a restricted leaf has. */
+  public byte[] restricted() {
+    return bytes(RESTRICTED);
+  }
+
   private byte[] incarnation(long incarnation) {
     return bytes(TupleTerm.of(LIFE, IntegerTerm.of(incarnation)));
   }
@@ -141,7 +146,7 @@ public final class JournalRecords {
               Stream.of(
                       List.of(incarnation(image.incarnation())),
                       Conversion.isRestricted(image.store())
-                          ? List.of(bytes(RESTRICTED))
+                          ? List.of(restricted())
                           : List.<byte[]>of(),
                       MoveRecords.encode(image.home()),
                       promise(image.vote()),
