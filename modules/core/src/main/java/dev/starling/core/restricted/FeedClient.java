@@ -476,8 +476,8 @@ public final class FeedClient implements Protocol, Upstream {
           + chosen.refusal;
     } else if (chosen.standing == Standing.BEHIND) {
       return chosen.peer.node()
-          + " lacks data that this leaf has got from a base, so removals wait; connect the ordinary nodes"
-          + " with each other, or forget one that is gone for good";
+          + " lacks data that this leaf has got from a base, so removals wait. After the loss or restore of a disk,"
+          + " this ends by itself. If it lasts, connect the ordinary nodes with each other, or forget one that is gone for good";
     }
     String full = download == null ? null : download.lackOfMemory();
     return full == null ? null : "this leaf lacks values that it may read: " + full;

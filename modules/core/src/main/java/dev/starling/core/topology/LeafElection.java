@@ -25,10 +25,16 @@ final class LeafElection implements Election {
       "this leaf reaches none of its bases; its other problems say why. If it has none,"
           + " check that it was given a base: an ordinary node with the right write, lead or send";
 
+  /** How long a restricted leaf may take to change its base before that is a problem. */
+  private static final long CHANGE_NANOS = 10_000_000_000L;
+
   private final Electorate electorate;
   private final PeerStates peers;
   private final PeerView sessions;
   private final ProtocolEffects effects;
+
+  /** From when on the lack of a base is reported; null while none is missed. */
+  private @Nullable Long reportNanos;
 
   LeafElection(Electorate electorate, PeerView sessions, ProtocolEffects effects) {
     this.sessions = sessions;
@@ -98,13 +104,18 @@ final class LeafElection implements Election {
             : voters.seats().size() - voters.missing().size();
     boolean isAlone = onlyBases(peers.live()).isEmpty();
     boolean hopeless = isAlone && electorate.search.isOver();
+    if (!hopeless) {
+      reportNanos = null;
+    } else if (reportNanos == null) {
+      reportNanos = now.nanos() + (sessions.ownGrants() == null ? 0 : CHANGE_NANOS);
+    }
     return new ElectionStatus(
         quorum,
         present,
         quorum.isSafe(present),
         voters,
         isAlone ? NO_BASE : null,
-        hopeless ? NO_BASE : null,
+        reportNanos != null && now.nanos() - reportNanos >= 0 ? NO_BASE : null,
         hopeless);
   }
 
@@ -169,6 +180,9 @@ final class LeafElection implements Election {
   /** A base can stop answering without an event. */
   @Override
   public long untilNextNanos(Now now) {
-    return electorate.health.pingInterval().toNanos();
+    long pingNanos = electorate.health.pingInterval().toNanos();
+    return reportNanos == null || now.nanos() - reportNanos >= 0
+        ? pingNanos
+        : Math.min(pingNanos, reportNanos - now.nanos());
   }
 }

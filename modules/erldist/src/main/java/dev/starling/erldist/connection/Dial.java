@@ -431,7 +431,9 @@ final class Dial implements HandshakeHandler.Listener {
     if (cause instanceof ConnectTimeoutException) {
       end(
           ConnectFailure.TIMEOUT,
-          "no answer from " + address + "; open this port in the firewalls between the hosts");
+          "no answer from "
+              + address
+              + "; the host may be off or out of range. If it is not, open this port in the firewalls between the hosts");
     } else if (SystemErrors.isRefused(cause)) {
       end(ConnectFailure.REFUSED, address + " refused the connection");
     } else {

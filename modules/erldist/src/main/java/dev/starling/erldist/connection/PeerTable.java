@@ -391,7 +391,9 @@ final class PeerTable implements TcpConnection.Table {
     boolean counted = incoming.remove(from);
     if (counted) {
       boolean expected =
-          failure == ConnectFailure.CLOSED || failure == ConnectFailure.ALREADY_CONNECTED;
+          failure == ConnectFailure.CLOSED
+              || failure == ConnectFailure.ALREADY_CONNECTED
+              || message.equals(TlsFailures.CLOSED);
       String node = from.node() == null ? "a peer" : from.node();
       log.log(
           failure,

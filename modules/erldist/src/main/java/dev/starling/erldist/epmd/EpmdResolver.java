@@ -260,7 +260,8 @@ final class EpmdResolver implements NodeResolver {
     return switch (failure) {
       case EPMD_UNREACHABLE ->
           "; no node runs on that host, or its EPMD has another port (ERL_EPMD_PORT)";
-      case TIMEOUT -> "; open the port of EPMD in the firewalls between the hosts";
+      case TIMEOUT ->
+          "; the host may be off or out of range. If it is not, open the port of EPMD in the firewalls between the hosts";
       default -> "";
     };
   }

@@ -15,6 +15,7 @@ import io.netty.channel.DefaultEventLoop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -124,6 +127,21 @@ class LimitsTest {
       ConnectException failure = Await.failure(node.endpoint.connect(PEER));
       assertEquals(ConnectFailure.TIMEOUT, failure.failure());
       assertTrue(failure.getMessage().contains("the status"), failure.getMessage());
+    }
+  }
+
+  /** Linux does not answer while a backlog is full, like a host that is out of range. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aSilentHostIsNotOnlyBlamedOnFirewalls() throws IOException {
+    try (TestNode node = TestNode.start(US, o -> o.connectTimeout(BRIEF));
+        ServerSocket full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        Socket first = new Socket(full.getInetAddress(), full.getLocalPort());
+        Socket second = new Socket(full.getInetAddress(), full.getLocalPort())) {
+      assertTrue(first.isConnected() && second.isConnected());
+      node.ports.put(PEER, full.getLocalPort());
+      String why = Await.failure(node.endpoint.connect(PEER)).getMessage();
+      assertTrue(why.contains("out of range"), why);
     }
   }
 

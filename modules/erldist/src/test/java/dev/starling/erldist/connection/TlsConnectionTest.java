@@ -177,6 +177,25 @@ class TlsConnectionTest {
     }
   }
 
+  /** As a doctor that ends during a dial, or a balancer that checks the port. */
+  @Test
+  void aCallerThatHangsUpIsNoWarning() throws IOException {
+    try (EndpointLog log = new EndpointLog();
+        TestNode a = TestNode.start(A, tls(A));
+        TestNode plain = TestNode.start(B);
+        Socket socket = new Socket(HOST, a.endpoint.port())) {
+      socket.getOutputStream().write(clientHello());
+      assertEquals(Handshake.TLS_RECORD, socket.getInputStream().read());
+      socket.shutdownOutput();
+      socket.getInputStream().readAllBytes();
+      // The log is written in the background, so wait for a later line.
+      assertFails(ConnectFailure.NOT_ALLOWED, plain, a, "its log has the reason");
+      log.await("the peer does not use TLS, which this node requires");
+      String caller = ":" + socket.getLocalPort() + " ";
+      assertEquals(List.of(), log.lines().stream().filter(line -> line.contains(caller)).toList());
+    }
+  }
+
   /** Sends damaged and truncated TLS handshakes, and none that is valid. */
   @Test
   void damagedHandshakesDoNotAffectOthers() throws Exception {
