@@ -39,6 +39,13 @@
       <groupId>dev.starling</groupId>
       <artifactId>starling-discovery</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-testkit</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -2,9 +2,9 @@ package dev.starling.beam;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.starling.erldist.support.Ports;
+import dev.starling.testkit.support.HttpProgram;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -17,7 +17,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -50,17 +49,6 @@ class RestrictedRolloutTest {
     for (AutoCloseable each : opened) {
       each.close();
     }
-  }
-
-  private static String haproxy() {
-    String cache =
-        System.getenv().getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache");
-    Optional<String> program =
-        Stream.of(cache + "/starling/http/bin/haproxy", "/usr/sbin/haproxy")
-            .filter(file -> Files.isExecutable(Path.of(file)))
-            .findFirst();
-    assumeTrue(program.isPresent(), "haproxy is missing; scripts/http-programs.sh unpacks it");
-    return program.orElseThrow();
   }
 
   private void starling(String... arguments) throws IOException {
@@ -174,14 +162,7 @@ class RestrictedRolloutTest {
             .replace("bind :443", "bind 127.0.0.1:" + publicPort)
             .replace("10.0.0.1:9100", "127.0.0.2:" + basePort)
             .replace("10.0.0.2:9100", "127.0.0.3:" + basePort);
-    Path settings =
-        Files.writeString(folder.resolve("haproxy.cfg"), "global\n maxconn 100\n" + sections);
-    Process proxy =
-        new ProcessBuilder(haproxy(), "-f", settings.toString())
-            .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("haproxy.log").toFile())
-            .start();
-    opened.push(() -> proxy.destroyForcibly().waitFor());
+    opened.push(HttpProgram.haproxy(folder, publicPort, sections));
     starling("certs", "127.0.0.2", "127.0.0.3", "--also-host=localhost", "--dir=" + folder);
     starling("certs", TRUCK, "--dir=" + folder);
     grant("write:maps/fule/{name}");
