@@ -7,7 +7,7 @@ CDPATH='' cd -P "$(dirname "${BASH_SOURCE[0]}")/.."
 
 usage="usage: scripts/site.sh [--pages | --test]
   --pages  keep the Javadoc of the last build
-  --test   also run the tests of docs/site"
+  --test   also run the tests of docs/site, and try the site in Chromium"
 
 case "$#:${1:-}" in
   0: | 1:--pages | 1:--test) ;;
@@ -57,6 +57,14 @@ write_javadoc() {
   rm -rf "$work/java"
 }
 
+test_in_browser() {
+  command -v chromium >/dev/null || install_packages chromium
+  say "trying the site in Chromium"
+  mvn -B -q -pl tests/browser -am verify -Dbrowser.skip=false -Dspotless.check.skip=true \
+    -Dtest=SiteTest -Dsurefire.failIfNoSpecifiedTests=false \
+    "-Dstarling.chromium=$(command -v chromium)" "-Dstarling.site=$PWD/target/site"
+}
+
 mkdir -p "$tools"
 {
   # Only one process installs; others wait for it. macOS has no flock.
@@ -79,4 +87,5 @@ export NO_MKDOCS_2_WARNING=true
 [ "${1:-}" != --test ] || "$tools/env/bin/python" -m unittest discover --quiet --start-directory docs/site
 # With --quiet, MkDocs would not count its warnings.
 "$tools/env/bin/python" -m mkdocs build --config-file docs/site/mkdocs.yml
+[ "${1:-}" != --test ] || test_in_browser
 say "open $PWD/target/site/index.html"

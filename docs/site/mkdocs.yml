@@ -44,7 +44,8 @@ plugins:
   - offline
   - search:
       # Finds a method inside a call, such as whileCommander in topology().whileCommander(term).
-      separator: '[\s\-,:;=\[\]()"/.]+'
+      # A single hyphen does not separate, so the name of an option or a problem is one word; see also pages.py.
+      separator: '(?:[\s,:;=\[\]()"/.]|--)+'
 
 markdown_extensions:
   - toc:

@@ -34,6 +34,13 @@ def on_page_content(html: str, page: Any, **_: object) -> str:
     return f'{html}<script src="{top}assets/mermaid.js"></script>'
 
 
+def on_post_build(config: dict[str, Any]) -> None:
+    """Lunr would split a query at hyphens, whatever the separator is."""
+    [worker] = Path(config["site_dir"]).glob("assets/**/workers/search*.js")
+    with worker.open("a", encoding="utf-8") as script:
+        script.write("\nlunr.QueryLexer.termSeparator = /\\s+/;\n")
+
+
 def navigation(root: Path) -> list[object]:
     """Reads the index: `##` is a tab, `###` a section, and an item a page."""
     tabs: list[object] = []
