@@ -40,6 +40,9 @@ defmodule Starling.Name do
   @spec register_name(key(), pid()) :: :yes | :no
   def register_name(key, pid) do
     if whereis_name(key) == :undefined and holder(key) == node() do
+      for parent <- :pg.get_local_members(__MODULE__, {:holder, key}),
+          do: Kernel.send(parent, {__MODULE__, :taken})
+
       :pg.join(__MODULE__, {:name, key}, pid)
       :yes
     else
@@ -75,6 +78,7 @@ defmodule Starling.Name do
   # Notes which process has the name, and enters all again if the scope has restarted.
   @spec keep(claim()) :: claim()
   def keep(%{key: key} = claim) do
+    flush_taken()
     named = :pg.get_local_members(__MODULE__, {:name, key})
     scope = Process.whereis(__MODULE__)
 
@@ -83,7 +87,7 @@ defmodule Starling.Name do
     else
       :pg.join(__MODULE__, {:token, key, claim.token}, self())
       :pg.join(__MODULE__, {:holder, key}, self())
-      Enum.each(claim.named, &register_default(key, &1))
+      Enum.each(claim.named, &register_if_free(key, &1))
       %{claim | scope: scope}
     end
   catch
@@ -91,8 +95,22 @@ defmodule Starling.Name do
   end
 
   @doc false
+  # A worker that has taken the name may have ended already, and needs it again for its restart.
   @spec register_default(key(), pid()) :: term()
-  def register_default(key, pid) do
+  def register_default(key, pid), do: if(not flush_taken(), do: register_if_free(key, pid))
+
+  # Returns whether a process has taken the name of the caller's claim since the last call.
+  @spec flush_taken(boolean()) :: boolean()
+  defp flush_taken(taken? \\ false) do
+    receive do
+      {__MODULE__, :taken} -> flush_taken(true)
+    after
+      0 -> taken?
+    end
+  end
+
+  @spec register_if_free(key(), pid()) :: term()
+  defp register_if_free(key, pid) do
     if node(pid) == node() and named(key, node()) == :undefined,
       do: :pg.join(__MODULE__, {:name, key}, pid)
   end

@@ -165,4 +165,27 @@ defmodule Starling.SingletonTest do
       Process.exit(job, :kill)
     end
   end
+
+  test "the name of a worker that ends during the start stays free for it", %{name: name} do
+    via = Singleton.via(name)
+    {test, worker} = {self(), Job.spec([], name: via)}
+
+    start_tree = fn ->
+      {:ok, tree} = Supervisor.start_link([worker], strategy: :one_for_one)
+      :ok = Supervisor.terminate_child(tree, Job)
+      send(test, {:tree, self(), tree})
+      {:ok, tree}
+    end
+
+    start(name, %{id: :tree, type: :supervisor, start: {:erlang, :apply, [start_tree, []]}})
+
+    for _ <- 1..2 do
+      assert_receive {:tree, parent, tree}
+      # The parent monitors its child once it has decided about the name.
+      eventually(fn -> {:process, tree} in elem(Process.info(parent, :monitors), 1) end)
+      assert {:ok, job} = Supervisor.restart_child(tree, Job)
+      assert GenServer.whereis(via) == job
+      Supervisor.stop(tree)
+    end
+  end
 end
