@@ -224,7 +224,8 @@ public final class SwarmCore implements Timed {
     this.time = new SwarmTime(peers.isLeaf());
     this.overlay =
         new TacticalOverlay(
-            config.overlay(),
+            // No member asks a restricted leaf for the changes that it has missed.
+            peers.ownGrants() == null ? config.overlay() : config.overlay().withRecords(0, 0),
             Replica.of(self, incarnation),
             Conversion.atStart(
                 kept, Replica.of(self, incarnation), peers.ownGrants() != null, problems),

@@ -1,10 +1,16 @@
 package dev.starling.testkit;
 
 import static java.time.Duration.ofSeconds;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.SwarmCore;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.SharedKind;
+import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -54,6 +60,18 @@ class RestrictedCostsTest extends RestrictedFleet {
       assertEquals("km " + i, map(A, "own").asMap().get("truck1"));
       assertEquals(i, disk.syncs() - before);
     }
+  }
+
+  @Test
+  void leafKeepsNoReplacedValues() {
+    start(A, TRUCK);
+    OverlayKey key = new SharedKey(SharedKind.MAP, "own", "truck1").toOverlayKey();
+    put(TRUCK, "own", "truck1", "old");
+    var old = new WeakReference<>(requireNonNull(core(TRUCK).overlay().staged().get(key)));
+    put(TRUCK, "own", "truck1", "new");
+    settle();
+    System.gc();
+    assertNull(old.get());
   }
 
   /** Takes the same time for any number of leaves. */
