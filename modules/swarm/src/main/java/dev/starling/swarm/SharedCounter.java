@@ -20,7 +20,8 @@ import java.util.function.LongConsumer;
  * <p>What a node has counted is lost only if no other node has received it and its data are lost,
  * too. The name of a node that counts has at most 188 bytes of UTF-8.
  *
- * <p>Writes become visible, complete and fail as those of {@link Overlay}.
+ * <p>Writes become visible, complete and fail as those of {@link Overlay}. A restricted leaf has no
+ * counters: reads and writes fail with an {@link dev.starling.core.api.OverlayException}.
  */
 public interface SharedCounter {
   /** Returns the name of this counter. */

@@ -26,6 +26,7 @@ class GrantsApiTest {
       leaf.assertRefused(403, "publish:news", "POST topics/news", "{\"body\":1}");
       leaf.assertRefused(403, "subscribe:news", "GET topics/news", "");
       leaf.assertRefused(403, "restricted leaf", "POST locks/job", "");
+      leaf.assertRefused(403, "restricted leaf", "GET counters/km", "");
     }
   }
 }

@@ -63,7 +63,8 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
             HttpMethod.GET,
             COUNTERS + NAME,
             node,
-            (exchange, swarm) -> exchange.json(counter(exchange, swarm).value())),
+            (exchange, swarm) ->
+                exchange.json(WriteRequests.checked(counter(exchange, swarm)::value))),
         new SharedEndpoint(HttpMethod.POST, COUNTERS + NAME, node, SharedEndpoint::count),
         new SharedEndpoint(
             HttpMethod.DELETE, COUNTERS + NAME, node, SharedEndpoint::removeCounter));

@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.loop;
 
 import dev.starling.core.SwarmCore;
+import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
@@ -70,6 +71,7 @@ public final class SharedIndex {
   private final CollectionIndex collections = new CollectionIndex();
   private final Map<String, CounterTotal> counters = new ConcurrentHashMap<>();
   private volatile TextTree<Boolean> counterNames = TextTree.empty();
+  private volatile boolean restricted;
   private final OverlayIndex overlay = new OverlayIndex();
   private final DataFaults faults = new DataFaults();
   private final EarlyReads early = new EarlyReads(() -> overlay.stored().vector());
@@ -89,6 +91,7 @@ public final class SharedIndex {
 
   /** Adds all stored entries, and follows their changes. Call it before anything else. */
   public synchronized void load(TacticalOverlay data) {
+    restricted = data.upstream() != null;
     OverlaySnapshot snapshot = data.snapshot();
     List<Write<OverlayKey, Value.Dictionary>> others = new ArrayList<>();
     snapshot
@@ -404,7 +407,20 @@ public final class SharedIndex {
   public long followedCounterValue(String name) {
     use.noteRead();
     CounterTotal counter = counters.get(name);
-    return counter == null ? 0 : counter.value();
+    if (counter != null) {
+      return counter.value();
+    }
+    requireCounters();
+    return 0;
+  }
+
+  /** Throws on a restricted leaf, which would take each counter for 0. */
+  public void requireCounters() {
+    if (restricted) {
+      throw new OverlayException(
+          OverlayException.Reason.NOT_ALLOWED,
+          "a restricted leaf gets no counters; let a base copy the value into a map that the leaf may read");
+    }
   }
 
   /** Returns the names of all collections of a kind that have an entry. */

@@ -54,6 +54,7 @@ final class CounterView implements SharedCounter {
 
   @Override
   public Subscription subscribe(LongConsumer listener) {
+    data.index().requireCounters();
     return data.subscribe(
         change -> listener.accept(followed()), missed -> listener.accept(followed()));
   }
