@@ -12,7 +12,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OutcomeUnknownException;
+import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlaySnapshot;
+import dev.starling.core.api.Rights;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.crdt.VersionVector;
@@ -66,8 +68,40 @@ class RestrictedDataTest extends RestrictedFleet {
     assertForbidden(truck.overlay().removeWaypoint("depot"));
     assertForbidden(truck.counter("km").add(1));
     assertForbidden(truck.counter("km").remove());
+    var counter = truck.counter("km");
+    assertThrows(OverlayException.class, counter::value);
+    assertThrows(OverlayException.class, () -> counter.subscribe(value -> {}));
     assertForbidden(truck.overlay().raw().merge(OverlaySnapshot.EMPTY));
     assertForbidden(swarm.node(A).overlay().raw().merge(truck.overlay().snapshot()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLeafThatStartsOutOfRangeIsReadyOnlyWithTheDataOfItsBase(boolean restricted) {
+    rights = restricted ? rights : Rights.ALL;
+    start(A, TRUCK);
+    swarm.link(TRUCK).roundTrip(ofSeconds(1));
+    for (String value : List.of("50", "30")) {
+      swarm.cut(A, TRUCK);
+      put(A, "limits", "speed", value);
+      restart(TRUCK);
+      settle();
+      swarm.heal(A, TRUCK);
+      assertTrue(swarm.advanceUntil(() -> swarm.node(TRUCK).readiness().isReady(), ofSeconds(120)));
+      assertMap(Map.of("speed", value), "limits", TRUCK);
+    }
+  }
+
+  @Test
+  void awaitDataReturnsWhenTheValuesCanBeRead() {
+    start(A, TRUCK);
+    for (String value : List.of("50", "30")) {
+      swarm.cutPower(TRUCK);
+      put(A, "limits", "speed", value);
+      swarm.start(TRUCK);
+      swarm.node(TRUCK).awaitData(ofSeconds(60));
+      assertMap(Map.of("speed", value), "limits", TRUCK);
+    }
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.starling.core.message.Feature;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Standing;
 import dev.starling.core.overlay.AckCallback;
+import dev.starling.core.overlay.Durability;
 import dev.starling.core.overlay.Upstream;
 import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.port.ConnectedPeer;
@@ -314,8 +315,27 @@ public final class FeedClient implements Protocol, Upstream {
   private void noteProgress(Now now, Download down) {
     timeout.handleAnswered(now.elapsedNanos() - progressNanos);
     progressNanos = now.elapsedNanos();
-    hasData |= !down.isComparing();
+    if (!hasData && !down.isComparing()) {
+      noteDataOnceVisible(now);
+    }
     Objects.requireNonNull(chosen).standing = down.standing();
+  }
+
+  /** The program sees fed values only when they are stored. After a refusal, a new feed begins. */
+  private void noteDataOnceVisible(Now now) {
+    parts
+        .durability()
+        .afterAll(
+            now,
+            new Durability.Callback() {
+              @Override
+              public void stored(Now at) {
+                hasData = true;
+              }
+
+              @Override
+              public void refused(Now at, String why) {}
+            });
   }
 
   private @Nullable Base best() {
