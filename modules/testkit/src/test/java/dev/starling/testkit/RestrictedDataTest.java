@@ -80,14 +80,14 @@ class RestrictedDataTest extends RestrictedFleet {
   void aLeafThatStartsOutOfRangeIsReadyOnlyWithTheDataOfItsBase(boolean restricted) {
     rights = restricted ? rights : Rights.ALL;
     start(A, TRUCK);
-    swarm.link(TRUCK).roundTrip(ofSeconds(1));
+    swarm.world().disks().slowDown(TRUCK, ofSeconds(1));
     for (String value : List.of("50", "30")) {
       swarm.cut(A, TRUCK);
       put(A, "limits", "speed", value);
       restart(TRUCK);
       settle();
       swarm.heal(A, TRUCK);
-      assertTrue(swarm.advanceUntil(() -> swarm.node(TRUCK).readiness().isReady(), ofSeconds(120)));
+      assertTrue(swarm.advanceUntil(() -> swarm.node(TRUCK).readiness().isReady(), ofMinutes(2)));
       assertMap(Map.of("speed", value), "limits", TRUCK);
     }
   }
@@ -95,6 +95,7 @@ class RestrictedDataTest extends RestrictedFleet {
   @Test
   void awaitDataReturnsWhenTheValuesCanBeRead() {
     start(A, TRUCK);
+    swarm.world().disks().slowDown(TRUCK, ofSeconds(1));
     for (String value : List.of("50", "30")) {
       swarm.cutPower(TRUCK);
       put(A, "limits", "speed", value);
