@@ -105,8 +105,8 @@ class RestrictedHistoryTest extends RestrictedFleet {
     }
   }
 
-  @Test
-  void aLaggingBaseWithASlowClockLetsNoWriteLoseToTheValueThatItReplaced() {
+  /** The truck replaces a value of one base, and reaches only the other, whose clock is slow. */
+  private void replaceAValueFromTheFuture() {
     swarm.add(A, B, TRUCK);
     swarm.stepClock(B, ofSeconds(-50));
     swarm.cut(A, B);
@@ -118,10 +118,25 @@ class RestrictedHistoryTest extends RestrictedFleet {
     swarm.heal(B, TRUCK);
     restart(TRUCK);
     put(TRUCK, "own", "k", "truck");
+  }
+
+  @Test
+  void aLaggingBaseWithASlowClockLetsNoWriteLoseToTheValueThatItReplaced() {
+    replaceAValueFromTheFuture();
     settle();
     swarm.healAll();
     swarm.advance(ofMinutes(2));
     assertMap(Map.of("k", "truck"), "own", A, B, TRUCK);
+  }
+
+  @Test
+  void aWriteThatALaggingBaseHasShownAndReplacedDoesNotReturn() {
+    replaceAValueFromTheFuture();
+    assertTrue(swarm.advanceUntil(() -> map(B, "own").asMap().containsKey("k"), ofMinutes(2)));
+    put(B, "own", "k", "answer");
+    swarm.healAll();
+    swarm.advance(ofMinutes(2));
+    assertMap(Map.of("k", "answer"), "own", A, B, TRUCK);
   }
 
   @Test

@@ -277,6 +277,7 @@ public final class FeedClient implements Protocol, Upstream {
             parts,
             store,
             acks,
+            clock,
             opened,
             message -> {
               if (feed == id) {

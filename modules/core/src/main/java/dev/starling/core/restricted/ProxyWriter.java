@@ -49,9 +49,12 @@ record ProxyWriter(FeedParts parts) {
         continue;
       }
       var old = parts.store().write(item.key());
-      if ((item.value() == null || followsFutureValue(item, present))
-          && feed.standing == Standing.BEHIND) {
-        delayed.put(number, 0L); // The value that it removes or replaces may be yet to arrive.
+      if (feed.standing == Standing.BEHIND && item.value() == null) {
+        delayed.put(number, 0L); // The value that it removes may be yet to arrive.
+      } else if (feed.standing == Standing.BEHIND && followsFutureValue(item, present)) {
+        // It must not show under a lower timestamp, or its repeat would replace what has followed.
+        delayed.put(number, 0L);
+        continue;
       }
       long growth =
           Scope.bytes(item.key(), item.value())

@@ -6,6 +6,7 @@ import dev.starling.core.message.FeedMessage.Standing;
 import dev.starling.core.message.LongList;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.port.Now;
+import dev.starling.crdt.HybridClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -21,6 +22,7 @@ final class Upload {
   private final FeedParts parts;
   private final LeafStore store;
   private final AckWaits acks;
+  private final BaseClock clock;
   private final Consumer<FeedMessage> base;
   private final boolean isBehind;
   private final List<Unconfirmed> sent = new ArrayList<>();
@@ -41,11 +43,13 @@ final class Upload {
       FeedParts parts,
       LeafStore store,
       AckWaits acks,
+      BaseClock clock,
       FeedMessage.Opened opened,
       Consumer<FeedMessage> base) {
     this.parts = parts;
     this.store = store;
     this.acks = acks;
+    this.clock = clock;
     this.base = base;
     this.isBehind = opened.standing() == Standing.BEHIND;
     this.roomBytes = opened.roomBytes();
@@ -149,8 +153,11 @@ final class Upload {
     Batch batch = new Batch(BATCH_BYTES);
     long leftBytes = room;
     for (Unconfirmed write : List.copyOf(store.delayed.values())) {
-      boolean removes = parts.store().get(write.key()) == null || write.neededBytes() == 0;
-      if (!batch.isFull() && (removes ? !isBehind : write.neededBytes() <= leftBytes)) {
+      boolean removes = parts.store().get(write.key()) == null;
+      boolean isEarly =
+          write.neededBytes() == 0 && HybridClock.millisOf(write.stamp()) >= clock.millis(now);
+      if (!batch.isFull()
+          && ((removes || isEarly) ? !isBehind : write.neededBytes() <= leftBytes)) {
         leftBytes -= removes ? 0 : write.neededBytes();
         batch.add(toItem(now, write));
         store.put(store.numbered(write));
