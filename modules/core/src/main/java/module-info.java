@@ -72,7 +72,11 @@ module dev.starling.core {
   exports dev.starling.core.problem to
       dev.starling.swarm,
       dev.starling.testkit;
-  exports dev.starling.core.restricted to
+  exports dev.starling.core.restricted.base to
+      dev.starling.server,
+      dev.starling.swarm,
+      dev.starling.testkit;
+  exports dev.starling.core.restricted.leaf to
       dev.starling.server,
       dev.starling.swarm,
       dev.starling.testkit;

@@ -6,20 +6,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Collects the items of one message. The last one may exceed its size. */
-final class Batch {
-  final List<Item> items = new ArrayList<>();
+public final class Batch {
+  public final List<Item> items = new ArrayList<>();
   private long leftBytes;
 
-  Batch(int maxBytes) {
+  public Batch(int maxBytes) {
     this.leftBytes = Math.max(1, maxBytes);
   }
 
-  void add(Item item) {
+  public void add(Item item) {
     items.add(item);
     leftBytes -= Scope.weight(item);
   }
 
-  boolean isFull() {
+  public boolean isFull() {
     return leftBytes <= 0 || items.size() >= FeedMessage.MAX_ITEMS;
   }
 }

@@ -20,11 +20,11 @@ public record FeedParts(
     TacticalOverlay overlay,
     Durability durability,
     Problems problems) {
-  StampedWrites writes() {
+  public StampedWrites writes() {
     return overlay.stamped();
   }
 
-  CausalStore<OverlayKey, Value.Dictionary> store() {
+  public CausalStore<OverlayKey, Value.Dictionary> store() {
     return overlay.staged();
   }
 }

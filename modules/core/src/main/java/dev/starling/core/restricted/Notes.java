@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * interface lists or counts. Each value is {@code #{1 => Fields}}, where 1 is the version of the
  * format.
  */
-enum Notes {
+public enum Notes {
   /** On bases: the last round of a process. */
   ROUND('r'),
   /** On bases: the changes of others that a process has fed to leaves. */
@@ -39,27 +39,27 @@ enum Notes {
     this.prefix = GapNotes.PREFIX + '\u001f' + letter;
   }
 
-  OverlayKey key() {
+  public OverlayKey key() {
     return new OverlayKey(OverlayKind.ANNOTATION, prefix);
   }
 
   /** A subject may be as long as an id, so the id has only its hash. */
-  OverlayKey key(String subject) {
+  public OverlayKey key(String subject) {
     return new OverlayKey(
         OverlayKind.ANNOTATION,
         prefix + UUID.nameUUIDFromBytes(subject.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Returns the note of this kind with the subject of another note. */
-  OverlayKey beside(OverlayKey other) {
+  public OverlayKey beside(OverlayKey other) {
     return new OverlayKey(OverlayKind.ANNOTATION, prefix + other.id().substring(prefix.length()));
   }
 
-  boolean includes(OverlayKey key) {
+  public boolean includes(OverlayKey key) {
     return key.kind() == OverlayKind.ANNOTATION && key.id().startsWith(prefix);
   }
 
-  static boolean isOfLeaf(OverlayKey key) {
+  public static boolean isOfLeaf(OverlayKey key) {
     return FORMAT.includes(key)
         || GRANTS.includes(key)
         || MARKS.includes(key)
@@ -67,27 +67,27 @@ enum Notes {
         || UNCONFIRMED.includes(key);
   }
 
-  static Item item(OverlayKey key, long stamp, List<Value> fields) {
+  public static Item item(OverlayKey key, long stamp, List<Value> fields) {
     return new Item(
         key, stamp, Value.map(List.of(VERSION), List.of(new Value.Sequence(fields))), 0, null);
   }
 
   /** Any member can write any entry, so the readers return neutral values for other forms. */
-  static List<Value> fields(Value.@Nullable Dictionary note) {
+  public static List<Value> fields(Value.@Nullable Dictionary note) {
     return elements(note == null ? null : note.entries().get(VERSION));
   }
 
-  static List<Value> elements(@Nullable Value value) {
+  public static List<Value> elements(@Nullable Value value) {
     return value instanceof Value.Sequence list ? list.elements() : List.of();
   }
 
-  static long number(List<Value> fields, int index) {
+  public static long number(List<Value> fields, int index) {
     return index < fields.size() && fields.get(index) instanceof Value.Int number
         ? number.value().longValue()
         : 0;
   }
 
-  static String text(List<Value> fields, int index) {
+  public static String text(List<Value> fields, int index) {
     return index < fields.size() && fields.get(index) instanceof Value.Text text
         ? text.value()
         : "";

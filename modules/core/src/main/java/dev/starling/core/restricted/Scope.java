@@ -1,8 +1,10 @@
 package dev.starling.core.restricted;
 
+import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlayLimits;
+import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
@@ -14,18 +16,18 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** The keys of the store that some grants cover. Immutable. */
-final class Scope {
+public final class Scope {
   /** Counts for each entry, so that a quota bounds their number, too. */
   private static final int ENTRY_BYTES = 64;
 
-  final Grants grants;
+  public final Grants grants;
 
   /** Each readable key begins with exactly one of these. Ascending. */
-  final List<OverlayKey> prefixes = new ArrayList<>();
+  public final List<OverlayKey> prefixes = new ArrayList<>();
 
   private final List<Grants.Keys> patterns;
 
-  Scope(Grants grants) {
+  public Scope(Grants grants) {
     this.grants = grants;
     this.patterns = grants.keys();
     for (OverlayKey prefix : patterns.stream().map(Scope::prefix).sorted().toList()) {
@@ -53,15 +55,15 @@ final class Scope {
             : start.substring(0, start.length() - 1));
   }
 
-  static boolean startsWith(OverlayKey key, OverlayKey prefix) {
+  public static boolean startsWith(OverlayKey key, OverlayKey prefix) {
     return key.kind() == prefix.kind() && key.id().startsWith(prefix.id());
   }
 
-  boolean mayRead(OverlayKey key) {
+  public boolean mayRead(OverlayKey key) {
     return covers(key, false);
   }
 
-  boolean mayWrite(OverlayKey key) {
+  public boolean mayWrite(OverlayKey key) {
     return covers(key, true);
   }
 
@@ -96,8 +98,22 @@ final class Scope {
     };
   }
 
+  /** Returns whether the API for collections could have made a write, and so can read it. */
+  public static boolean isWellFormed(Item item) {
+    SharedKey shared = SharedKey.of(item.key());
+    if (shared == null || item.value() == null) {
+      return true;
+    }
+    try {
+      SharedKey.checkName(shared.collection());
+      return shared.toOverlayKey().equals(item.key()) && SharedEntry.of(item.value()) != null;
+    } catch (OverlayException e) {
+      return false;
+    }
+  }
+
   /** Names a key as a grant would. */
-  static String describe(OverlayKey key) {
+  public static String describe(OverlayKey key) {
     SharedKey shared = SharedKey.of(key);
     Grants.Kind kind = kindOf(key, shared);
     if (kind == null) {
@@ -109,12 +125,12 @@ final class Scope {
   }
 
   /** Returns what an entry takes of a quota. */
-  static long bytes(OverlayKey key, Value.@Nullable Dictionary value) {
+  public static long bytes(OverlayKey key, Value.@Nullable Dictionary value) {
     return value == null ? 0 : ENTRY_BYTES + key.id().length() + OverlayLimits.size(value);
   }
 
   /** Returns about what an item takes of a message, also if it is a removal. */
-  static long weight(Item item) {
+  public static long weight(Item item) {
     return Math.max(bytes(item.key(), item.value()), ENTRY_BYTES + (long) item.key().id().length());
   }
 }

@@ -43,6 +43,8 @@ final class CoreRules {
           "dev.starling.core.comms",
           "dev.starling.core.leaf",
           "dev.starling.core.restricted",
+          "dev.starling.core.restricted.base",
+          "dev.starling.core.restricted.leaf",
           "dev.starling.core.outbox",
           "dev.starling.core.topology",
           "dev.starling.core.lock.table",

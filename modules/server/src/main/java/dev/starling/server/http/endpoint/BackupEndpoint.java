@@ -5,7 +5,7 @@ import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
-import dev.starling.core.restricted.Conversion;
+import dev.starling.core.restricted.leaf.Conversion;
 import dev.starling.crdt.Write;
 import dev.starling.server.backup.BackupWriter;
 import dev.starling.server.http.transport.ApiError;

@@ -11,7 +11,7 @@ import dev.starling.core.overlay.catchup.SnapshotRanges;
 import dev.starling.core.overlay.store.GapNotes;
 import dev.starling.core.port.Home;
 import dev.starling.core.port.StateJournal;
-import dev.starling.core.restricted.Conversion;
+import dev.starling.core.restricted.leaf.Conversion;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;

@@ -5,7 +5,7 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.counter.CounterShare;
-import dev.starling.core.restricted.Conversion;
+import dev.starling.core.restricted.leaf.Conversion;
 import dev.starling.swarm.RawStore;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -1,4 +1,4 @@
-package dev.starling.core.restricted;
+package dev.starling.core.restricted.base;
 
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
@@ -11,6 +11,8 @@ import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.FeedMessage.Mark;
 import dev.starling.core.message.FeedMessage.Standing;
 import dev.starling.core.port.Now;
+import dev.starling.core.restricted.FeedParts;
+import dev.starling.core.restricted.Notes;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.Replica;

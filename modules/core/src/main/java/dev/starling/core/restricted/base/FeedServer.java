@@ -1,4 +1,4 @@
-package dev.starling.core.restricted;
+package dev.starling.core.restricted.base;
 
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OutcomeUnknownException;
@@ -13,6 +13,8 @@ import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerListener;
 import dev.starling.core.port.Timed;
+import dev.starling.core.restricted.FeedParts;
+import dev.starling.core.restricted.Scope;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,4 +1,4 @@
-package dev.starling.core.restricted;
+package dev.starling.core.restricted.leaf;
 
 import dev.starling.core.port.Now;
 import java.util.Objects;

@@ -1,4 +1,4 @@
-package dev.starling.core.restricted;
+package dev.starling.core.restricted.leaf;
 
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Item;
@@ -6,6 +6,8 @@ import dev.starling.core.message.FeedMessage.Standing;
 import dev.starling.core.message.LongList;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.port.Now;
+import dev.starling.core.restricted.Batch;
+import dev.starling.core.restricted.FeedParts;
 import dev.starling.crdt.HybridClock;
 import java.util.ArrayList;
 import java.util.List;

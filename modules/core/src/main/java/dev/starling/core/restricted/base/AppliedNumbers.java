@@ -1,9 +1,10 @@
-package dev.starling.core.restricted;
+package dev.starling.core.restricted.base;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Item;
+import dev.starling.core.restricted.Notes;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Write;
 import java.util.ArrayList;

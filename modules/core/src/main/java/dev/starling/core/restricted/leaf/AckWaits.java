@@ -1,4 +1,4 @@
-package dev.starling.core.restricted;
+package dev.starling.core.restricted.leaf;
 
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OutcomeUnknownException;

@@ -1,4 +1,4 @@
-package dev.starling.core.restricted;
+package dev.starling.core.restricted.leaf;
 
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
@@ -11,6 +11,9 @@ import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Plural;
 import dev.starling.core.problem.Problems;
+import dev.starling.core.restricted.FeedParts;
+import dev.starling.core.restricted.Notes;
+import dev.starling.core.restricted.Scope;
 import dev.starling.core.time.SwarmTime;
 import dev.starling.crdt.HybridClock;
 import java.util.ArrayList;
@@ -53,7 +56,7 @@ final class LeafWrites {
     boolean limited = false;
     for (OverlayKey key : values.keySet()) {
       Value.Dictionary value = values.get(key);
-      if (!scope.mayWrite(key) || !ProxyWriter.isWellFormed(new Item(key, 0, value, 0, null))) {
+      if (!scope.mayWrite(key) || !Scope.isWellFormed(new Item(key, 0, value, 0, null))) {
         throw new OverlayException(
             OverlayException.Reason.NOT_ALLOWED,
             "this restricted leaf may not write "

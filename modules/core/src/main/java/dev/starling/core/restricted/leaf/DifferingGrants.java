@@ -1,4 +1,4 @@
-package dev.starling.core.restricted;
+package dev.starling.core.restricted.leaf;
 
 import dev.starling.core.api.Problem;
 import dev.starling.core.grant.Grants;

@@ -1,4 +1,4 @@
-package dev.starling.core.restricted;
+package dev.starling.core.restricted.leaf;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Problem;
@@ -9,6 +9,10 @@ import dev.starling.core.overlay.store.GapNotes;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.problem.Plural;
 import dev.starling.core.problem.Problems;
+import dev.starling.core.restricted.EntryHash;
+import dev.starling.core.restricted.FeedParts;
+import dev.starling.core.restricted.Notes;
+import dev.starling.core.restricted.Scope;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;

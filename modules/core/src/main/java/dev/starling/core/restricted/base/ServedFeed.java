@@ -1,4 +1,4 @@
-package dev.starling.core.restricted;
+package dev.starling.core.restricted.base;
 
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OverlayKey;
@@ -12,6 +12,11 @@ import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.LongList;
 import dev.starling.core.message.MessageCheck;
 import dev.starling.core.port.Now;
+import dev.starling.core.restricted.Batch;
+import dev.starling.core.restricted.EntryHash;
+import dev.starling.core.restricted.FeedParts;
+import dev.starling.core.restricted.Notes;
+import dev.starling.core.restricted.Scope;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;

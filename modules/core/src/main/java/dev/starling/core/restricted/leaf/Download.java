@@ -1,4 +1,4 @@
-package dev.starling.core.restricted;
+package dev.starling.core.restricted.leaf;
 
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
@@ -12,6 +12,9 @@ import dev.starling.core.message.LongList;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
+import dev.starling.core.restricted.EntryHash;
+import dev.starling.core.restricted.FeedParts;
+import dev.starling.core.restricted.Scope;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.Write;

@@ -1,4 +1,4 @@
-package dev.starling.core.restricted;
+package dev.starling.core.restricted.leaf;
 
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OverlayKey;
@@ -19,6 +19,8 @@ import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.problem.Problems;
+import dev.starling.core.restricted.FeedParts;
+import dev.starling.core.restricted.Scope;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

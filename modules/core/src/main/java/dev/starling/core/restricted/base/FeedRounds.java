@@ -1,4 +1,4 @@
-package dev.starling.core.restricted;
+package dev.starling.core.restricted.base;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
@@ -9,6 +9,8 @@ import dev.starling.core.overlay.Durability;
 import dev.starling.core.overlay.store.GapNotes;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
+import dev.starling.core.restricted.FeedParts;
+import dev.starling.core.restricted.Scope;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;

@@ -1,6 +1,7 @@
-package dev.starling.core.restricted;
+package dev.starling.core.restricted.base;
 
 import dev.starling.core.api.OverlayKey;
+import dev.starling.core.restricted.Scope;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;

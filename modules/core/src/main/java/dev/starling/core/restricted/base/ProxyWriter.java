@@ -1,4 +1,4 @@
-package dev.starling.core.restricted;
+package dev.starling.core.restricted.base;
 
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
@@ -11,6 +11,8 @@ import dev.starling.core.message.FeedMessage.Standing;
 import dev.starling.core.message.MessageCheck;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
+import dev.starling.core.restricted.FeedParts;
+import dev.starling.core.restricted.Scope;
 import dev.starling.crdt.HybridClock;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -100,7 +102,7 @@ record ProxyWriter(FeedParts parts) {
    * The leaf has read its grants before it has opened the feed, so only a faulty one fails here.
    */
   private boolean isAllowed(Now now, ServedFeed feed, Item item) {
-    if (feed.scope.mayWrite(item.key()) && isWellFormed(item)) {
+    if (feed.scope.mayWrite(item.key()) && Scope.isWellFormed(item)) {
       return true;
     }
     parts
@@ -114,19 +116,5 @@ record ProxyWriter(FeedParts parts) {
                 + Scope.describe(item.key())
                 + " is refused, because it is malformed or no grant allows it; check that leaf");
     return false;
-  }
-
-  /** Returns whether the API for collections could have made a write, and so can read it. */
-  static boolean isWellFormed(Item item) {
-    SharedKey shared = SharedKey.of(item.key());
-    if (shared == null || item.value() == null) {
-      return true;
-    }
-    try {
-      SharedKey.checkName(shared.collection());
-      return shared.toOverlayKey().equals(item.key()) && SharedEntry.of(item.value()) != null;
-    } catch (OverlayException e) {
-      return false;
-    }
   }
 }

@@ -1,4 +1,4 @@
-package dev.starling.core.restricted;
+package dev.starling.core.restricted.leaf;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
@@ -12,6 +12,8 @@ import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Timed;
+import dev.starling.core.restricted.FeedParts;
+import dev.starling.core.restricted.Notes;
 import dev.starling.crdt.CausalStore;
 import java.time.Duration;
 import java.util.ArrayList;
