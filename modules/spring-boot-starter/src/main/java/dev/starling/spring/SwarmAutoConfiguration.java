@@ -121,9 +121,8 @@ public class SwarmAutoConfiguration {
       Swarm swarm,
       MessageLifecycle.Gate gate,
       ConfigurableApplicationContext context,
-      WorkProperties work,
-      NodeShutdown shutdown) {
-    return new MessageLifecycle(swarm, gate, context, work.shutdown(), shutdown);
+      WorkProperties work) {
+    return new MessageLifecycle(swarm, gate, context, work.shutdown());
   }
 
   @Bean

@@ -6,14 +6,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Priority;
+import dev.starling.core.api.Value;
 import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.swarm.internal.host.HostedNode;
 import dev.starling.swarm.internal.host.TagHold;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -21,7 +27,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.BeansException;
 import org.springframework.context.ApplicationContext;
@@ -52,16 +60,23 @@ class StartingTagsTest {
     return node(WORKER).tag("role", "worker").start();
   }
 
-  /** Subscriptions travel with the tags, so the answer is current once a new one is known. */
   private boolean isListed(Swarm worker) {
-    String topic = UUID.randomUUID().toString();
-    worker.connect(dispatcher.self().name()).toCompletableFuture().join();
-    worker.topic(topic, String.class).subscribe(value -> {});
-    await("the labels arrive", () -> dispatcher.topics().containsKey(topic));
-    return !dispatcher.monitor().withTag("role", "worker").isEmpty();
+    return isListed(worker, dispatcher);
   }
 
-  private Swarm start(boolean ownBean, BiConsumer<ApplicationContext, Swarm> constructor) {
+  /** Subscriptions travel with the tags, so the answer is current once a new one is known. */
+  private static boolean isListed(Swarm worker, Swarm by) {
+    String topic = UUID.randomUUID().toString();
+    worker.connect(by.self().name()).toCompletableFuture().join();
+    worker.topic(topic, String.class).subscribe(value -> {});
+    await("the labels arrive", () -> by.topics().containsKey(topic));
+    return !by.monitor().withTag("role", "worker").isEmpty();
+  }
+
+  private Swarm start(
+      boolean ownBean, BiConsumer<ApplicationContext, Swarm> constructor, String... properties) {
+    List<String> all = new ArrayList<>(List.of(TAG, "starling.epmd-port=" + epmdPort));
+    all.addAll(List.of(properties));
     return contexts
         .start(
             "worker",
@@ -77,8 +92,7 @@ class StartingTagsTest {
                     return "";
                   });
             },
-            TAG,
-            "starling.epmd-port=" + epmdPort)
+            all.toArray(String[]::new))
         .getBean(Swarm.class);
   }
 
@@ -99,8 +113,8 @@ class StartingTagsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"set", "remove", "find", "read", "watch"})
-  void aBeanThatUsesTagsAnnouncesThem(String use) {
+  @ValueSource(strings = {"set", "remove", "find", "read", "handle", "watch"})
+  void aBeanThatUsesTagsOrHandlesMessagesAnnouncesThem(String use) {
     start(
         false,
         (context, swarm) -> {
@@ -110,10 +124,98 @@ class StartingTagsTest {
             case "remove" -> swarm.removeTag("load");
             case "find" -> assertEquals(1, swarm.monitor().withTag("role", "worker").size());
             case "read" -> swarm.monitor().tags(dispatcher.self().name());
+            case "handle" -> swarm.comms().onMessage(message -> {});
             default -> swarm.monitor().watchTag("role", "store", update -> {});
           }
           assertTrue(isListed(swarm));
         });
+  }
+
+  /** Lets a worker address the dispatcher. Returns the sender's tags that this one sees then. */
+  private Map<String, String> address(Swarm worker, String how) {
+    String to = dispatcher.self().name();
+    CompletableFuture<Map<String, String>> seen = new CompletableFuture<>();
+    Runnable look = () -> seen.complete(dispatcher.monitor().tags(WORKER));
+    dispatcher.comms().onMessage(message -> look.run());
+    dispatcher.topic("asks", String.class).subscribe(value -> look.run());
+    dispatcher.expose(
+        "m",
+        "f",
+        (caller, arguments) -> {
+          look.run();
+          return CompletableFuture.completedFuture(Value.NULL);
+        });
+    Duration time = Duration.ofMinutes(1);
+    switch (how) {
+      case "call" -> worker.call(to, "m", "f", List.of(), time);
+      case "send" -> worker.comms().send(to, Value.NULL, Priority.CRITICAL);
+      case "store" -> worker.outbox().send(to, Value.NULL, time);
+      case "pattern" -> worker.outbox().send("dispatcher@*", Value.NULL, time);
+      default -> {
+        await("the subscription arrives", () -> worker.topics().containsKey("asks"));
+        worker.topic("asks", String.class).publish("", Priority.CRITICAL);
+      }
+    }
+    await("it arrives", seen::isDone);
+    return seen.join();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "call,true",
+    "send,true",
+    "store,true",
+    "store,false",
+    "pattern,true",
+    "publish,true"
+  })
+  void onlyTheReceiverOfAStartingBeanSeesItsTags(String how, boolean met, @TempDir Path data) {
+    try (Swarm other = node("other@127.0.0.1").start()) {
+      Swarm worker =
+          start(
+              false,
+              (context, swarm) -> {
+                assertFalse(met && isListed(swarm));
+                if (!met) {
+                  swarm.outbox().send(dispatcher.self().name(), Value.NULL, Duration.ofMinutes(1));
+                  swarm.connect(dispatcher.self().name());
+                }
+                assertEquals(TAGS, address(swarm, how));
+                assertTrue(isListed(swarm));
+                assertFalse(isListed(swarm, other));
+              },
+              "starling.data-directory=" + data);
+      assertTrue(isListed(worker, other));
+      worker.removeTag("role");
+      assertFalse(isListed(worker));
+    }
+  }
+
+  @Test
+  void aTagThatTheStartRemovesEndsAtItsReceiver() {
+    start(
+        false,
+        (context, swarm) -> {
+          assertFalse(isListed(swarm));
+          assertEquals(TAGS, address(swarm, "call"));
+          swarm.removeTag("role");
+          await("it ends", () -> dispatcher.monitor().tags(WORKER).isEmpty());
+        });
+  }
+
+  @Test
+  void aStrictInstanceShowsNoneBeforeTheRefresh() {
+    Swarm worker =
+        start(
+            false,
+            (context, swarm) -> {
+              swarm.comms().onMessage(message -> {});
+              assertFalse(isListed(swarm));
+              assertEquals(Map.of(), address(swarm, "call"));
+            },
+            "starling.strict=true",
+            "starling.discovery-grace=1ms");
+    assertTrue(isListed(worker));
   }
 
   @Test

@@ -4,8 +4,10 @@ import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.grant.Glob;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelMessage;
 import dev.starling.core.message.LabelRecord;
 import dev.starling.core.monitor.Membership;
@@ -24,6 +26,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -98,6 +101,7 @@ public final class LabelExchange implements Protocol {
   /** The records as of the last round, from which the changes of the next one start. */
   private LabelSnapshot sent;
 
+  private @Nullable HeldTags held;
   private boolean roundWanted;
   private boolean memberCameUp;
 
@@ -173,14 +177,71 @@ public final class LabelExchange implements Protocol {
     }
   }
 
+  /**
+   * This process starts with tags that it does not announce yet. Until {@link #endHold}, each of
+   * its records must skip a version; see {@link HeldTags}.
+   */
+  public void hold(SortedMap<String, String> tags) {
+    held = new HeldTags(tags);
+  }
+
+  /** The own record is complete. It leaves at once, ahead of the program's next message. */
+  public void endHold(Now now) {
+    if (held != null) {
+      held = null;
+      allowedNanos = allowedNanos - now.nanos() > 0 ? now.nanos() : allowedNanos;
+    }
+  }
+
+  /** The program sends to a node, or to a pattern of names. Call it before the message leaves. */
+  public void handleSending(Now now, String to) {
+    if (held == null) {
+      return;
+    }
+    show(now, held, to);
+    if (to.indexOf('*') >= 0) {
+      Glob pattern = Glob.ofNodes(to);
+      for (NodeHealth member : members.snapshot(now)) {
+        if (pattern.matches(Grants.canonical(member.node()))) {
+          show(now, held, member.node());
+        }
+      }
+    }
+  }
+
+  /** The same for the subscribers of a topic. */
+  public void handlePublishing(Now now, String topic) {
+    if (held != null) {
+      snapshot().holders(LabelKind.TOPIC, topic).keySet().forEach(to -> handleSending(now, to));
+    }
+  }
+
+  private void show(Now now, HeldTags tags, String node) {
+    Peer peer = peers.get(node);
+    if (tags.showTo(node) && peer != null) {
+      send(peer, List.of(snapshot().own()));
+    }
+    NodeHealth member = members.health(now, node);
+    String via = peer != null || member == null ? null : member.via();
+    if (via != null && !tags.areShownTo(via)) {
+      show(now, tags, via); // The receiver follows the nodes on its path to this one.
+    }
+  }
+
+  private LabelRecord seenBy(String node, LabelRecord record) {
+    return held != null && held.areShownTo(node) && record.node().equals(sent.own().node())
+        ? held.addTo(record)
+        : record;
+  }
+
   /** Returns whether peers know members with labels that this node still waits for. */
   public boolean isIncomplete(Now now) {
     return table.appearances() < expected && now.nanos() - expectedNanos < patienceNanos;
   }
 
   /** Returns the record for a hello, so that a peer lists this node and its labels at once. */
-  public @Nullable LabelRecord forHello() {
-    LabelRecord own = snapshot().own();
+  public @Nullable LabelRecord forHello(String node) {
+    LabelRecord own = seenBy(node, snapshot().own());
     return own.version() > 0 && own.weight() <= MAX_HELLO_WEIGHT ? own : null;
   }
 
@@ -401,7 +462,7 @@ public final class LabelExchange implements Protocol {
    * Sends the first message of a connection, once this node has a record that the peer may lack.
    */
   private void greet(Now now, Peer peer) {
-    LabelRecord own = snapshot().own();
+    LabelRecord own = seenBy(peer.node, snapshot().own());
     int others = snapshot().others().size() - (snapshot().others().containsKey(peer.node) ? 1 : 0);
     if (!peer.greeted && (own.version() > 0 || (others > 0 && !sessions.isLeaf()))) {
       peer.greeted = true;
@@ -462,7 +523,9 @@ public final class LabelExchange implements Protocol {
       if (ofLeaves.take(now, peer.node, record, change)) {
         continue;
       }
-      if (change == null || !sessions.supports(peer.node, Feature.RELABEL)) {
+      if (change == null
+          || (held != null && held.areShownTo(peer.node))
+          || !sessions.supports(peer.node, Feature.RELABEL)) {
         whole.add(record);
       } else if (!record.node().equals(peer.node)) {
         effects.send(peer.node, change);
@@ -476,7 +539,7 @@ public final class LabelExchange implements Protocol {
     int weight = 0;
     for (LabelRecord record : records) {
       if (!record.node().equals(peer.node)) {
-        part.add(record);
+        part.add(seenBy(peer.node, record));
         weight += record.weight();
       }
       if (weight >= MAX_MESSAGE_WEIGHT || part.size() == LabelMessage.MAX_RECORDS) {

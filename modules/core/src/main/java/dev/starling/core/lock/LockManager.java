@@ -356,6 +356,11 @@ public final class LockManager implements Protocol, LockKeeper {
     journal.handleLeave(now);
   }
 
+  @Override
+  public void handleExit(Now now) {
+    journal.handleLeave(now);
+  }
+
   /** Handles one message. */
   private final class Received implements LockMessage.Handler {
     private final Now now;

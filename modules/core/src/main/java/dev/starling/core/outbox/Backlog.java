@@ -46,12 +46,14 @@ final class Backlog {
     }
   }
 
+  final String to;
   final boolean forPattern;
 
   /** Its own, so that the time of its receiver does not affect the messages for others. */
   final Dates dates;
 
-  private final String to;
+  final Inquiries inquiries = new Inquiries();
+
   private final OutboxStore store;
   private final Series own;
 
@@ -148,7 +150,12 @@ final class Backlog {
         .map(message -> message.letter);
   }
 
+  /** Returns a message that is pending on the disk. */
   @Nullable Pending find(LetterId id) {
+    Pending asked = inquiries.unreported(id);
+    if (asked != null && asked.hasLeftOnlyBeforeStart()) {
+      return asked;
+    }
     Series series = all.get(id.series());
     return series == null ? null : series.byNumber.get(id.number());
   }
@@ -173,8 +180,52 @@ final class Backlog {
     all.values().forEach(series -> series.taken = 0);
   }
 
+  /**
+   * Ends a pending message without a verdict. If only an earlier process has sent one that expires,
+   * it stays pending on the disk until its alarm is due. Otherwise the program would read a wrong
+   * outcome after each power cut, and a further restart would end the asking.
+   */
+  void giveUp(Pending message, State state) {
+    if (state != State.EXPIRED || !message.hasLeft() || !inquiries.add(message)) {
+      end(message, state, message.hasLeft());
+      return;
+    }
+    remove(message);
+    message.end(state);
+    if (!message.hasLeftOnlyBeforeStart()) {
+      store.end(message.id(), state, true);
+    }
+  }
+
+  /** A node has not handled a message, or cannot tell whether it has. */
+  void handleUnhandled(Pending message, String node, boolean mayHaveArrived) {
+    boolean othersMayKnow = forPattern && message.isRepeat();
+    if (othersMayKnow && !message.hasEnded()) {
+      giveUp(message, State.EXPIRED);
+    }
+    if (!othersMayKnow || !inquiries.handleDenial(message, node)) {
+      end(message, message.hasEnded() ? message.state() : State.EXPIRED, mayHaveArrived);
+    }
+  }
+
+  /** Counts messages as expired although no verdict has come. */
+  void report(List<Pending> unanswered) {
+    expiredCount += unanswered.size();
+    unanswered.stream()
+        .filter(Pending::hasLeftOnlyBeforeStart)
+        .forEach(message -> store.end(message.id(), State.EXPIRED, true));
+  }
+
   /** Stores the outcome of a message, or a more exact one. */
   void end(Pending message, State state, boolean mayHaveArrived) {
+    remove(message);
+    boolean isNews = inquiries.close(message) || !message.hasEnded();
+    expiredCount += state == State.EXPIRED && isNews ? 1 : 0;
+    message.end(state);
+    store.end(message.id(), state, mayHaveArrived);
+  }
+
+  private void remove(Pending message) {
     Series series = all.get(message.id().series());
     if (series != null) {
       series.byNumber.remove(message.id().number());
@@ -183,9 +234,6 @@ final class Backlog {
         all.remove(series.id);
       }
     }
-    expiredCount += state == State.EXPIRED && !message.hasEnded() ? 1 : 0;
-    message.end(state);
-    store.end(message.id(), state, mayHaveArrived);
   }
 
   /** The receiver is ready, so the time off is settled now, before anything leaves. */

@@ -28,6 +28,9 @@ abstract sealed class Destination permits Sender, PatternSender {
   /** A message that has left was canceled, or has expired. */
   abstract void withdraw(Now now, Pending message);
 
+  /** Asks the reachable receivers for their verdicts on the {@link Inquiries}. */
+  abstract void inquire(Now now);
+
   abstract boolean hasPath();
 
   /** Returns whether only a backlog could keep a new message from leaving at once. */
@@ -38,7 +41,7 @@ abstract sealed class Destination permits Sender, PatternSender {
 
   /** Ends a pending message without a verdict. */
   final void giveUp(Now now, Pending message, State state) {
-    backlog.end(message, state, message.hasLeft());
+    backlog.giveUp(message, state);
     if (message.hasLeft()) {
       withdraw(now, message);
     }
@@ -50,6 +53,10 @@ abstract sealed class Destination permits Sender, PatternSender {
     neededNanos = needed ? now.nanos() : neededNanos;
     backlog.markClocks(now);
     backlog.expired(now).forEach(message -> giveUp(now, message, State.EXPIRED));
+    if (!backlog.inquiries.isEmpty()) {
+      inquire(now);
+      backlog.report(backlog.inquiries.tick());
+    }
     if (progress || !waitsForReceiver()) {
       progressNanos = now.nanos();
     }

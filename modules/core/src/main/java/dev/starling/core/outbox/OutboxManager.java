@@ -227,6 +227,7 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
   }
 
   private void remove(Now now, Destination unused) {
+    unused.backlog.report(unused.backlog.inquiries.reportNow(any -> true));
     problems.update(now, unused, true);
     if (unused instanceof PatternSender pattern) {
       pattern.release(now);
@@ -357,9 +358,19 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
   public void handleLeave(Now now) {
     answer(now);
     receptions.closeAll();
-    destinations.all().forEach(sender -> sender.backlog.markClocks(now));
-    destinations.all().forEach(sender -> problems.reportExpired(now, sender));
+    handleExit(now);
     closed = true;
+  }
+
+  /** The next process asks only about messages that are still pending on the disk. */
+  @Override
+  public void handleExit(Now now) {
+    for (Destination each : destinations.all().toList()) {
+      Backlog backlog = each.backlog;
+      backlog.markClocks(now);
+      backlog.report(backlog.inquiries.reportNow(message -> !message.hasLeftOnlyBeforeStart()));
+      problems.reportExpired(now, each);
+    }
   }
 
   @Override
@@ -385,17 +396,15 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
     oldestMillis = 0;
     receptions.withdrawExpired(now);
     List<Destination> over = new ArrayList<>();
-    destinations
-        .all()
-        .forEach(
-            each -> {
-              each.tick(now);
-              problems.update(now, each, mayStoreFor(each.to));
-              oldestMillis = Math.max(oldestMillis, each.backlog.oldestMillis(now));
-              if (each.isOver(now)) {
-                over.add(each);
-              }
-            });
+    // A copy, because a pattern may add the sender for a node that it asks.
+    for (Destination each : destinations.all().toList()) {
+      each.tick(now);
+      problems.update(now, each, mayStoreFor(each.to));
+      oldestMillis = Math.max(oldestMillis, each.backlog.oldestMillis(now));
+      if (each.isOver(now)) {
+        over.add(each);
+      }
+    }
     over.forEach(each -> remove(now, each));
     problems.blocked.publish();
   }

@@ -118,6 +118,16 @@ final class PatternSender extends Destination {
     }
   }
 
+  /** The disk does not say which node an earlier process has chosen, so all are asked. */
+  @Override
+  void inquire(Now now) {
+    for (String node : choice.matching(now, to)) {
+      if (choice.hasPath(node)) {
+        senders.apply(now, node).inquireFor(backlog);
+      }
+    }
+  }
+
   @Override
   boolean hasPath() {
     return receiver == null ? matched : choice.hasPath(receiver.to);

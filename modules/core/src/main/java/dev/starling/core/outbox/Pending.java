@@ -10,7 +10,9 @@ final class Pending {
     NEVER_LEFT,
     /** Only the present session can have it, so its verdict is the whole truth. */
     LEFT_NOW,
-    LEFT_EARLIER
+    LEFT_EARLIER,
+    /** Only an earlier process has sent it, and may have had its verdict. */
+    LEFT_BEFORE_START
   }
 
   final Letter letter;
@@ -23,7 +25,7 @@ final class Pending {
     this.letter = letter;
     this.backlog = backlog;
     this.clock = clock;
-    this.journey = hasLeft ? Journey.LEFT_EARLIER : Journey.NEVER_LEFT;
+    this.journey = hasLeft ? Journey.LEFT_BEFORE_START : Journey.NEVER_LEFT;
   }
 
   LetterId id() {
@@ -43,7 +45,11 @@ final class Pending {
   }
 
   boolean isRepeat() {
-    return journey == Journey.LEFT_EARLIER;
+    return journey == Journey.LEFT_EARLIER || hasLeftOnlyBeforeStart();
+  }
+
+  boolean hasLeftOnlyBeforeStart() {
+    return journey == Journey.LEFT_BEFORE_START;
   }
 
   /** One for a pattern always is, since its first receiver may handle it after its second one. */
@@ -56,11 +62,11 @@ final class Pending {
   }
 
   void leave() {
-    journey = hasLeft() ? journey : Journey.LEFT_NOW;
+    journey = isRepeat() ? Journey.LEFT_EARLIER : Journey.LEFT_NOW;
   }
 
   void handleSessionEnded() {
-    journey = hasLeft() ? Journey.LEFT_EARLIER : journey;
+    journey = journey == Journey.LEFT_NOW ? Journey.LEFT_EARLIER : journey;
   }
 
   void end(State outcome) {

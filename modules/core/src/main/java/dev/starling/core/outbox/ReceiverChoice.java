@@ -60,13 +60,7 @@ final class ReceiverChoice {
    */
   @Nullable String choose(Now now, String pattern, @Nullable String present, List<String> stalled) {
     List<String> matching =
-        candidates(now).stream()
-            .filter(
-                node ->
-                    !node.equals(present)
-                        && mayReceive(pattern, node)
-                        && NamePattern.matches(pattern, node))
-            .toList();
+        matching(now, pattern).stream().filter(node -> !node.equals(present)).toList();
     // The hash spreads the senders over equally good receivers.
     Comparator<String> byHash =
         Comparator.comparingLong(node -> NameHash.mix(NameHash.of(node + self)));
@@ -85,6 +79,13 @@ final class ReceiverChoice {
           .ifPresent(node -> channel.connect(now, node));
     }
     return best;
+  }
+
+  /** Returns the members that may receive for a pattern, with or without a path. */
+  List<String> matching(Now now, String pattern) {
+    return candidates(now).stream()
+        .filter(node -> mayReceive(pattern, node) && NamePattern.matches(pattern, node))
+        .toList();
   }
 
   private int cost(String node) {

@@ -161,8 +161,24 @@ final class Sender extends Destination {
   }
 
   @Override
+  void inquire(Now now) {
+    inquireFor(backlog);
+  }
+
+  /** Asks this receiver about the expired messages of a backlog, which may be a pattern's. */
+  void inquireFor(Backlog asking) {
+    List<Pending> questions = asking.inquiries.questionsFor(to);
+    if (known.support() == Support.NO) {
+      questions.forEach(message -> asking.handleUnhandled(message, to, true));
+    } else if (!questions.isEmpty()) {
+      window.inquire(questions);
+      wake.run();
+    }
+  }
+
+  @Override
   void tick(Now now) {
-    boolean needed = window.hasBacklog();
+    boolean needed = window.hasBacklog() || backlog.inquiries.hasUnreported();
     if (needed) {
       channel.connect(now, to);
     }

@@ -7,9 +7,11 @@ import dev.starling.core.message.StoredMessage.Verdict;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,7 @@ final class Window {
   /** That for the node's name and the borrowed ones, in the order of their turns. */
   private final List<Backlog> backlogs = new ArrayList<>(1);
 
+  private final String to;
   private final OutboxStore store;
   private final TreeMap<Long, Pending> slots = new TreeMap<>();
   private final Map<LetterId, Value> bodies = new HashMap<>();
@@ -46,6 +49,7 @@ final class Window {
   private @Nullable Blocker blocker;
 
   Window(Backlog backlog, OutboxStore store) {
+    this.to = backlog.to;
     backlogs.add(backlog);
     this.store = store;
   }
@@ -126,6 +130,23 @@ final class Window {
     }
   }
 
+  /**
+   * Gives positions to ended messages, so that they get verdicts. They leave without bodies. One
+   * that is no repeat has a position already, and only that session can know of it.
+   */
+  void inquire(List<Pending> ended) {
+    Set<Pending> present = new HashSet<>(slots.values());
+    for (Pending message : ended) {
+      if (message.isRepeat() && !present.contains(message) && hasFreePosition()) {
+        add(message);
+      }
+    }
+  }
+
+  private boolean hasFreePosition() {
+    return next - floor() < StoredMessage.WINDOW;
+  }
+
   private void add(Pending message) {
     slots.put(next++, message);
     bytes += message.letter.bytes();
@@ -145,7 +166,7 @@ final class Window {
    */
   void fill(long maxBytes, Runnable whenRead) {
     long first = next;
-    while (bytes <= maxBytes && next - floor() < StoredMessage.WINDOW) {
+    while (bytes <= maxBytes && hasFreePosition()) {
       Pending message = takeNext();
       if (message == null) {
         break;
@@ -228,7 +249,7 @@ final class Window {
   @Nullable Value release(Now now, Pending message) {
     Value body = bodies.remove(message.id());
     if (!message.hasEnded() && message.remainingMillis(now) <= 0) {
-      message.backlog.end(message, State.EXPIRED, message.hasLeft());
+      message.backlog.giveUp(message, State.EXPIRED);
     }
     if (body == null || message.hasEnded()) {
       return null;
@@ -304,12 +325,13 @@ final class Window {
     if (message == null) {
       return;
     }
-    State failure = message.hasEnded() ? message.state() : State.EXPIRED;
-    delivered += verdict == Verdict.HANDLED ? 1 : 0;
-    message.backlog.end(
-        message,
-        verdict == Verdict.HANDLED ? State.DELIVERED : failure,
-        verdict != Verdict.SKIPPED || message.isRepeat());
+    if (verdict == Verdict.HANDLED) {
+      delivered++;
+      message.backlog.end(message, State.DELIVERED, true);
+    } else {
+      message.backlog.handleUnhandled(
+          message, to, verdict != Verdict.SKIPPED || message.isRepeat());
+    }
   }
 
   /** A receiver that gives no verdicts has confirmed a message, which may have been given back. */

@@ -802,6 +802,11 @@ public final class TacticalOverlay implements Protocol {
   }
 
   @Override
+  public void handleExit(Now now) {
+    replica.sync();
+  }
+
+  @Override
   public void advance(Now now) {
     removeExpired(now);
     synchronizer.advance(now);

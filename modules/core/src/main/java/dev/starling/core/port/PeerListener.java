@@ -46,4 +46,10 @@ public interface PeerListener extends HealthListener {
    * Neither {@link Protocol#settle} nor {@link Timed#advance} is called afterwards.
    */
   default void handleLeave(Now now) {}
+
+  /**
+   * The JVM is about to end without closing this node, which has handed over. A protocol stores now
+   * what it would store in {@link #handleLeave}, but keeps working for the program's other hooks.
+   */
+  default void handleExit(Now now) {}
 }

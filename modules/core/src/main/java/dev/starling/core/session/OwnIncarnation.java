@@ -137,7 +137,7 @@ public final class OwnIncarnation {
     links.send(
         to,
         new SessionMessage.Hello(
-            micros, seen, release, features, swarm.get(), labels.forHello(), sessions.ownPace()));
+            micros, seen, release, features, swarm.get(), labels.forHello(to), sessions.ownPace()));
   }
 
   /** Tells a node that has greeted this one when this process has started. */

@@ -223,6 +223,11 @@ public final class ProtocolList implements Protocol {
   }
 
   @Override
+  public void handleExit(Now now) {
+    protocols.forEach(each -> each.handleExit(now));
+  }
+
+  @Override
   public void advance(Now now) {
     for (Timed each : timed) {
       each.advance(now);

@@ -193,9 +193,17 @@ public final class SessionManager implements Timed, HealthListener {
 
   /** A connection ended that this node did not close. */
   public void handleDisconnected(Now now, String node) {
+    handleDisconnected(now, node, false);
+  }
+
+  /**
+   * The same for a connection on which the peer may have announced that its JVM ends. Only that
+   * tells a leaf that stops in order from one that crashes, since its stage does not count.
+   */
+  public void handleDisconnected(Now now, String node, boolean hasExited) {
     twins.handleDisconnected(node);
     refusals.handleDisconnected(now, node);
-    if (hasSaidItIsGone.test(now, node)) {
+    if ((hasExited && sessions.isConnected(node)) || hasSaidItIsGone.test(now, node)) {
       end(now, node, Ending.LEFT);
     } else if (sessions.isConnected(node)) {
       end(now, node, Ending.BROKEN);
@@ -552,6 +560,13 @@ public final class SessionManager implements Timed, HealthListener {
       if (session.kind == PeerKind.STARLING || !session.member) {
         links.send(session.node(), new SessionMessage.Leave());
       }
+    }
+  }
+
+  /** Tells the protocols that the JVM ends, unless this node has left. */
+  public void handleJvmExit(Now now) {
+    if (!left) {
+      protocols.handleExit(now);
     }
   }
 

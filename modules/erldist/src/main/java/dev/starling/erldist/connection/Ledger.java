@@ -101,6 +101,10 @@ final class Ledger {
     }
   }
 
+  boolean peerExits() {
+    return peerExits;
+  }
+
   /** Returns whether the peer has announced the end of the connection, or of its process. */
   boolean expectsClose() {
     return peerHasEnded || peerExits;

@@ -399,6 +399,11 @@ final class TcpConnection implements Connection, PacedConnection {
     }
   }
 
+  @Override
+  public BooleanSupplier peerExits() {
+    return ledger == null ? () -> false : ledger::peerExits;
+  }
+
   boolean expectsClose() {
     return ledger != null && ledger.expectsClose();
   }

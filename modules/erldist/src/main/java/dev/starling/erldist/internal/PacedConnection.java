@@ -58,6 +58,9 @@ public interface PacedConnection {
    */
   void announceExit();
 
+  /** Tells whether the peer has announced its exit, also after the connection has ended. */
+  BooleanSupplier peerExits();
+
   /** From now on, small binaries of a process leave in short frames, which the peer must know. */
   void shortenBinaries(Pid sender);
 

@@ -38,7 +38,6 @@ final class Drain {
   private final AtomicLong spentNanos = new AtomicLong();
   private @Nullable Unfinished listed;
   private @Nullable OpenLeases leases;
-  private volatile boolean leavesNext;
 
   Drain(NodeParts parts, ExposedFunctions functions, Duration leaveTimeout) {
     this.parts = parts;
@@ -57,11 +56,6 @@ final class Drain {
       leases = new OpenLeases(parts, functions, budgetNanos);
     }
     return leases;
-  }
-
-  /** The handover follows the drain, so no later work of the program needs the open leases. */
-  void expectLeaving() {
-    leavesNext = true;
   }
 
   /** Attracts no further work, and waits for what has come. The node still serves afterwards. */
@@ -153,14 +147,7 @@ final class Drain {
   private boolean spend(Unfinished work, long maxNanos) {
     long beforeNanos = spentNanos.get();
     long startNanos = System.nanoTime();
-    Unfinished besideLeases =
-        () -> {
-          if (leavesNext) {
-            leases().handleDraining(beforeNanos + (System.nanoTime() - startNanos));
-          }
-          return work.remains();
-        };
-    boolean finished = await(besideLeases, Math.min(budgetNanos - beforeNanos, maxNanos));
+    boolean finished = await(work, Math.min(budgetNanos - beforeNanos, maxNanos));
     spentNanos.accumulateAndGet(beforeNanos + (System.nanoTime() - startNanos), Math::max);
     return finished;
   }

@@ -161,6 +161,10 @@ final class NodeParts {
             System::nanoTime,
             new MessageInbox.Host(this::after, inboxProblems, settings.redeliverOnFailure()));
     inbox.setEarly(settings.awaitsData());
+    if (!settings.strict()) {
+      labels.showToReceivers();
+      inbox.afterSubscribe(labels::endHold);
+    }
     this.commanderWatch =
         new CommanderWatch(
             node.name(), loop::topology, System::nanoTime, loop::input, executor::executeInternal);

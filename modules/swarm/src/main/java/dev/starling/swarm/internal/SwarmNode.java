@@ -320,6 +320,10 @@ public final class SwarmNode implements Swarm, HostedNode {
   /** Does not close the node, since other hooks of the program may still use it. */
   private void handOverAtShutdown(Consumer<String> log) {
     log.accept("leaves, because the JVM shuts down");
+    OutboxThread outbox = parts.outboxThread;
+    if (outbox != null) {
+      outbox.disk().stopDeferring();
+    }
     // Logging has a hook of its own, which may have closed its handlers by now.
     departure
         .handOver(
@@ -333,11 +337,15 @@ public final class SwarmNode implements Swarm, HostedNode {
             })
         .missed()
         .forEach(what -> System.err.println(MISSED + what));
+    departure.exit();
     if (parts.disk != null) {
       parts.disk.drainForShutdown();
     }
     loop.input((core, now) -> announceExit());
     departure.linger();
+    if (outbox != null) {
+      outbox.drainForShutdown();
+    }
     loop.shared().faults().messages().takeLastLines().forEach(System.err::println);
     problems().stream()
         .filter(problem -> problem.code().equals(LastMessages.ABANDONED.code()))
@@ -358,7 +366,6 @@ public final class SwarmNode implements Swarm, HostedNode {
   /** Comes before the handover, in which handlers get no locks. Returns the time spent. */
   private long beginLeaving() {
     leaving = true;
-    drain.expectLeaving();
     drain.begin(topic -> false);
     parts.inbox.beginLeaving();
     return drain.spentNanos();
@@ -674,11 +681,6 @@ public final class SwarmNode implements Swarm, HostedNode {
   @Override
   public void beginStop() {
     parts.inbox.beginStop();
-  }
-
-  @Override
-  public void expectLeaving() {
-    drain.expectLeaving();
   }
 
   @Override

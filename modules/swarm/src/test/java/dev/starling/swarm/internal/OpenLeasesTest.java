@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
+import dev.starling.erldist.connection.Await;
 import dev.starling.erldist.support.Ports;
+import dev.starling.swarm.Handover;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.Swarm;
 import java.time.Duration;
@@ -42,12 +44,6 @@ class OpenLeasesTest {
 
   private Lease take(String name) {
     return node.lock(name).acquireAsync(TIMEOUT).join();
-  }
-
-  /** Taking a lock shows that earlier inputs are done, and that handlers still get locks. */
-  private void drain(long waitedNanos) {
-    node.openLeases().handleDraining(waitedNanos);
-    take("other").close();
   }
 
   private void runIn(String kind, Runnable work) {
@@ -93,34 +89,33 @@ class OpenLeasesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aHolderThatWatchesHasItsWholeTimeAfterTheRequest(boolean polls) {
+  void aHolderThatWatchesHasItsWholeTimeAfterTheDrain(boolean polls) throws Exception {
+    CompletableFuture<Handover> left;
     try (Lease lease = take("open")) {
+      CompletableFuture<String> asked = new CompletableFuture<>();
       if (!polls) {
-        lease.onLost(why -> {});
+        lease.onLost(asked::complete);
       }
-      drain(BUDGET / 2 - 1);
-      assertTrue(!polls || lease.isCurrent());
-      drain(BUDGET / 2);
-      assertFalse(lease.isCurrent());
-      drain(BUDGET);
-      assertFalse(node.openLeases().markOverdue(BUDGET, BUDGET / 2 - 1));
-      assertTrue(node.openLeases().markOverdue(BUDGET, BUDGET / 2));
+      left = CompletableFuture.supplyAsync(node::leave);
+      Await.until("it is asked to finish", () -> polls ? !lease.isCurrent() : asked.isDone());
+      assertFalse(node.openLeases().markOverdue(BUDGET, BUDGET - 1));
+      assertTrue(node.openLeases().markOverdue(BUDGET, BUDGET));
     }
+    left.join();
   }
 
   @Test
-  void aLeaseWithAMaximumStaysCurrent() {
+  void aLeaseWithAMaximumIsOverdueWithTheDrain() {
     try (Lease lease = node.lock("open").atMost(TIMEOUT).acquireAsync(TIMEOUT).join()) {
       lease.onLost(why -> {});
-      drain(BUDGET);
-      assertTrue(lease.isCurrent());
       assertTrue(node.openLeases().markOverdue(BUDGET, 0));
+      assertTrue(lease.isCurrent());
     }
   }
 
   @Test
   void aLeaseFromTheDrainIsLeftAlone() {
-    drain(0);
+    node.drain(topic -> false);
     try (Lease lease = take("later")) {
       assertLeftAlone(lease);
     }
@@ -141,23 +136,8 @@ class OpenLeasesTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"handler", "subscriber", "function"})
-  void aLeaseThatTheBacklogChecksStaysCurrent(String kind) {
-    try (Lease lease = take("shared")) {
-      drain(0);
-      CompletableFuture<Boolean> checked = new CompletableFuture<>();
-      runIn(kind, () -> checked.complete(lease.isCurrent()));
-      assertTrue(checked.join());
-      drain(BUDGET);
-      assertTrue(lease.isCurrent());
-    }
-  }
-
   private void assertLeftAlone(Lease lease) {
-    lease.onLost(why -> {});
-    drain(BUDGET);
-    assertTrue(lease.isCurrent());
     assertFalse(node.openLeases().markOverdue(BUDGET, BUDGET - 1));
+    assertTrue(lease.isCurrent());
   }
 }

@@ -50,7 +50,6 @@ public final class MessageLifecycle implements SmartLifecycle, SmartApplicationL
   private final Gate gate;
   private final ConfigurableApplicationContext context;
   private final @Nullable Shutdown moment;
-  private final NodeShutdown shutdown;
   private volatile boolean running;
 
   /** Holds the stored messages back before any bean gets the node. */
@@ -94,16 +93,11 @@ public final class MessageLifecycle implements SmartLifecycle, SmartApplicationL
   }
 
   public MessageLifecycle(
-      Swarm swarm,
-      Gate gate,
-      ConfigurableApplicationContext context,
-      @Nullable Shutdown moment,
-      NodeShutdown shutdown) {
+      Swarm swarm, Gate gate, ConfigurableApplicationContext context, @Nullable Shutdown moment) {
     this.node = swarm instanceof HostedNode hosted ? hosted : null;
     this.gate = gate;
     this.context = context;
     this.moment = moment;
-    this.shutdown = shutdown;
   }
 
   @Override
@@ -200,9 +194,6 @@ public final class MessageLifecycle implements SmartLifecycle, SmartApplicationL
   public void stop() {
     running = false;
     if (node != null && context.isClosed()) {
-      if (shutdown.leavesAfterDrain()) {
-        node.expectLeaving();
-      }
       node.drain(topic -> moment == Shutdown.AFTER_BEANS || topic.startsWith(EvictionTopic.PREFIX));
     }
   }

@@ -54,11 +54,6 @@ public interface HostedNode {
   void beginStop();
 
   /**
-   * The node is closed right after its {@link #drain}, which may thus ask lock holders to finish.
-   */
-  void expectLeaving();
-
-  /**
    * Takes no further messages for subscriptions of topics, and waits for the messages in their
    * queues.
    */

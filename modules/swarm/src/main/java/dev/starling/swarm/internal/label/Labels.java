@@ -38,6 +38,9 @@ public final class Labels {
   /** Set until the first tags are announced, or withdrawn for good. Written with the lock. */
   private volatile @Nullable TagHold hold;
 
+  /** Whether the core may send held tags, under the version after that of the own record. */
+  private volatile boolean showsToReceivers;
+
   /** The grants under which the labels of this restricted leaf were last announced. */
   private @Nullable List<String> granted;
 
@@ -76,6 +79,18 @@ public final class Labels {
     return own;
   }
 
+  /**
+   * Lets the nodes to which the program sends see its tags during the hold. Call before the core
+   * gets its first input.
+   */
+  public void showToReceivers() {
+    LabelRecord tagged = withdrawn;
+    if (tagged != null && !tagged.of(LabelKind.TAG).isEmpty()) {
+      exchange.hold(tagged.of(LabelKind.TAG));
+      showsToReceivers = true;
+    }
+  }
+
   /** Call once the core takes inputs. */
   public void start() {
     TagHold until = hold;
@@ -109,7 +124,7 @@ public final class Labels {
       // In one step, so that nobody sees a part of them.
       Map<String, String> tags = Objects.requireNonNull(withdrawn).of(LabelKind.TAG);
       snapshot.updateAndGet(
-          current -> new LabelSnapshot(withTags(current.own(), tags), current.others()));
+          current -> new LabelSnapshot(skipShown(withTags(current.own(), tags)), current.others()));
       withdrawn = null;
       hold = null;
     }
@@ -179,6 +194,7 @@ public final class Labels {
   public synchronized boolean withdrawTags() {
     LabelRecord own = snapshot().own();
     withdrawn = hold == null ? own : withdrawn;
+    snapshot.updateAndGet(current -> new LabelSnapshot(skipShown(current.own()), current.others()));
     hold = null;
     own.of(LabelKind.TAG).keySet().forEach(key -> update(LabelKind.TAG, key, null));
     announce();
@@ -204,8 +220,17 @@ public final class Labels {
     snapshot.updateAndGet(
         current -> {
           LabelRecord own = current.own().with(kind, name, value);
-          return own.equals(current.own()) ? current : new LabelSnapshot(own, current.others());
+          return own.equals(current.own())
+              ? current
+              : new LabelSnapshot(skipShown(own), current.others());
         });
+  }
+
+  /** Raises a changed record above the form with the held tags that some nodes may have. */
+  private LabelRecord skipShown(LabelRecord own) {
+    return showsToReceivers && hold != null
+        ? new LabelRecord(own.node(), own.creation(), own.version() + 2, own.labels())
+        : own;
   }
 
   private void announce() {
@@ -213,7 +238,12 @@ public final class Labels {
       access.input(
           (core, now) -> {
             announcing.set(false);
-            core.labels().announce(now, snapshot().own());
+            synchronized (this) {
+              core.labels().announce(now, snapshot().own());
+              if (hold == null) {
+                core.labels().endHold(now);
+              }
+            }
           });
     }
   }
@@ -240,7 +270,8 @@ public final class Labels {
           return own.labels().isEmpty()
               ? current
               : new LabelSnapshot(
-                  new LabelRecord(own.node(), own.creation(), own.version() + 1, own.labels()),
+                  skipShown(
+                      new LabelRecord(own.node(), own.creation(), own.version() + 1, own.labels())),
                   current.others());
         });
     announce();

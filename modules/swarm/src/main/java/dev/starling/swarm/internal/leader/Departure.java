@@ -113,6 +113,17 @@ public final class Departure {
     await(loop.when(core -> !core.sessions().awaitsFarewell()), LAST_STEP_NANOS);
   }
 
+  /** Lets the protocols pass their last changes to the disks, for a node that is not closed. */
+  public void exit() {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    loop.input(
+        (core, now) -> {
+          core.sessions().handleJvmExit(now);
+          loop.afterInput(() -> done.complete(true));
+        });
+    await(done, LAST_STEP_NANOS);
+  }
+
   /**
    * Gives the members a moment to read that this node has finished. The JVM ends next, perhaps
    * before that is sent, and they would take it for a crash.

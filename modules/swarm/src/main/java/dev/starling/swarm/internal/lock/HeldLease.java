@@ -223,8 +223,8 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     return Thread.currentThread().equals(thread);
   }
 
-  LeaseAtStop beginStop(BooleanSupplier isInHandler) {
-    LeaseAtStop begun = new LeaseAtStop(this, isInHandler);
+  LeaseAtStop beginStop() {
+    LeaseAtStop begun = new LeaseAtStop(this);
     atStop = begun;
     return begun;
   }
@@ -235,10 +235,6 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
 
   boolean hasListeners() {
     return hasListeners;
-  }
-
-  void askToFinish() {
-    locks.input((client, now) -> Objects.requireNonNull(claim).askToFinish());
   }
 
   @Override

@@ -1,29 +1,22 @@
 package dev.starling.swarm.internal.lock;
 
-import java.util.function.BooleanSupplier;
-
 /**
- * A lease that was open when its node began to stop, and who has looked at it since. Thread-safe.
+ * A lease that was open when its node began to stop, and whether its holder watches it.
+ * Thread-safe.
  */
 public final class LeaseAtStop {
   private final HeldLease lease;
-  private final BooleanSupplier isInHandler;
   private volatile boolean polled;
-  private volatile boolean polledByHandler;
   private volatile boolean asked;
   private volatile boolean overdue;
 
-  LeaseAtStop(HeldLease lease, BooleanSupplier isInHandler) {
+  LeaseAtStop(HeldLease lease) {
     this.lease = lease;
-    this.isInHandler = isInHandler;
   }
 
   /** The calling thread checks whether the lease is current. */
   void handlePolled() {
     polled = true;
-    if (!polledByHandler && isInHandler.getAsBoolean()) {
-      polledByHandler = true;
-    }
   }
 
   /** Returns the {@link System#nanoTime} at which the program has requested the lock. */
@@ -31,26 +24,16 @@ public final class LeaseAtStop {
     return lease.requestedNanos;
   }
 
-  /** Returns whether a handler, subscriber or function relies on it. */
-  public boolean isPolledByHandler() {
-    return polledByHandler;
-  }
-
   /** Returns whether the holder would notice a request to finish. */
   public boolean isWatched() {
     return polled || lease.hasListeners();
-  }
-
-  /** Asks the holder to finish, unless the lease has a maximum time. The lock stays taken. */
-  public void askToFinish() {
-    lease.askToFinish();
   }
 
   void handleAsked() {
     asked = true;
   }
 
-  /** Returns whether the holder has been asked to finish, here or by the handover. */
+  /** Returns whether the handover has asked the holder to finish. */
   public boolean isAsked() {
     return asked;
   }

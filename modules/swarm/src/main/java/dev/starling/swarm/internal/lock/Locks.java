@@ -33,7 +33,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -168,13 +167,9 @@ public final class Locks {
     List.copyOf(open).forEach(HeldLease::giveUpIfOwn);
   }
 
-  /**
-   * The node begins to stop. Returns the leases that are open.
-   *
-   * @param isInHandler tells whether the calling thread handles a message or a call
-   */
-  public List<LeaseAtStop> beginStop(BooleanSupplier isInHandler) {
-    return List.copyOf(open).stream().map(lease -> lease.beginStop(isInHandler)).toList();
+  /** The node begins to stop. Returns the leases that are open. */
+  public List<LeaseAtStop> beginStop() {
+    return List.copyOf(open).stream().map(HeldLease::beginStop).toList();
   }
 
   /** Returns whether a lease was open when its node began to stop. */

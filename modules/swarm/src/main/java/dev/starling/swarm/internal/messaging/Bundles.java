@@ -101,12 +101,17 @@ public final class Bundles {
     return streams.values().stream().mapToLong(each -> each.reader.unfinishedStateBytes()).sum();
   }
 
-  /** Sends what was written, and closes the connection. */
-  void disconnect(String peer) {
+  /** Sends what was written. */
+  void flush(String peer) {
     Stream stream = streams.get(peer);
     if (stream != null) {
       stream.writer.flush();
     }
+  }
+
+  /** Sends what was written, and closes the connection. */
+  void disconnect(String peer) {
+    flush(peer);
     end(peer);
     node.disconnect(peer);
   }

@@ -132,6 +132,7 @@ public final class CommsView implements Comms, ClientInbox.Source {
   private void pass(SwarmCore core, Now now, Call call) {
     CompletableFuture<SendOutcome> completion = call.completion();
     try {
+      core.labels().handleSending(now, call.node());
       SendOutcome first =
           core.comms()
               .send(

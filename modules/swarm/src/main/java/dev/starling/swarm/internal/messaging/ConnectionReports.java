@@ -71,7 +71,8 @@ public final class ConnectionReports implements NodeListener {
       transport.parted(info.node());
     }
     transport.disconnected(info.node());
-    loop.input((core, now) -> core.sessions().handleDisconnected(now, info.node()));
+    boolean hasExited = transport.takeExit(info.node());
+    loop.input((core, now) -> core.sessions().handleDisconnected(now, info.node(), hasExited));
     connector.handleDisconnected(info.node());
     reportPlain(info.node(), false);
   }

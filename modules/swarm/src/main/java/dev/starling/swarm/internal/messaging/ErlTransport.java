@@ -15,6 +15,7 @@ import dev.starling.erldist.internal.StalledHandshakes;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.term.Atom;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -49,6 +50,9 @@ public final class ErlTransport implements Transport {
 
   /** What the last connection of each node has shown. */
   private final Map<String, BooleanSupplier> atItsAddress = new BoundedMap<>(MAX_ADDRESSES, true);
+
+  /** For each connected node, whether it has announced that its JVM ends. */
+  private final Map<String, BooleanSupplier> exits = new HashMap<>();
 
   /** Receives the results of asynchronous calls. */
   public interface Outcomes {
@@ -180,10 +184,22 @@ public final class ErlTransport implements Transport {
     checks.end(from, checks.position());
   }
 
+  /** Sends what the protocols have written to a node. */
+  void flush(String to) {
+    bundles.flush(to);
+  }
+
+  /** Returns whether a node had announced its exit. Call it once when its connection has ended. */
+  boolean takeExit(String from) {
+    BooleanSupplier exit = exits.remove(from);
+    return exit != null && exit.getAsBoolean();
+  }
+
   @Override
   public LinkWriter writer(String to, LinkWriter.Format format) {
     if (node.connection(to) instanceof PacedConnection paced) {
       atItsAddress.put(to, paced.isAtItsAddress());
+      exits.put(to, paced.peerExits());
       paced.leaveRetriesToOwner(() -> outcomes.interrupted(to), () -> outcomes.notResumed(to));
     }
     return format == LinkWriter.Format.BUNDLES

@@ -82,6 +82,10 @@ public final class UserConnector {
                 return;
               }
               core.view().pin(to);
+              if (!asBase) {
+                core.labels().handleSending(now, to);
+                transport.flush(to); // A call passes the labels that wait for the end of the turn.
+              }
               if (isConnected(to)) {
                 call.complete(null);
               } else {

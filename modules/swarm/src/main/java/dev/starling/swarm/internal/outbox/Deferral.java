@@ -54,6 +54,7 @@ final class Deferral {
   private int nextPlace;
 
   private int outcomes;
+  private boolean ended;
 
   /** Whether the program has read the outbox since the last round with outcomes. */
   private boolean watched;
@@ -77,11 +78,19 @@ final class Deferral {
       hasTickedSincePause = false;
     }
     ticksLeft = PAUSE_TICKS;
-    boolean defers = ++changesSincePause > FEW_CHANGES && hasTickedSincePause;
+    boolean defers = ++changesSincePause > FEW_CHANGES && hasTickedSincePause && !ended;
     if (defers && phase == Phase.EMPTY) {
       phase = Phase.WAITING;
     }
     return defers;
+  }
+
+  /** Has the changes written that wait, and lets none wait from now on. */
+  synchronized void end() {
+    ended = true;
+    if (phase != Phase.EMPTY) {
+      write.run();
+    }
   }
 
   private void startTimer() {

@@ -209,6 +209,11 @@ public final class OutboxDisk implements OutboxStore {
     }
   }
 
+  /** The JVM shuts down without closing this store, so no change waits for a later sync. */
+  public void stopDeferring() {
+    deferral.end();
+  }
+
   /** See {@link Deferral#hurry}. */
   List<LetterId> hurry() {
     return deferral.hurry();

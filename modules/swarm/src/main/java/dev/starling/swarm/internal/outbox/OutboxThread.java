@@ -19,6 +19,7 @@ public final class OutboxThread implements OutboxDisk.Worker, AutoCloseable {
   private static final long CLOSE_SECONDS = 10;
   private static final long INSPECTION_SECONDS = 5;
   private static final long READER_MILLIS = 250;
+  private static final String SILENT_DISK = "the disk of the outbox does not answer";
 
   static final String FOLDER = "outbox";
 
@@ -112,6 +113,27 @@ public final class OutboxThread implements OutboxDisk.Worker, AutoCloseable {
     return disk;
   }
 
+  /** Waits until the work that is due has been tried. The store stays open for other hooks. */
+  public void drainForShutdown() {
+    if (!inspecting.get()) {
+      return; // The outbox was never used.
+    }
+    CountDownLatch done = new CountDownLatch(1);
+    executor.execute(done::countDown);
+    try {
+      boolean answers =
+          executor.isShutdown()
+              ? executor.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)
+              : done.await(CLOSE_SECONDS, TimeUnit.SECONDS);
+      if (!answers) {
+        // Logging has a hook of its own, which may have closed its handlers by now.
+        System.err.println(SILENT_DISK);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   @Override
   public void close() {
     executor.shutdown();
@@ -119,7 +141,7 @@ public final class OutboxThread implements OutboxDisk.Worker, AutoCloseable {
       if (executor.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
         disk.close();
       } else {
-        LOG.log(System.Logger.Level.WARNING, "the disk of the outbox does not answer");
+        LOG.log(System.Logger.Level.WARNING, SILENT_DISK);
       }
     } catch (IOException e) {
       LOG.log(System.Logger.Level.WARNING, "cannot close the outbox: " + e.getMessage());

@@ -155,6 +155,7 @@ public final class OutboxView implements Outbox, OutboxListing {
       if (key != null && !claim(key)) {
         return;
       }
+      core.labels().handleSending(now, node);
       try {
         id = core.outbox().send(now, node, body, lifetimeMillis, key, this).toString();
       } catch (OutboxException e) {
