@@ -18,6 +18,7 @@ import dev.starling.core.leaf.Rosters;
 import dev.starling.core.lifecycle.JournalStatus;
 import dev.starling.core.lifecycle.LastMessages;
 import dev.starling.core.lifecycle.Lifecycle;
+import dev.starling.core.lifecycle.ReadyRecord;
 import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.lock.LockManager;
 import dev.starling.core.message.CommsMessage;
@@ -280,6 +281,7 @@ public final class SwarmCore implements Timed {
             this::locks,
             random,
             output);
+    topology.restore(config.swarm(), kept.home().lastReady());
     comms.preferRelays(topology::isRelay);
     comms.waitForAbsent(config.waitForAbsent(), this::isKnown);
     this.rosters = new Rosters(self, peers, peers.leaves(), monitor, connector, comms, output);
@@ -399,10 +401,18 @@ public final class SwarmCore implements Timed {
             config.election(),
             journal != null);
     this.storage = new JournalStatus(durability, this.incarnation, sessions, problems);
-    listProtocols();
+    listProtocols(readyRecord(config, kept.home(), journal != null));
     if (Conversion.needsSnapshot(kept.store(), overlay.staged())) {
       durability.storeEverything();
     }
+  }
+
+  /** Voters and lease stores remember their swarm themselves, but an old record must not stay. */
+  private @Nullable ReadyRecord readyRecord(CoreConfig config, Home home, boolean durable) {
+    boolean byAge = config.election().leases() == null && config.topology().quorum().size() == 1;
+    return (durable && byAge && !peers.isLeaf()) || home.lastReady() != null
+        ? new ReadyRecord(config.swarm(), peers.isLeaf(), lifecycle, topology, move)
+        : null;
   }
 
   private FeedClient startFeed(FeedParts parts, String swarm, Home home, RandomGenerator random) {
@@ -450,7 +460,7 @@ public final class SwarmCore implements Timed {
    * dials, the lifecycle reads locks and labels, a move holds back the overlay and the outbox,
    * topics need labels and messages, and the links send what all others have left.
    */
-  private void listProtocols() {
+  private void listProtocols(@Nullable ReadyRecord ready) {
     if (peers.isLeaf()) {
       protocols.add(new ProblemReporter(problems, links::send));
     }
@@ -467,7 +477,11 @@ public final class SwarmCore implements Timed {
         .add(paths)
         .add(locks, LockMessage.class, locks::handleMessage)
         .add(labels, LabelMessage.class, labels::handleMessage)
-        .add(lifecycle)
+        .add(lifecycle);
+    if (ready != null) {
+      protocols.add(ready);
+    }
+    protocols
         .add(majority)
         .add(move, OverlayMessage.class, move::handleMessage)
         .add(overlay)

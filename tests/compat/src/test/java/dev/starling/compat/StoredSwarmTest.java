@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.core.api.Value;
 import dev.starling.core.port.Home;
+import dev.starling.core.port.LastReady;
 import dev.starling.swarm.Fsync;
 import dev.starling.swarm.SetAside;
 import dev.starling.swarm.internal.disk.DiskJournal;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Opens version 1 of the records {@code swarm} and {@code unsent}. A leaf had two values and one
@@ -37,6 +40,20 @@ class StoredSwarmTest {
               "bench", List.of("bench@10.77.0.3"), 1798766002690383L, List.of(0x8308c29f0c909d27L)),
           journal.recoveredState().home());
       assertEquals(3, journal.recoveredState().store().size());
+    }
+  }
+
+  /** Version 1 of the record {@code ready}. The node "pair" has run beside one other node. */
+  @ParameterizedTest
+  @CsvSource({"single, false", "pair, true"})
+  void aDirectoryRemembersHowItWasLastReady(String node, boolean hadPartners, @TempDir Path folder)
+      throws IOException {
+    Path copy = StoredBuilds.copy("ready-1", node, folder);
+    for (int start = 1; start <= 2; start++) {
+      try (DiskJournal journal = DiskJournal.open(copy, Fsync.OS, start)) {
+        assertEquals(
+            new LastReady("production", hadPartners), journal.recoveredState().home().lastReady());
+      }
     }
   }
 

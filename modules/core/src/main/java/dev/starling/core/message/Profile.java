@@ -23,19 +23,33 @@ public record Profile(
     @Nullable VoterSet voters,
     Notes notes) {
   /**
-   * What helps the others to choose well. No rule of the election depends on it, since earlier
-   * releases neither send nor read it.
+   * What helps the others to choose well. No rule for votes depends on it, since earlier releases
+   * neither send nor read it.
    *
    * @param diskFails whether its disk has refused writes for a lease, so that it cannot vote in a
    *     new term
    * @param patient whether it leaves, and still waits to see whether the other voters leave too
    * @param slow whether its timers keep running late, so that others should command
    * @param jobs a hash for each of its tasks of a commander; null if they are unknown
+   * @param beginning its part in starting a swarm without voters
    */
   public record Notes(
-      boolean diskFails, boolean patient, boolean slow, @Nullable List<Integer> jobs) {
+      boolean diskFails,
+      boolean patient,
+      boolean slow,
+      @Nullable List<Integer> jobs,
+      Beginning beginning) {
     public static final int MAX_JOBS = 256;
-    public static final Notes NONE = new Notes(false, false, false, null);
+    public static final Notes NONE = new Notes(false, false, false, null, Beginning.NONE);
+  }
+
+  /** What a node without voters says when it has searched, and has heard of no commander. */
+  public enum Beginning {
+    NONE,
+    /** It was last ready in this swarm, and waits for another node that was. */
+    RETURNED,
+    /** It may found the swarm, or resume it. */
+    ALLOWED
   }
 
   /** Creates a profile without notes. */

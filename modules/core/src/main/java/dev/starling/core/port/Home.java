@@ -2,6 +2,7 @@ package dev.starling.core.port;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The swarm to which the content of a data directory belongs.
@@ -10,14 +11,25 @@ import java.util.List;
  * @param bases ordinary nodes that this node has met in it, the latest last
  * @param awaySince the first incarnation of this leaf under another name; 0 if there is none
  * @param series the series of stored messages that were pending when that incarnation began
+ * @param lastReady null if this node has never been ready in a swarm without voters
  */
-public record Home(String swarm, List<String> bases, long awaySince, List<Long> series) {
+public record Home(
+    String swarm,
+    List<String> bases,
+    long awaySince,
+    List<Long> series,
+    @Nullable LastReady lastReady) {
   public static final Home NONE = of("");
   public static final int MAX_BASES = 16;
 
   public Home {
     bases = List.copyOf(bases);
     series = List.copyOf(series);
+  }
+
+  /** Creates the home of a node that has never been ready. */
+  public Home(String swarm, List<String> bases, long awaySince, List<Long> series) {
+    this(swarm, bases, awaySince, series, null);
   }
 
   /** Returns a swarm in which no node was met yet. */
@@ -27,7 +39,12 @@ public record Home(String swarm, List<String> bases, long awaySince, List<Long> 
 
   /** Returns the same swarm under a name, with all content of the directory belonging to it. */
   public Home named(String name) {
-    return new Home(name, bases, 0, List.of());
+    return new Home(name, bases, 0, List.of(), lastReady);
+  }
+
+  /** Returns the same swarm with another note on how this node ran. */
+  public Home after(@Nullable LastReady ready) {
+    return new Home(swarm, bases, awaySince, series, ready);
   }
 
   /** Adds a node that was met. At the limit, it replaces the first one. */
@@ -38,6 +55,6 @@ public record Home(String swarm, List<String> bases, long awaySince, List<Long> 
     List<String> more = new ArrayList<>(bases);
     more.add(base);
     int first = Math.max(0, more.size() - MAX_BASES);
-    return new Home(swarm, more.subList(first, more.size()), awaySince, series);
+    return new Home(swarm, more.subList(first, more.size()), awaySince, series, lastReady);
   }
 }

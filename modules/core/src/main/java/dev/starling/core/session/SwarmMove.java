@@ -13,6 +13,7 @@ import dev.starling.core.overlay.EarlierData;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Home;
+import dev.starling.core.port.LastReady;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.StateJournal;
@@ -120,9 +121,20 @@ public final class SwarmMove implements Protocol {
       holding = true;
       problems.report(now.epochMillis(), CHANGED, SUBJECT, difference + HOLDING_TEXT);
       if (home.awaySince() == 0) {
-        remember(new Home(formerName, home.bases(), firstIncarnation, outbox.restoredSeries()));
+        remember(
+            new Home(
+                formerName,
+                home.bases(),
+                firstIncarnation,
+                outbox.restoredSeries(),
+                home.lastReady()));
       }
     }
+  }
+
+  /** Stores how this node runs, unless the directory knows that. */
+  public void remember(LastReady ready) {
+    remember(home.after(ready));
   }
 
   private void remember(Home next) {
@@ -212,7 +224,7 @@ public final class SwarmMove implements Protocol {
   }
 
   private Home changeHome(String base) {
-    home = Home.of(swarm.get()).with(base);
+    home = Home.of(swarm.get()).with(base).after(home.lastReady());
     return home;
   }
 

@@ -20,6 +20,7 @@ interface Election {
   static Election start(
       Now now,
       Electorate electorate,
+      Founding founding,
       PeerView sessions,
       RandomGenerator random,
       ProtocolEffects effects) {
@@ -27,7 +28,7 @@ interface Election {
       return new LeafElection(electorate, sessions, effects);
     }
     return switch (electorate.mode) {
-      case SENIORITY -> new SeniorityElection(electorate, effects);
+      case SENIORITY -> new SeniorityElection(electorate, founding, effects);
       case OPEN, SEATS -> new QuorumElection(now, electorate, random, effects);
       case STORE ->
           new LeaseElection(

@@ -1,5 +1,6 @@
 package dev.starling.core.topology;
 
+import dev.starling.core.message.Profile.Beginning;
 import dev.starling.core.message.Profile.Notes;
 import dev.starling.core.port.Now;
 import java.util.List;
@@ -14,13 +15,14 @@ final class OwnNotes {
   private boolean patient;
   private boolean slow;
   private @Nullable List<Integer> jobs = List.of();
+  private Beginning beginning = Beginning.NONE;
 
   OwnNotes(long leaseNanos) {
     this.leaseNanos = leaseNanos;
   }
 
   Notes get() {
-    return new Notes(diskFails, patient, slow, jobs);
+    return new Notes(diskFails, patient, slow, jobs, beginning);
   }
 
   boolean diskFails() {
@@ -29,6 +31,10 @@ final class OwnNotes {
 
   boolean isSlow() {
     return slow;
+  }
+
+  void setBeginning(Beginning announced) {
+    beginning = announced;
   }
 
   void setJobs(List<Integer> hashes) {

@@ -1,6 +1,7 @@
 package dev.starling.core.topology;
 
 import dev.starling.core.api.Commander;
+import dev.starling.core.api.Role;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.Profile.Stage;
 import dev.starling.core.port.Now;
@@ -128,6 +129,17 @@ public final class Participation {
   public boolean isElder(String node) {
     PeerState peer = electorate.peers.get(node);
     return peer != null && peer.elder;
+  }
+
+  /** Returns whether a member that has not ended is neither a leaf nor an observer. */
+  public boolean knowsPossibleCommander() {
+    for (PeerState peer : electorate.peers.all()) {
+      // A commander that leaves is made an observer, but returns with the role of its start.
+      if (peer.state.role() != Role.OBSERVER || electorate.isVoter(peer)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns whether a member has lost its connection, and is neither down nor leaving. */

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SeniorityElection implements Election {
   private final Electorate electorate;
+  private final Founding founding;
   private final PeerStates peers;
   private final ProtocolEffects effects;
   private final long claimNanos;
@@ -45,9 +46,10 @@ final class SeniorityElection implements Election {
   /** Other commanders for which an event was emitted. */
   private final Set<String> rivals = new TreeSet<>();
 
-  SeniorityElection(Electorate electorate, ProtocolEffects effects) {
+  SeniorityElection(Electorate electorate, Founding founding, ProtocolEffects effects) {
     HealthConfig health = electorate.health;
     this.electorate = electorate;
+    this.founding = founding;
     this.peers = electorate.peers;
     this.effects = effects;
     this.claimNanos = electorate.config.claimTimeout().toNanos();
@@ -89,11 +91,11 @@ final class SeniorityElection implements Election {
     String unready = null;
     if (present == 0) {
       unready = "this node sees 0 of the 1 voters that a commander needs; it is an observer";
-    } else if (!mayFound()) {
-      unready = "this node has found no swarm, and may not found one (join-only)";
+    } else if (!founding.isAllowed()) {
+      unready = founding.refusal();
     }
     String why = unready != null ? unready : "the nodes are still looking for each other";
-    String problem = !mayFound() && electorate.search.isOver() ? unready : null;
+    String problem = !founding.isAllowed() && electorate.search.isOver() ? unready : null;
     return new ElectionStatus(
         electorate.config.quorum(),
         present,
@@ -110,10 +112,6 @@ final class SeniorityElection implements Election {
     return electorate.hasResigned()
         && electorate.selfVotes()
         && peers.live().stream().anyMatch(peer -> electorate.isEligible(peer) && !peer.isLeaving());
-  }
-
-  private boolean mayFound() {
-    return !electorate.options.joinOnly() || electorate.highest() != null;
   }
 
   @Override
@@ -212,6 +210,12 @@ final class SeniorityElection implements Election {
 
   @Override
   public LeaderView advance(Now now) {
+    LeaderView view = choose(now);
+    electorate.notes.setBeginning(founding.announced());
+    return view;
+  }
+
+  private LeaderView choose(Now now) {
     List<PeerState> live = peers.live();
     announceRivals(now, live);
     if (peers.all().stream().anyMatch(peer -> peer.usesVotes)) {
@@ -221,7 +225,7 @@ final class SeniorityElection implements Election {
     }
     boolean candidate =
         electorate.selfVotes()
-            && mayFound()
+            && founding.isAllowed()
             && (commands || electorate.joinOrder.mayCommand(now))
             && !awaitsAnswers(now);
     Rank best = candidate ? electorate.selfRank() : null;

@@ -23,6 +23,7 @@ import dev.starling.core.message.VoteMessage;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.ElectionView;
 import dev.starling.core.port.Greeting;
+import dev.starling.core.port.LastReady;
 import dev.starling.core.port.LeasePort;
 import dev.starling.core.port.MemberGap;
 import dev.starling.core.port.Now;
@@ -77,6 +78,8 @@ public final class TopologyManager implements Protocol, ElectionView {
   private final PeerStates peers;
   private final RoleTable roles;
   private long incarnation;
+  private String swarm = "";
+  private @Nullable LastReady lastReady;
   private @Nullable Running running;
 
   private final ConnectedMembers connected;
@@ -123,7 +126,8 @@ public final class TopologyManager implements Protocol, ElectionView {
               voter,
               disk.durable(),
               sessions.isLeaf());
-      election = Election.start(now, electorate, sessions, random, effects);
+      Founding founding = new Founding(electorate, swarm, lastReady);
+      election = Election.start(now, electorate, founding, sessions, random, effects);
       shown = new ShownTopology(electorate, effects);
       snapshots = new TopologySnapshots(electorate, election, members, health);
       participation = new Participation(now, electorate, election, this::changed);
@@ -178,6 +182,15 @@ public final class TopologyManager implements Protocol, ElectionView {
     this.roles = new RoleTable(self);
     this.connected = new ConnectedMembers(peers, random);
     this.sender = new StateSender(self, connected, slowness, effects);
+  }
+
+  /**
+   * Sets the configured name of the swarm, and what the data directory remembers. Call it before
+   * the first input.
+   */
+  public void restore(String configured, @Nullable LastReady stored) {
+    swarm = configured;
+    lastReady = stored;
   }
 
   /** Returns what the named locks need from the election. */

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.disk;
 
 import dev.starling.core.message.Vote;
 import dev.starling.core.port.Home;
+import dev.starling.core.port.LastReady;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.UnsentMessage;
 import dev.starling.erldist.term.Atom;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MoveRecords {
   private static final Atom SWARM = Atom.of("swarm");
+  private static final Atom READY = Atom.of("ready");
   private static final Atom UNSENT = Atom.of("unsent");
   private static final IntegerTerm FORMAT = IntegerTerm.of(1);
 
@@ -33,7 +35,7 @@ public final class MoveRecords {
     if (home.equals(Home.NONE)) {
       return List.of();
     }
-    return List.of(
+    byte[] swarm =
         record(
             TupleTerm.of(
                 SWARM,
@@ -44,7 +46,14 @@ public final class MoveRecords {
                 new ListTerm(
                     home.series().stream()
                         .<Term>map(id -> IntegerTerm.of(id.longValue()))
-                        .toList()))));
+                        .toList())));
+    LastReady ready = home.lastReady();
+    return ready == null ? List.of(swarm) : List.of(swarm, encode(ready));
+  }
+
+  private static byte[] encode(LastReady ready) {
+    Atom partners = ready.hadPartners() ? Atom.TRUE : Atom.FALSE;
+    return record(TupleTerm.of(READY, FORMAT, BinaryTerm.utf8(ready.swarm()), partners));
   }
 
   /** Returns the content of a file for what a leaf sets aside. */
@@ -75,6 +84,10 @@ public final class MoveRecords {
    * @throws IllegalArgumentException if the record is invalid
    */
   static Home apply(Home before, Term record) {
+    TupleTerm ready = content(record, READY, 4);
+    if (ready != null) {
+      return before.after(new LastReady(text(ready.get(2)), !ready.get(3).equals(Atom.FALSE)));
+    }
     TupleTerm content = content(record, SWARM, 6);
     return content == null
         ? before
@@ -82,7 +95,8 @@ public final class MoveRecords {
             text(content.get(2)),
             elements(content.get(3)).map(MoveRecords::text).toList(),
             number(content.get(4)),
-            elements(content.get(5)).map(MoveRecords::number).toList());
+            elements(content.get(5)).map(MoveRecords::number).toList(),
+            before.lastReady());
   }
 
   /** Returns the message in a record of a file that was set aside, if it has a readable one. */

@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.wire;
 
+import dev.starling.core.message.Profile.Beginning;
 import dev.starling.core.message.Profile.Notes;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
@@ -7,6 +8,8 @@ import dev.starling.erldist.term.Term;
 import dev.starling.swarm.internal.wire.FieldReader.FieldException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The optional keys of {@code topology_state} that carry {@link Notes}. */
 final class NotesCodec {
@@ -22,6 +25,9 @@ final class NotesCodec {
     if (notes.slow()) {
       out.put("slow", true);
     }
+    if (notes.beginning() != Beginning.NONE) {
+      out.put("beginning", notes.beginning());
+    }
     List<Integer> jobs = notes.jobs();
     if (jobs != null) {
       out.put("jobs", new ListTerm(jobs.stream().<Term>map(IntegerTerm::of).toList()));
@@ -33,7 +39,18 @@ final class NotesCodec {
         in.get("disk_fails") != null && in.bool("disk_fails"),
         in.get("patient") != null && in.bool("patient"),
         in.get("slow") != null && in.bool("slow"),
-        in.get("jobs") == null ? null : jobs(in.list("jobs")));
+        in.get("jobs") == null ? null : jobs(in.list("jobs")),
+        beginning(in.get("beginning")));
+  }
+
+  private static Beginning beginning(@Nullable Term term) {
+    if (term == null) {
+      return Beginning.NONE;
+    }
+    return Stream.of(Beginning.values())
+        .filter(each -> FieldWriter.atom(each).equals(term))
+        .findFirst()
+        .orElse(Beginning.NONE);
   }
 
   private static List<Integer> jobs(List<Term> terms) throws FieldException {

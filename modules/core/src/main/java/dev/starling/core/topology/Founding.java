@@ -1,0 +1,84 @@
+package dev.starling.core.topology;
+
+import dev.starling.core.message.Profile.Beginning;
+import dev.starling.core.port.LastReady;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a node without voters may command although it has heard of no commander. A
+ * join-only node must not found a swarm, but has to resume its own after a stop of all nodes.
+ *
+ * <p>The eldest node commands, and that may be one that has to wait. So a node tells the others
+ * when it may begin, which lets them go on, too.
+ */
+final class Founding {
+  private static final String NO_SWARM =
+      "this node has found no swarm, and may not found one (join-only); ";
+
+  private final Electorate electorate;
+  private final String swarm;
+  private final @Nullable LastReady last;
+
+  /**
+   * Starts with what the data directory remembers.
+   *
+   * @param swarm the name with which this node is configured
+   */
+  Founding(Electorate electorate, String swarm, @Nullable LastReady last) {
+    this.electorate = electorate;
+    this.swarm = swarm;
+    this.last = last;
+  }
+
+  boolean isAllowed() {
+    return electorate.highest() != null
+        || own() == Beginning.ALLOWED
+        || ofMembers() == Beginning.ALLOWED;
+  }
+
+  /** Returns what the members should know: nothing while a running swarm may still be found. */
+  Beginning announced() {
+    return electorate.highest() == null && electorate.search.isOver() && electorate.selfVotes()
+        ? own()
+        : Beginning.NONE;
+  }
+
+  private Beginning own() {
+    if (!electorate.options.joinOnly()) {
+      return Beginning.ALLOWED;
+    } else if (last == null || !last.swarm().equals(swarm)) {
+      return Beginning.NONE;
+    }
+    return last.hadPartners() && ofMembers() == Beginning.NONE
+        ? Beginning.RETURNED
+        : Beginning.ALLOWED;
+  }
+
+  private Beginning ofMembers() {
+    Beginning best = Beginning.NONE;
+    for (PeerState peer : electorate.peers.all()) {
+      Beginning theirs = peer.notes().beginning();
+      if (peer.connected && electorate.isVoter(peer) && theirs.compareTo(best) > 0) {
+        best = theirs;
+      }
+    }
+    return best;
+  }
+
+  /** Says why this node waits, and how to go on. */
+  String refusal() {
+    if (last == null) {
+      return NO_SWARM
+          + "check discovery and the swarm name. If no node of the swarm runs or will return, start"
+          + " one node once without that option";
+    } else if (!last.swarm().equals(swarm)) {
+      return NO_SWARM
+          + "it was last ready under the swarm name \"%s\", and now has \"%s\". Correct the name, or rename the swarm by starting one node once without that option"
+              .formatted(last.swarm(), swarm);
+    }
+    return NO_SWARM
+        + "it last ran with other nodes, which may be running without it. Start one of them with"
+        + " its data directory, or restore the network. If they are gone for good, start this node"
+        + " once without that option";
+  }
+}
