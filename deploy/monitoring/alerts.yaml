@@ -222,7 +222,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: The certificate of {{ $labels.instance }} expires soon.
+          summary: The certificate of {{ $labels.instance }} expires soon, or its files are unusable.
           runbook: docs/operations/alerts.md#starlingcertificateexpires
 
       # Candidates are left out: nodes of others on the same network can be among them.

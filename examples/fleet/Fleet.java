@@ -23,9 +23,9 @@ public class Fleet {
   static final Rights RIGHTS =
       Rights.parse(
           """
+          unlisted  refuse
           *@site    all
           *@fleet   restricted write:entities/{name} read:waypoints/*
-          unlisted  refuse
           """);
 
   /** Returns the part of a node name that {@code {name}} stands for. */

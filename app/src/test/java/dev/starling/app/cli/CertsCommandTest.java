@@ -247,6 +247,15 @@ class CertsCommandTest {
   }
 
   @Test
+  void makesNoCertificateForAllVehiclesFromAMistypedName() {
+    for (String name : List.of("truck 7@fleet", " t@fleet", "t @fleet", "@fleet", "\u0142@fleet")) {
+      Run run = Run.of("certs", name, "--dir=" + directory);
+      assertEquals(2, run.exitCode(), name);
+      assertTrue(run.err().contains("is not usable: a node name"), run.err());
+    }
+  }
+
+  @Test
   void anOptionWithoutTheOthersIsAnError() {
     Run run = Run.of("node", "--tls-cert=a.pem");
     assertEquals(2, run.exitCode());

@@ -261,7 +261,9 @@ public final class SwarmBuilder {
   /**
    * Same as {@link #rights}, with a file in the format of {@link Rights#parse}. Changes of the file
    * take effect within 15 s, except that this node itself gains or loses the right to lead only by
-   * a restart.
+   * a restart. A changed file that is unusable or seems incomplete is not used, and is a
+   * {@linkplain Swarm#problems problem}. It seems incomplete if rights that restrict or refuse lose
+   * all their rules, or lose {@code unlisted refuse} without {@code unlisted allow}.
    *
    * @throws IllegalArgumentException if the file cannot be read, or has a wrong line
    */
@@ -559,7 +561,8 @@ public final class SwarmBuilder {
 
   /**
    * Whether this node only joins a swarm that exists, and never helps to found one. Set it once the
-   * swarm runs, so that new nodes that are cut off cannot elect a second commander. Default: false.
+   * swarm runs, so that new nodes that are cut off cannot elect a second commander. A node with a
+   * data directory still resumes its own swarm after a stop of all nodes. Default: false.
    */
   public SwarmBuilder joinOnly(boolean joinOnly) {
     this.joinOnly = joinOnly;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Problem;
+import dev.starling.core.api.Rights;
 import dev.starling.erldist.support.Ports;
 import dev.starling.erldist.tls.PrivateAuthority;
 import java.io.IOException;
@@ -81,6 +82,32 @@ class TlsSwarmTest {
       try (Swarm truck = node("truck", TlsMode.REQUIRE).leaf(true).start()) {
         connect(truck, base);
         awaitProblems(base, Problem.Kind.CERTIFICATE, List.of());
+      }
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aStrictBaseReportsRestrictedLeavesWhoseCertificatesBindNoName() throws Exception {
+    Rights rights =
+        Rights.parse("unlisted refuse\nbase*@* all\nvan*@* restricted\nfull@* send-own");
+    String van = "van1@" + HOST;
+    authority.issue(van, List.of(), Duration.ofDays(1));
+    try (Swarm strict = node("base1", TlsMode.REQUIRE).strict().rights(rights).start();
+        Swarm other = node("base2", TlsMode.REQUIRE).rights(rights).start();
+        Swarm full = node("full", TlsMode.REQUIRE).leaf(true).rights(rights).start()) {
+      connect(full, strict);
+      try (Swarm unbound = node("van1", TlsMode.REQUIRE).leaf(true).rights(rights).start()) {
+        connect(unbound, other);
+        connect(unbound, strict);
+        awaitProblems(
+            strict, Problem.Kind.RIGHTS, List.of("restricted leaves [certificate-binds-no-name]"));
+        assertTrue(strict.problems().toString().contains("used by " + van + "; "));
+        assertEquals(List.of(), subjects(other, Problem.Kind.RIGHTS));
+      }
+      try (Swarm bound = leaf(van).rights(rights).start()) {
+        connect(bound, strict);
+        awaitProblems(strict, Problem.Kind.RIGHTS, List.of());
       }
     }
   }

@@ -61,6 +61,9 @@ class TlsPageTest {
         }
       }
     }
+    try (Shell recipe = new Shell(next())) {
+      recipe.awaitSuccess();
+    }
     try (Shell revocation = new Shell(next())) {
       revocation.awaitSuccess();
     }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Rights {
   /** No node has any right. */
-  public static final Rights NONE = new Rights(List.of(), false);
+  public static final Rights NONE = new Rights(List.of(), Unlisted.UNSAID);
 
   /** All nodes have all rights. */
   public static final Rights ALL = NONE.grant("*@*", Right.values());
@@ -59,12 +59,31 @@ public final class Rights {
   private final Access access = new Access();
   private final List<Grant> grants;
   private final List<Grant> restrictions;
-  private final boolean refusesUnlisted;
+  private final Unlisted unlisted;
 
-  private Rights(List<Grant> grants, boolean refusesUnlisted) {
+  /** What a file says about the nodes that no pattern matches. */
+  private enum Unlisted {
+    UNSAID,
+    ALLOW,
+    REFUSE;
+
+    Unlisted and(String word) {
+      if (!word.equalsIgnoreCase("refuse") && !word.equalsIgnoreCase("allow")) {
+        throw new IllegalArgumentException("accepted after \"unlisted\": refuse, allow");
+      }
+      Unlisted said = word.equalsIgnoreCase("refuse") ? REFUSE : ALLOW;
+      if (this != UNSAID && this != said) {
+        throw new IllegalArgumentException(
+            "\"unlisted refuse\" and \"unlisted allow\" contradict each other; keep one");
+      }
+      return said;
+    }
+  }
+
+  private Rights(List<Grant> grants, Unlisted unlisted) {
     this.grants = grants;
     this.restrictions = grants.stream().filter(grant -> grant.words != null).toList();
-    this.refusesUnlisted = refusesUnlisted;
+    this.unlisted = unlisted;
   }
 
   /**
@@ -107,28 +126,28 @@ public final class Rights {
    * is the line {@code unlisted refuse}.
    */
   public Rights refuseUnlisted() {
-    return new Rights(grants, true);
+    return new Rights(grants, Unlisted.REFUSE);
   }
 
   private Rights with(Grant grant) {
     List<Grant> more = new ArrayList<>(grants);
     more.add(grant);
-    return new Rights(List.copyOf(more), refusesUnlisted);
+    return new Rights(List.copyOf(more), unlisted);
   }
 
   /**
    * Reads one grant from each line: a pattern, and the names of rights, {@code send-own} or {@code
    * all} in any case, separated by blanks or commas. In place of rights, a line can have the word
    * {@code restricted} and the {@linkplain #restrict grants of a restricted leaf}. The line {@code
-   * unlisted refuse} {@linkplain #refuseUnlisted refuses all other names}. Ignores empty lines, and
-   * what follows a {@code #}.
+   * unlisted refuse} {@linkplain #refuseUnlisted refuses all other names}, and {@code unlisted
+   * allow} states the default. Ignores empty lines, and what follows a {@code #}.
    *
    * @throws IllegalArgumentException if a line has another form or more than 1,000 characters
    *     before its comment, or if there are more than 10,000 grants; the message names the line
    */
   public static Rights parse(String text) {
     List<Grant> grants = new ArrayList<>();
-    boolean refusesUnlisted = false;
+    Unlisted said = Unlisted.UNSAID;
     int number = 0;
     for (String line : text.replace("\uFEFF", "").lines().toList()) {
       number++;
@@ -147,18 +166,16 @@ public final class Rights {
         Matcher unlisted = UNLISTED.matcher(content);
         if (!unlisted.matches()) {
           grants.add(read(pattern(nodes.group()), rest));
-        } else if (String.join(" ", words(WORD, unlisted.group(1))).equalsIgnoreCase("refuse")) {
-          refusesUnlisted = true;
         } else {
-          throw new IllegalArgumentException("accepted after \"unlisted\": refuse");
+          said = said.and(String.join(" ", words(WORD, unlisted.group(1))));
         }
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException("line " + number + ": " + e.getMessage(), e);
       }
     }
-    return grants.isEmpty() && !refusesUnlisted
+    return grants.isEmpty() && said == Unlisted.UNSAID
         ? NONE
-        : new Rights(List.copyOf(grants), refusesUnlisted);
+        : new Rights(List.copyOf(grants), said);
   }
 
   private static List<String> words(Pattern word, String text) {
@@ -295,12 +312,29 @@ public final class Rights {
 
     @Override
     public boolean refusesUnlisted() {
-      return refusesUnlisted;
+      return unlisted == Unlisted.REFUSE;
+    }
+
+    @Override
+    public boolean saysUnlistedAllow() {
+      return unlisted == Unlisted.ALLOW;
+    }
+
+    @Override
+    public boolean hasRules() {
+      return !grants.isEmpty();
+    }
+
+    @Override
+    public List<String> allGrants() {
+      return restrictions.stream()
+          .flatMap(grant -> Objects.requireNonNull(grant.words).stream())
+          .toList();
     }
 
     @Override
     public boolean refuses(String node) {
-      return refusesUnlisted && grants.stream().noneMatch(grant -> grant.matches(node));
+      return refusesUnlisted() && grants.stream().noneMatch(grant -> grant.matches(node));
     }
   }
 

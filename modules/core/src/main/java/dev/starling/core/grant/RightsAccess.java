@@ -53,6 +53,15 @@ public abstract class RightsAccess<R> {
   /** Returns whether {@code unlisted refuse} applies. */
   public abstract boolean refusesUnlisted();
 
+  /** Returns whether the rights have the line {@code unlisted allow}. */
+  public abstract boolean saysUnlistedAllow();
+
+  /** Returns whether the rights have any pattern for nodes. */
+  public abstract boolean hasRules();
+
+  /** Returns the grants of all restricted patterns as they were written. */
+  public abstract List<String> allGrants();
+
   /** Returns whether a node is refused because no pattern matches it. */
   public abstract boolean refuses(String node);
 }

@@ -35,6 +35,7 @@ class RightsTest {
   void saysWhatIsWrong() {
     assertRefused("a@b all\nc@d rite", "line 2: \"rite\" is no right; accepted: all, lead, write,");
     assertRefused("10.0.0.5 all", "line 1: \"10.0.0.5\" matches no node name; accepted: name@host");
+    assertRefused("unlisted refuse\na@b all\nunlisted allow", "line 3: \"unlisted refuse\" and");
   }
 
   private static void assertRefused(String text, String message) {

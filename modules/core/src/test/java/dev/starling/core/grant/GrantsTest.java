@@ -58,7 +58,7 @@ class GrantsTest {
             "t@h restricted quota:lots",
             "t@h to:base@*",
             "unlisted",
-            "unlisted allow")) {
+            "unlisted permit")) {
       Exception refusal =
           assertThrows(IllegalArgumentException.class, () -> Rights.parse("\n" + line), line);
       assertTrue(String.valueOf(refusal.getMessage()).startsWith("line 2: "), line);

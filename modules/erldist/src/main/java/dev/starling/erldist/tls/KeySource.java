@@ -66,7 +66,7 @@ sealed interface KeySource {
     public Object version() throws IOException {
       List<Object> versions = new ArrayList<>();
       for (Path file : List.of(certificate, key, authorities)) {
-        if (Files.exists(file)) {
+        if (Files.isReadable(file)) {
           BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
           versions.add(List.of(now.lastModifiedTime(), now.size(), String.valueOf(now.fileKey())));
         }

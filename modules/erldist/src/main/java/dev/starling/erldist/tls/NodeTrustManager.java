@@ -5,6 +5,7 @@ import dev.starling.erldist.input.Controls;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.CertifiedNames;
 import dev.starling.erldist.internal.Revocations;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
@@ -88,10 +89,27 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
   /** Throws an exception if {@code certificate} is not valid for {@code node}. */
   static void requireName(X509Certificate certificate, NodeName node) throws CertificateException {
     CertifiedNames names = CertifiedNames.of(certificate);
-    if (!names.include(node)) {
-      throw new CertificateException(
-          "the certificate is valid for " + names.describe() + ", not for " + node);
+    if (names.include(node)) {
+      return;
     }
+    String host = (NetUtil.isValidIpV6Address(node.host()) ? "IP:" : "DNS:") + node.host();
+    if (node.toString().equals(names.node())) {
+      throw new CertificateException(
+          "the certificate names " + node + ", but lacks the alternative name " + host);
+    }
+    // Whoever is only told that a host is missing adds it, and makes a certificate for all its
+    // nodes.
+    String commonName = CertifiedNames.commonName(certificate);
+    boolean isMeantForHost =
+        commonName != null && !commonName.equals(node.alive()) && names.includeHost(commonName);
+    throw new CertificateException(
+        ("the certificate is valid for " + names.describe() + ", not for " + node)
+            + (names.node() != null || isMeantForHost
+                ? ""
+                : "; one for this node alone has CN="
+                    + node
+                    + " and the alternative name "
+                    + host));
   }
 
   @Override

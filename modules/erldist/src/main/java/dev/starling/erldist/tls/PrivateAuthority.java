@@ -1,5 +1,6 @@
 package dev.starling.erldist.tls;
 
+import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.CertifiedNames;
 import dev.starling.erldist.internal.HostPort;
@@ -10,11 +11,12 @@ import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.math.BigInteger;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.Key;
@@ -22,18 +24,15 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
-import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -93,6 +92,7 @@ public final class PrivateAuthority {
     Files.createDirectories(directory);
     PrivateAuthority authority = new PrivateAuthority(directory);
     if (!Files.exists(authority.certificate(AUTHORITY))) {
+      syncName(directory);
       authority.create(
           AUTHORITY,
           Duration.ofDays(MAX_DAYS),
@@ -159,6 +159,9 @@ public final class PrivateAuthority {
       throw new IllegalArgumentException(
           "\"" + name + "\" is not usable; accepted: name@host, host");
     }
+    if (name.contains("@")) {
+      requireNodeName(name);
+    }
     create(
         name,
         validity,
@@ -218,7 +221,7 @@ public final class PrivateAuthority {
     write(certificate(), text + revoked.lines(), PUBLIC);
   }
 
-  /** Earlier releases made lists that expire after 90 days. */
+  /** Earlier releases made lists that expire after 90 days, or lack extensions. */
   private void extendList() throws IOException {
     PemFile file = new PemFile(certificate());
     Revocations before = file.revocations();
@@ -232,57 +235,16 @@ public final class PrivateAuthority {
     }
   }
 
-  private static boolean expiresEarly(X509Certificate authority, X509CRL list) {
-    return hasSigned(authority, list)
-        && list.getNextUpdate() != null
-        && list.getNextUpdate().toInstant().isBefore(authority.getNotAfter().toInstant());
-  }
-
   /** Replaces the lists of this authority by one that also has its certificates among these. */
   private Set<X509CRL> withSerials(Set<X509CRL> lists, List<X509Certificate> revoked)
       throws GeneralSecurityException, IOException {
-    X509Certificate own = PemFiles.keyPair(certificate(), key(AUTHORITY)).chain().get(0);
-    Set<BigInteger> serials = new TreeSet<>();
-    revoked.stream()
-        .filter(issued -> PemFiles.hasIssued(own, issued))
-        .forEach(issued -> serials.add(issued.getSerialNumber()));
-    if (serials.isEmpty() && lists.stream().noneMatch(list -> expiresEarly(own, list))) {
-      return lists;
-    }
-    Set<X509CRL> result = new LinkedHashSet<>();
-    for (X509CRL list : lists) {
-      Set<? extends X509CRLEntry> entries = list.getRevokedCertificates();
-      if (!hasSigned(own, list)) {
-        result.add(list);
-      } else if (entries != null) {
-        entries.forEach(entry -> serials.add(entry.getSerialNumber()));
-      }
-    }
-    Path store = Files.createTempFile(directory, "keytool", ".p12");
-    Path next = Files.createTempFile(directory, "keytool", ".crl");
-    try {
-      fill(store, true);
-      List<String> options = new ArrayList<>(List.of("-gencrl", "-rfc", "-alias", AUTHORITY));
-      serials.forEach(serial -> options.addAll(List.of("-id", serial.toString())));
-      long daysLeft = Duration.between(Instant.now(), own.getNotAfter().toInstant()).toDays();
-      String days = Long.toString(Math.max(daysLeft, MAX_DAYS) + 2);
-      options.addAll(List.of("-validity", days, "-file", next.toString()));
-      keytool(store, options);
-      result.addAll(PemFiles.revocationLists(next));
-      return result;
-    } finally {
-      Files.deleteIfExists(store);
-      Files.deleteIfExists(next);
-    }
-  }
-
-  private static boolean hasSigned(X509Certificate authority, X509CRL list) {
-    try {
-      list.verify(authority.getPublicKey());
-      return true;
-    } catch (GeneralSecurityException e) {
-      return false;
-    }
+    Instant now = Instant.now();
+    return new RevocationList(PemFiles.keyPair(certificate(), key(AUTHORITY)))
+        .replaceIn(
+            lists,
+            revoked,
+            now.minus(USUAL_HEAD_START).minus(Duration.ofDays(BACKDATED_DAYS)),
+            now.plus(Duration.ofDays(MAX_DAYS)));
   }
 
   /** Returns the present certificate of {@code name}, and those that it has replaced. */
@@ -321,6 +283,15 @@ public final class PrivateAuthority {
     }
   }
 
+  /** With any other common name, a certificate would be valid for all nodes on its host. */
+  private static void requireNodeName(String name) {
+    try {
+      NodeName.parse(name);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("\"" + name + "\" is not usable: " + e.getMessage(), e);
+    }
+  }
+
   private static void requireNoAuthority(String name) {
     if (name.equalsIgnoreCase(AUTHORITY) || name.equalsIgnoreCase(AUTHORITY + "-key")) {
       throw new IllegalArgumentException(
@@ -350,6 +321,7 @@ public final class PrivateAuthority {
           [%s]}].
         """
             .formatted(common, common));
+    sync(options(name));
   }
 
   private static String erlangPath(Path file) {
@@ -468,9 +440,26 @@ public final class PrivateAuthority {
       if (next.getFileSystem().supportedFileAttributeViews().contains("posix")) {
         Files.setPosixFilePermissions(next, PosixFilePermissions.fromString(permissions));
       }
+      sync(next);
       Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+      syncName(file);
     } finally {
       Files.deleteIfExists(next);
+    }
+  }
+
+  /** A power cut must not leave an empty key of the authority, or undo a revocation. */
+  private static void sync(Path file) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.force(true);
+    }
+  }
+
+  private static void syncName(Path file) {
+    try (FileChannel parent = FileChannel.open(file.toAbsolutePath().resolveSibling("."))) {
+      parent.force(true);
+    } catch (IOException e) {
+      // Some systems and volumes cannot sync a directory.
     }
   }
 }

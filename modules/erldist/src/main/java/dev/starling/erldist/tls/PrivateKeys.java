@@ -1,6 +1,10 @@
 package dev.starling.erldist.tls;
 
-import java.io.ByteArrayOutputStream;
+import static dev.starling.erldist.tls.Der.LONG_LENGTH;
+import static dev.starling.erldist.tls.Der.OCTET_STRING;
+import static dev.starling.erldist.tls.Der.SEQUENCE;
+import static dev.starling.erldist.tls.Der.element;
+
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
@@ -19,10 +23,7 @@ import java.util.function.Predicate;
 final class PrivateKeys {
   private static final List<String> TYPES = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS");
 
-  private static final int OCTET_STRING = 0x04;
-  private static final int SEQUENCE = 0x30;
   private static final int CURVE = 0xa0;
-  private static final int LONG_LENGTH = 0x80;
 
   private static final byte[] VERSION = HexFormat.of().parseHex("020100");
   private static final byte[] RSA = HexFormat.of().parseHex("06092a864886f70d0101010500");
@@ -101,25 +102,5 @@ final class PrivateKeys {
     byte[] content = new byte[length];
     in.get(content);
     return content;
-  }
-
-  private static byte[] element(int tag, byte[]... parts) {
-    ByteArrayOutputStream content = new ByteArrayOutputStream();
-    for (byte[] part : parts) {
-      content.writeBytes(part);
-    }
-    int length = content.size();
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.write(tag);
-    if (length < LONG_LENGTH) {
-      out.write(length);
-    } else {
-      int bytes = Integer.BYTES - Integer.numberOfLeadingZeros(length) / Byte.SIZE;
-      out.write(LONG_LENGTH + bytes);
-      out.write(
-          ByteBuffer.allocate(Integer.BYTES).putInt(length).array(), Integer.BYTES - bytes, bytes);
-    }
-    out.writeBytes(content.toByteArray());
-    return out.toByteArray();
   }
 }

@@ -6,6 +6,7 @@ import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.TlsIdentity;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.CertifiedNames;
+import dev.starling.erldist.internal.TlsAccess;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
@@ -33,12 +34,15 @@ public final class TlsFiles implements TlsIdentity {
   private static final System.Logger LOGGER = BackgroundLogger.of(TlsFiles.class.getName());
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
+  static {
+    TlsAccess.grant(files -> ((TlsFiles) files).problems.failure());
+  }
+
   private final NodeName self;
   private final KeySource source;
 
   private volatile Loaded loaded;
 
-  /** Used by {@link #refresh} only. */
   private final RetryLog problems =
       new RetryLog(LOGGER, "the changed certificates are not used, the previous ones are");
 
@@ -139,9 +143,9 @@ public final class TlsFiles implements TlsIdentity {
     try {
       if (!source.version().equals(loaded.version())) {
         loaded = load(false);
-        problems.succeeded();
         LOGGER.log(Level.INFO, "new certificates from " + source.name() + " are in use");
       }
+      problems.succeeded();
     } catch (IOException e) {
       Loaded previous = loaded;
       NodeTrustManager stricter = previous.trusted().and(source.revocations());

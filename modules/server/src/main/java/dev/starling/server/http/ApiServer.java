@@ -18,6 +18,7 @@ import dev.starling.server.http.transport.MediaTypes;
 import dev.starling.server.http.transport.RequestWorkers;
 import dev.starling.server.http.transport.Target;
 import dev.starling.server.http.transport.Tokens;
+import dev.starling.swarm.internal.host.WatchedFile;
 import io.netty.channel.ChannelFuture;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,14 +49,18 @@ public final class ApiServer implements AutoCloseable {
     public static final Duration DEFAULT_IDLE_TIMEOUT = Duration.ofSeconds(30);
 
     /** Reads changed files. */
-    private void refresh() {
-      for (Tokens each : new Tokens[] {tokens, readTokens}) {
-        if (each != null) {
-          each.refresh();
-        }
+    private void refresh(NodeHandle node) {
+      if (tokens != null) {
+        tokens.refresh();
+        node.showFailure(WatchedFile.TOKENS, tokens.failure());
+      }
+      if (readTokens != null) {
+        readTokens.refresh();
+        node.showFailure(WatchedFile.READ_TOKENS, readTokens.failure());
       }
       if (tls != null) {
         tls.refresh();
+        node.showFailure(WatchedFile.HTTPS, tls.failure());
       }
     }
   }
@@ -83,7 +88,8 @@ public final class ApiServer implements AutoCloseable {
     this.workers = new RequestWorkers(MAX_REQUESTS, limits, this::handle);
     this.listener =
         new HttpListener(socket, settings.tls(), settings.idleTimeout(), limits, this::admit);
-    listener.repeat(() -> workers.runIfFree(settings::refresh), Settings.REFRESH_INTERVAL);
+    listener.repeat(
+        () -> workers.runIfFree(() -> settings.refresh(node)), Settings.REFRESH_INTERVAL);
   }
 
   private void admit(Exchange exchange) {

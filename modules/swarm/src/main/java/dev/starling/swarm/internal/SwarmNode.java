@@ -57,11 +57,13 @@ import dev.starling.swarm.internal.host.Build;
 import dev.starling.swarm.internal.host.HostedNode;
 import dev.starling.swarm.internal.host.NetworkDiagnosis;
 import dev.starling.swarm.internal.host.TagHold;
+import dev.starling.swarm.internal.host.WatchedFile;
 import dev.starling.swarm.internal.leader.Departure;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import dev.starling.swarm.internal.outbox.OutboxThread;
 import dev.starling.swarm.internal.security.CertificateWatch;
 import dev.starling.swarm.internal.security.CookieInFile;
+import dev.starling.swarm.internal.security.ForeignSyntax;
 import dev.starling.swarm.internal.security.RightsInFile;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.nio.file.Path;
@@ -190,18 +192,22 @@ public final class SwarmNode implements Swarm, HostedNode {
     if (!settings.deployment().grantsCarryData()) {
       loop.input((core, now) -> core.locks().carryNoData(now));
     }
-    if (parts.cookieFile != null) {
-      watch(parts.cookieFile::refresh);
+    CookieInFile cookie = parts.cookieFile;
+    if (cookie != null) {
+      watch(WatchedFile.COOKIE, cookie::refresh, cookie::failure);
     }
     if (RightsAccess.of(settings.rights()).hasRestricted()) {
       checkProofOfNames(settings.rights());
     }
     RightsInFile rights = settings.rightsFile();
     if (rights != null) {
-      watch(() -> rights.refresh(this::changeRights));
+      watch(WatchedFile.RIGHTS, () -> rights.refresh(this::changeRights), rights::failure);
+    } else {
+      ForeignSyntax.warnOf(settings.rights());
     }
     if (parts.certificates != null) {
-      new CertificateWatch(parts.certificates, loop).start(parts.node.eventLoop());
+      new CertificateWatch(parts.certificates, loop, settings.strict())
+          .start(parts.node.eventLoop());
     }
     if (settings.mesh() != Mesh.PARTIAL && !settings.leaf()) {
       parts.mesh.start();
@@ -411,7 +417,12 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   /** Reads a file regularly. */
-  private void watch(Runnable refresh) {
+  private void watch(WatchedFile file, Runnable read, Supplier<@Nullable String> failure) {
+    Runnable refresh =
+        () -> {
+          read.run();
+          showFailure(file, failure.get());
+        };
     long seconds = CookieInFile.CHECK_INTERVAL.toSeconds();
     var unused =
         parts
@@ -419,6 +430,11 @@ public final class SwarmNode implements Swarm, HostedNode {
             .eventLoop()
             .scheduleWithFixedDelay(
                 () -> parts.executor.executeInternal(refresh), seconds, seconds, TimeUnit.SECONDS);
+  }
+
+  @Override
+  public void showFailure(WatchedFile file, @Nullable String failure) {
+    loop.input((core, now) -> file.show(core.problems(), now.epochMillis(), failure));
   }
 
   @Override

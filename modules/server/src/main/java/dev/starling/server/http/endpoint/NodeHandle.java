@@ -9,6 +9,7 @@ import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.ClientInbox;
 import dev.starling.swarm.internal.host.HostedNode;
+import dev.starling.swarm.internal.host.WatchedFile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,6 +116,13 @@ public final class NodeHandle {
     draining = true;
     if (!leaving && running.isDone() && running.join().swarm() instanceof HostedNode node) {
       node.drain(topic -> false);
+    }
+  }
+
+  /** See {@link HostedNode#showFailure}. Does nothing while the node starts. */
+  public void showFailure(WatchedFile file, @Nullable String failure) {
+    if (running.isDone() && running.join().swarm() instanceof HostedNode node) {
+      node.showFailure(file, failure);
     }
   }
 

@@ -8,6 +8,7 @@ import dev.starling.server.json.Json;
 import dev.starling.swarm.Topic;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicSubscription;
+import dev.starling.swarm.internal.host.TopicPatterns;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.BlockingQueue;
@@ -42,6 +43,9 @@ record SubscribeEndpoint(NodeHandle node, EventsEndpoint streams) implements End
   @Override
   public void handle(Exchange exchange) throws InterruptedException {
     Topic<Value> topic = PublishEndpoint.topic(node, exchange);
+    if (TopicPatterns.looksLikeOne(topic.name())) {
+      exchange.warn("The name of the topic " + TopicPatterns.WARNING);
+    }
     if (exchange.method().equals("HEAD")) {
       exchange.contentType(produces());
     } else {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /** The certificate chain and the private key of the server, in PEM files that may change. */
 public final class HttpsFiles {
@@ -49,6 +50,11 @@ public final class HttpsFiles {
       throw new IOException(
           certificateChain + " cannot be used for HTTPS: " + Causes.describe(e), e);
     }
+  }
+
+  /** Returns why the files were not used when they were last read; otherwise null. */
+  public @Nullable String failure() {
+    return problems.failure();
   }
 
   /**

@@ -59,6 +59,11 @@ public final class Tokens {
     return found;
   }
 
+  /** Returns why the file was not used when it was last read; otherwise null. */
+  public @Nullable String failure() {
+    return problems.failure();
+  }
+
   /** Reads the file again. If it is not usable, the tokens stay the same. */
   public synchronized void refresh() {
     if (file == null || InputFiles.isPipe(file)) {

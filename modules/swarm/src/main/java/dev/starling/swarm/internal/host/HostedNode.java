@@ -22,6 +22,9 @@ public interface HostedNode {
   /** Returns how many problems of a leaf did not fit into {@link #problemsOf}. */
   int moreProblemsOf(String node);
 
+  /** Shows why a file is unusable as a problem, or ends that problem if {@code failure} is null. */
+  void showFailure(WatchedFile file, @Nullable String failure);
+
   /** Returns how far the timestamps of new writes are ahead of the wall clock; 0 if unknown. */
   long stampLeadMillis();
 

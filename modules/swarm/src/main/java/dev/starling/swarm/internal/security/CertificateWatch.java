@@ -5,6 +5,8 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
 import dev.starling.erldist.internal.NominalStart;
+import dev.starling.erldist.internal.TlsAccess;
+import dev.starling.swarm.internal.host.WatchedFile;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import io.netty.util.concurrent.EventExecutor;
 import java.security.cert.X509Certificate;
@@ -14,12 +16,14 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows a problem while the certificate of this node is about to expire or does not fit its clock.
- * Also watches those of leaves, whose own problems nobody may see.
+ * Shows a problem while the certificate of this node is about to expire or does not fit its clock,
+ * or while its files are unusable. Also watches those of leaves, whose own problems nobody may see.
  */
 public final class CertificateWatch {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
@@ -34,11 +38,13 @@ public final class CertificateWatch {
 
   private final WatchedIdentity certificates;
   private final CoreLoop loop;
+  private final UnboundLeaves unbound;
   private Set<String> reported = Set.of();
 
-  public CertificateWatch(WatchedIdentity certificates, CoreLoop loop) {
+  public CertificateWatch(WatchedIdentity certificates, CoreLoop loop, boolean strict) {
     this.certificates = certificates;
     this.loop = loop;
+    this.unbound = new UnboundLeaves(strict);
   }
 
   public void start(EventExecutor eventLoop) {
@@ -55,10 +61,18 @@ public final class CertificateWatch {
     } else {
       core.problems().report(now.epochMillis(), Problem.Kind.CERTIFICATE, SUBJECT, own);
     }
+    WatchedFile.CERTIFICATES.show(
+        core.problems(), now.epochMillis(), TlsAccess.failure(certificates.files));
     Set<String> due = new HashSet<>();
+    SortedSet<String> unboundNames = new TreeSet<>();
     certificates.peers.forEach(
         (node, shown) -> {
           shown.isOfLeaf |= core.peers().isLeaf(node);
+          if (!shown.bindsName
+              && core.peers().grantsOf(node) != null
+              && core.monitor().members().isMember(node)) {
+            unboundNames.add(node);
+          }
           // A vehicle that is out of service must not be listed for ever.
           if (shown.isOfLeaf
               && isDue(shown.start, shown.end, time)
@@ -75,6 +89,7 @@ public final class CertificateWatch {
         .filter(node -> !due.contains(node))
         .forEach(node -> core.problems().solved(OF_LEAF, node));
     reported = due;
+    unbound.show(core.problems(), now.epochMillis(), unboundNames);
   }
 
   /** Returns what is wrong with the dates of the own certificate; null if nothing is. */

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cookie in a file that may change. The former cookie remains valid for an hour, so that the
@@ -66,6 +67,11 @@ public final class CookieInFile implements Supplier<List<Cookie>> {
   @Override
   public List<Cookie> get() {
     return valid;
+  }
+
+  /** Returns why the file was not used when it was last read; otherwise null. */
+  public @Nullable String failure() {
+    return problems.failure();
   }
 
   /** Reads the file again. Blocks. If it is not usable, the cookies stay the same. */

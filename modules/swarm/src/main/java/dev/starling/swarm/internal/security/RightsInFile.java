@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.security;
 
 import dev.starling.core.api.Rights;
+import dev.starling.core.grant.RightsAccess;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.callback.InputFiles;
 import dev.starling.erldist.callback.RetryLog;
@@ -11,22 +12,16 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The rights in a file that may change. */
 public final class RightsInFile {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.swarm");
 
-  /** Networks, character classes, regular expressions and negations, in the first word. */
-  private static final Pattern FOREIGN_SYNTAX =
-      Pattern.compile("\\h*(!|[^\\h#@]*@[^\\h,=]*[/\\[?\\\\^$(|{]).*");
-
-  private static final int MAX_WARNINGS = 10;
-
   private final Path file;
   private String text;
+  private Rights rights;
   private final RetryLog problems = new RetryLog(LOG, "the rights of nodes stay the same");
 
   /**
@@ -37,40 +32,41 @@ public final class RightsInFile {
   public RightsInFile(Path file) {
     this.file = file;
     this.text = read(file);
-    warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
+    this.rights = parse(file, text);
+    warnings().forEach(ForeignSyntax::warn);
   }
 
   private static String read(Path file) {
     try {
-      String text =
-          TextFile.read(file, TextFile.MAX_BYTES).lines().stream()
-              .map(TextFile.Line::text)
-              .collect(Collectors.joining("\n"));
-      Rights.parse(text);
-      return text;
+      return TextFile.read(file, TextFile.MAX_BYTES).lines().stream()
+          .map(TextFile.Line::text)
+          .collect(Collectors.joining("\n"));
     } catch (IOException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  private static Rights parse(Path file, String text) {
+    try {
+      return Rights.parse(text);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(file + ", " + e.getMessage(), e);
     }
   }
 
-  /** Names the rules whose pattern has a syntax that does not exist, so that it matches no node. */
+  /** Names the lines whose patterns have a syntax that does not exist. */
   synchronized List<String> warnings() {
-    List<String> lines = text.lines().toList();
-    return IntStream.range(0, lines.size())
-        .filter(index -> FOREIGN_SYNTAX.matcher(lines.get(index)).matches())
-        .limit(MAX_WARNINGS)
-        .mapToObj(
-            index ->
-                "%s, line %s: the pattern hardly matches a node; * is its only special character"
-                    .formatted(file, index + 1))
-        .toList();
+    return ForeignSyntax.warnings(file.toString(), text);
   }
 
   /** Returns the rights in the file. */
   public synchronized Rights rights() {
-    return Rights.parse(text);
+    return rights;
+  }
+
+  /** Returns why the file was not used when it was last read; null if it was. */
+  public @Nullable String failure() {
+    return problems.failure();
   }
 
   /** Reads the file again, and passes on changed rights. Blocks. */
@@ -81,14 +77,34 @@ public final class RightsInFile {
     try {
       String now = read(file);
       if (!now.equals(text)) {
+        Rights next = parse(file, now);
+        requireWhole(RightsAccess.of(rights), RightsAccess.of(next));
         text = now;
-        warnings().forEach(warning -> LOG.log(Level.WARNING, warning));
+        rights = next;
+        warnings().forEach(ForeignSyntax::warn);
         LOG.log(Level.INFO, "the rights in {0} have changed and are in use", file);
-        changed.accept(rights());
+        changed.accept(next);
       }
       problems.succeeded();
     } catch (IllegalArgumentException e) {
       problems.failed(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * A job that fails while it writes the file leaves it empty or without its end. That is still
+   * valid, but would let each vehicle, or any other name, read all shared data.
+   */
+  private void requireWhole(RightsAccess<Rights> used, RightsAccess<Rights> next) {
+    if ((used.hasRestricted() || used.refusesUnlisted()) && used.hasRules() && !next.hasRules()) {
+      throw new IllegalArgumentException(
+          file + " has no rule for any node, so it seems to be incomplete; write it again");
+    }
+    if (used.refusesUnlisted() && !next.refusesUnlisted() && !next.saysUnlistedAllow()) {
+      throw new IllegalArgumentException(
+          file
+              + " has lost the line \"unlisted refuse\", so it seems to be incomplete; write it"
+              + " again, or add \"unlisted allow\" if any node may read all shared data");
     }
   }
 }

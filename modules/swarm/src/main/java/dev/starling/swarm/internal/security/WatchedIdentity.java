@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.security;
 
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.TlsIdentity;
+import dev.starling.erldist.internal.CertifiedNames;
 import dev.starling.erldist.internal.NominalStart;
 import dev.starling.erldist.tls.TlsFiles;
 import java.security.cert.CertificateException;
@@ -13,7 +14,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
-/** The TLS of a node, which notes the dates of its peers for the {@link CertificateWatch}. */
+/**
+ * The TLS of a node, which notes the certificates of its peers for the {@link CertificateWatch}.
+ */
 public final class WatchedIdentity implements TlsIdentity {
   private static final int MAX_PEERS = 5_120;
 
@@ -27,12 +30,16 @@ public final class WatchedIdentity implements TlsIdentity {
     final Instant start;
     final Instant end;
 
+    /** Whether it is valid for one node only, and not for all names on its hosts. */
+    final boolean bindsName;
+
     /** Stays true when a parked leaf is no member any more. */
     boolean isOfLeaf;
 
     Shown(X509Certificate certificate) {
       this.start = NominalStart.of(certificate);
       this.end = certificate.getNotAfter().toInstant();
+      this.bindsName = CertifiedNames.of(certificate).node() != null;
     }
   }
 

@@ -12,6 +12,7 @@ import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicEvent.Cause;
 import dev.starling.swarm.TopicException;
 import dev.starling.swarm.internal.events.ListenerExecutor;
+import dev.starling.swarm.internal.host.TopicPatterns;
 import dev.starling.swarm.internal.label.Labels;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -54,6 +55,8 @@ public final class TopicHub implements TopicManager.Subscribers {
   private final LongAdder received = new LongAdder();
   private final Map<Cause, Long> missed = new ConcurrentHashMap<>();
   private final Throttle throttle = new Throttle(3, Duration.ofSeconds(10), System::nanoTime);
+  private final Throttle patternWarnings =
+      new Throttle(10, Duration.ofMinutes(1), System::nanoTime);
   private final Map<String, List<SubscriberQueue<?>>> queues = new ConcurrentHashMap<>();
   private int subscriptions;
 
@@ -103,6 +106,9 @@ public final class TopicHub implements TopicManager.Subscribers {
       } catch (IllegalArgumentException e) {
         remove(queue);
         throw new TopicException(TopicException.Reason.FULL, String.valueOf(e.getMessage()));
+      }
+      if (TopicPatterns.looksLikeOne(queue.topic) && patternWarnings.take()) {
+        LOG.log(Level.WARNING, "the topic {0} {1}", queue.topic, TopicPatterns.WARNING);
       }
     }
   }

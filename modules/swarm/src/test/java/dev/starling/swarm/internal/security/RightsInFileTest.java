@@ -1,10 +1,13 @@
 package dev.starling.swarm.internal.security;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
+import dev.starling.core.grant.RightsAccess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,17 +15,133 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RightsInFileTest {
   @Test
   void namesPatternsInTheSyntaxOfOtherPrograms(@TempDir Path folder) throws Exception {
     Path rules = folder.resolve("rules");
-    for (String pattern : List.of("a@10.0.0.0/24", "a@h[1-4]", "a@h?", "a@.*\\.org", "!a@h")) {
+    for (String pattern :
+        List.of(
+            "a@10.0.0.0/24",
+            "a@h[1-4]",
+            "a@h?",
+            "a@.*\\.org",
+            "!a@h",
+            "a?@h",
+            "+@h",
+            "a@+",
+            "a@h:9100")) {
       Files.writeString(rules, "# a@x/y\n*@*.org [send]\na@::1 all # why?\n" + pattern + " all\n");
       List<String> warnings = new RightsInFile(rules).warnings();
       assertEquals(1, warnings.size(), pattern);
       assertTrue(warnings.get(0).startsWith(rules + ", line 4: "), warnings.get(0));
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " => ",
+      quoteCharacter = '~',
+      textBlock =
+          """
+          read:maps/a/# => read:maps/a/*
+          read:maps/+/speed => read:maps/*/speed
+          subscribe:alarms.> => subscribe:alarms.*
+          read:entities/truck# => read:entities/truck*
+          read:entities/truck% => read:entities/truck*
+          write:maps/a/%u/# => write:maps/a/{name}/*
+          write:entities/%c => write:entities/{name}
+          write:entities/$user => write:entities/{name}
+          write:entities/<name> => write:entities/{name}
+          write:entities/:name => write:entities/{name}
+          write:maps/a/{name}/ => write:maps/a/{name}/*
+          read:maps/a/b%2F* => read:maps/a/b/*
+          read:maps/a/*; => read:maps/a/*
+          tag:a;tag:b => tag:a tag:b
+          read:maps/a/"*" => read:maps/a/*
+          publish:'alarms' => publish:alarms
+          read:maps/a/.* => read:maps/a/*
+          read:entities/truck[0-9]+ => read:entities/truck*
+          read:entities/truck? => read:entities/truck*
+          to:base@10.0.0.1:9100 => to:base@10.0.0.1
+          to:base@+ => to:base@*
+          """)
+  void namesAGrantInTheSyntaxOfABrokerAndItsRightForm(String typed, String meant) {
+    List<String> warnings = ForeignSyntax.warnings("f", "a@* all\nt*@fleet restricted " + typed);
+    assertEquals(1, warnings.size());
+    assertTrue(warnings.get(0).startsWith("f, line 2: "), warnings.get(0));
+    assertTrue(warnings.get(0).endsWith("you probably mean " + meant), warnings.get(0));
+    assertEquals(List.of(), ForeignSyntax.warnings("f", "t*@fleet restricted " + meant));
+  }
+
+  @Test
+  void doesNotDoubtOrdinaryGrants() {
+    String text =
+        """
+        unlisted refuse # as for a+b@h
+        "t*@fleet": [restricted, "to:base@*", 'publish:alarms']
+        t*@fleet restricted to:a@::1 to:a@fe80::1:9100 quota:4m subscribe:#general subscribe:c++
+        t*@fleet restricted read:maps/phones/+4930* read:maps/a/urn:x:1 read:maps/a/** tag:a.b
+        """;
+    assertEquals(List.of(), ForeignSyntax.warnings("f", text));
+  }
+
+  @Test
+  void namesEachLineOfALongFileInFewWarnings() {
+    List<String> warnings = ForeignSyntax.warnings("f", "t@f restricted tag:#\n".repeat(102));
+    assertEquals(101, warnings.size());
+    assertTrue(warnings.get(100).endsWith(": 101, 102"), warnings.get(100));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "\uFEFF\r\n",
+        "# exported at noon\n",
+        "unlisted refuse\n",
+        "unlisted allow\n",
+        "base@* all\n",
+        "base@* all\ntruck*@fleet restricted\n",
+        "base@* all\ntruck*@fleet restricted\nunlisted ref"
+      })
+  void keepsItsRightsWhileTheFileIsIncomplete(String part, @TempDir Path folder) throws Exception {
+    String whole = "base@* all\ntruck*@fleet restricted\nunlisted refuse\n";
+    Path file = Files.writeString(folder.resolve("rights"), whole);
+    RightsInFile rights = new RightsInFile(file);
+    List<Rights> changes = new ArrayList<>();
+    for (int round = 0; round < 2; round++) {
+      Files.writeString(file, part);
+      rights.refresh(changes::add);
+      assertTrue(String.valueOf(rights.failure()).contains(file.toString()));
+      Files.writeString(file, whole);
+      rights.refresh(changes::add);
+      assertNull(rights.failure());
+    }
+    assertEquals(List.of(), changes);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a@* all;unlisted refuse, a@* all;unlisted allow, true",
+    "a@* all;unlisted refuse, unlisted refuse;b@* all, true",
+    "a@* all;t@* restricted, a@* all, true",
+    "a@* all;t@* restricted, '', false",
+    "unlisted refuse, '', false",
+    "a@* all, '', true"
+  })
+  void guardsOnlyWhatRestrictsOrRefusesAndNoStart(
+      String before, String after, boolean isUsed, @TempDir Path folder) throws Exception {
+    Path file = Files.writeString(folder.resolve("rights"), before.replace(';', '\n'));
+    RightsInFile rights = new RightsInFile(file);
+    Files.writeString(file, after.replace(';', '\n'));
+    List<Rights> changes = new ArrayList<>();
+    rights.refresh(changes::add);
+    assertEquals(isUsed ? 1 : 0, changes.size());
+    assertFalse(RightsAccess.of(new RightsInFile(file).rights()).refuses("b@h"));
   }
 
   @Test
