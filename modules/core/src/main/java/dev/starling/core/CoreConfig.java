@@ -8,6 +8,7 @@ import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.comms.WaitForAbsent;
 import dev.starling.core.grant.RightsAccess;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.view.PartialView;
@@ -83,6 +84,11 @@ public record CoreConfig(
         "",
         true,
         false);
+  }
+
+  /** Returns whether this node confirms only what is on its disk, as it then announces. */
+  boolean durableAcks() {
+    return features.contains(Feature.DURABLE_ACKS.wireName());
   }
 
   /** Returns the intervals that this node announces; null unless it is a leaf. */

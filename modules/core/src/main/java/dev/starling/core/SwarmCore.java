@@ -15,6 +15,7 @@ import dev.starling.core.label.LabelExchange;
 import dev.starling.core.leaf.LeafProblems;
 import dev.starling.core.leaf.ProblemReporter;
 import dev.starling.core.leaf.Rosters;
+import dev.starling.core.lifecycle.DurableVoters;
 import dev.starling.core.lifecycle.JournalStatus;
 import dev.starling.core.lifecycle.LastMessages;
 import dev.starling.core.lifecycle.Lifecycle;
@@ -213,7 +214,7 @@ public final class SwarmCore implements Timed {
             new DialReports(monitor.members(), paces::isCrowded, problems, events),
             paths);
     this.crowding = new Crowding(monitor, paces, connector.budget(), links, punctuality);
-    this.durability = new Durability(journal, this::image);
+    this.durability = new Durability(journal, this::image, config.durableAcks());
     this.majority =
         new WriteMajority(
             self,
@@ -463,6 +464,9 @@ public final class SwarmCore implements Timed {
   private void listProtocols(@Nullable ReadyRecord ready) {
     if (peers.isLeaf()) {
       protocols.add(new ProblemReporter(problems, links::send));
+    }
+    if (durability.confirmsOnlyStored()) {
+      protocols.add(new DurableVoters(peers, topology::mandate, problems));
     }
     protocols
         .add(sessions)

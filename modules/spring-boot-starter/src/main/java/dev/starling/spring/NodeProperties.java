@@ -45,6 +45,8 @@ import org.springframework.util.unit.DataSize;
  * @param redeliverOnFailure Whether a message from an outbox comes again if a handler throws.
  * @param outboxLimit Size of all pending bodies in the outbox. Default: 1GB, less on a small disk.
  * @param fsync When a write to the data directory is complete. Default: always.
+ * @param durableAcks Whether the node confirms writes only when they are on its disk. Default:
+ *     false.
  * @param bufferMemory Memory for queues and buffers, such as 64MB. Default: half of the heap.
  * @param storeMemory Memory for shared data. Default: a quarter of the heap.
  * @param grantsCarryData Whether locks, shards and jobs wait for shared data. Default: true.
@@ -77,6 +79,7 @@ record NodeProperties(
     @Nullable Boolean redeliverOnFailure,
     @Nullable DataSize outboxLimit,
     @Nullable Fsync fsync,
+    @Nullable Boolean durableAcks,
     @Nullable DataSize bufferMemory,
     @Nullable DataSize storeMemory,
     @Nullable Boolean grantsCarryData) {
@@ -112,6 +115,7 @@ record NodeProperties(
     ifSet(redeliverOnFailure, builder::redeliverOnFailure);
     ifSet(outboxLimit, size -> builder.outboxLimit(size.toBytes()));
     ifSet(fsync, builder::fsync);
+    ifSet(durableAcks, builder::durableAcks);
     ifSet(bufferMemory, size -> builder.bufferMemory(size.toBytes()));
     ifSet(storeMemory, size -> builder.storeMemory(size.toBytes()));
     ifSet(grantsCarryData, builder::grantsCarryData);

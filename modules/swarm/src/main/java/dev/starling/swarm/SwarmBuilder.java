@@ -112,6 +112,7 @@ public final class SwarmBuilder {
   private @Nullable RightsInFile rightsFile;
   private @Nullable Path dataDirectory;
   private Fsync fsync = Fsync.ALWAYS;
+  private boolean durableAcks;
   private @Nullable Executor listenerExecutor;
   private long bufferMemory;
   private long storeMemory = Runtime.getRuntime().maxMemory() / 4;
@@ -647,6 +648,21 @@ public final class SwarmBuilder {
   }
 
   /**
+   * Whether this node confirms the writes of other nodes only when they are on its disk. If all
+   * voters do, a write with {@code Ack.MAJORITY} is on a majority of their disks when it completes,
+   * and so are the writes under a lock when it is released. They then survive a power cut of all
+   * nodes. A node whose disk has failed confirms nothing, but still receives and serves data.
+   *
+   * <p>Needs a {@link #dataDirectory} and {@link Fsync#ALWAYS}. It can be turned on one node at a
+   * time; a node that has it reports a problem while a voter lacks it. Default: false, also with
+   * {@link #strict}.
+   */
+  public SwarmBuilder durableAcks(boolean durable) {
+    this.durableAcks = durable;
+    return this;
+  }
+
+  /**
    * Runs listeners, message handlers, exposed functions, and functions that depend on completion
    * stages. Default: daemon threads of the swarm, as many as are busy: at most 64 for listeners and
    * handlers, 64 for exposed functions, and 64 for stages. Further tasks wait, so provide an
@@ -711,6 +727,9 @@ public final class SwarmBuilder {
       throw new IllegalArgumentException(
           "bases: only a leaf has bases; set leaf, too, or leave out bases");
     }
+    if (durableAcks) {
+      checkDurableAcks();
+    }
     return new SwarmSettings(
         name,
         cookie,
@@ -744,6 +763,7 @@ public final class SwarmBuilder {
         rightsFile,
         dataDirectory,
         fsync,
+        durableAcks,
         listenerExecutor,
         bufferMemory,
         tags,
@@ -751,6 +771,19 @@ public final class SwarmBuilder {
             swarmName, lease, leases, joinOnly, leaveTimeout, handOverOnShutdown, grantsCarryData),
         strict,
         quorum != null);
+  }
+
+  private void checkDurableAcks() {
+    if (dataDirectory == null) {
+      throw new IllegalArgumentException(
+          "durable-acks: a node without a data directory cannot store what it confirms; give it"
+              + " one, or leave out durable-acks");
+    }
+    if (fsync != Fsync.ALWAYS) {
+      throw new IllegalArgumentException(
+          "durable-acks: with fsync os, a power cut can lose what the node confirms; set fsync"
+              + " always, or leave out durable-acks");
+    }
   }
 
   private void checkLeaf() {

@@ -60,6 +60,14 @@ final class OverlayOptions {
   private Fsync fsync = Fsync.ALWAYS;
 
   @Option(
+      names = "--durable-acks",
+      description =
+          "Confirms the writes of other nodes only when they are on this node's disk. Set it on all"
+              + " voters, so that confirmed writes survive a power cut of all. Needs --data-dir and"
+              + " --fsync always.")
+  private boolean durableAcks;
+
+  @Option(
       names = "--store-memory",
       paramLabel = "SIZE",
       converter = SizeText.class,
@@ -76,7 +84,7 @@ final class OverlayOptions {
 
   void applyTo(SwarmBuilder builder) {
     builder.syncInterval(syncInterval).antiEntropyInterval(antiEntropyInterval).fsync(fsync);
-    builder.replicaRetention(replicaRetention);
+    builder.replicaRetention(replicaRetention).durableAcks(durableAcks);
     if (dataDirectory != null) {
       builder.dataDirectory(dataDirectory);
     }

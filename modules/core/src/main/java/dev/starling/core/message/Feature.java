@@ -89,7 +89,13 @@ public enum Feature {
   /** Reads bundles in short frames, and the packed forms of {@link StoredMessage}. */
   COMPACT,
   /** Repeats the number of a {@linkplain OverlayMessage.StateRequest#survey survey}. */
-  SURVEYS;
+  SURVEYS,
+
+  /**
+   * Acknowledges awaited changes only when they are on its disk. Only a node with {@code
+   * durableAcks} announces this.
+   */
+  DURABLE_ACKS;
 
   private final String wireName = name().toLowerCase(Locale.ROOT);
 
@@ -112,7 +118,7 @@ public enum Feature {
   /** Returns the names of the features of an ordinary node of this release. */
   public static List<String> wireNames() {
     return Arrays.stream(values())
-        .filter(each -> each != RESTRICTED)
+        .filter(each -> each != RESTRICTED && each != DURABLE_ACKS)
         .map(Feature::wireName)
         .toList();
   }

@@ -69,6 +69,7 @@ final class AwaitedAcks {
   private final Synchronizer synchronizer;
   private final OverlayMembers members;
   private final Majority majority;
+  private final StoredChanges onDisk;
 
   /** In the order of the calls. A later one never completes before an earlier one. */
   private final Map<Ack, Set<Waiter>> byAck = new EnumMap<>(Ack.class);
@@ -89,7 +90,9 @@ final class AwaitedAcks {
       SyncPeers peers,
       Synchronizer synchronizer,
       OverlayMembers members,
-      Majority majority) {
+      Majority majority,
+      StoredChanges onDisk) {
+    this.onDisk = onDisk;
     this.replica = replica;
     this.peers = peers;
     this.synchronizer = synchronizer;
@@ -233,10 +236,17 @@ final class AwaitedAcks {
     Predicate<String> keeps = node -> has.test(node) && members.mayWrite(node);
     return switch (waiter.ack) {
       case LOCAL -> true;
-      case ONE -> peers.names().stream().anyMatch(keeps);
-      case MAJORITY -> majority.isMajority(now, keeps);
-      case ALL -> majority.isMajority(now, keeps) && majority.isEveryMember(now, has);
+      case ONE -> countsItself(waiter) && peers.names().stream().anyMatch(keeps);
+      case MAJORITY -> majority.isMajority(now, countsItself(waiter), keeps);
+      case ALL ->
+          countsItself(waiter)
+              && majority.isMajority(now, true, keeps)
+              && majority.isEveryMember(now, has);
     };
+  }
+
+  private boolean countsItself(Waiter waiter) {
+    return onDisk.include(vector -> Vectors.containsAll(vector, waiter.changes));
   }
 
   private void remove(Waiter waiter) {

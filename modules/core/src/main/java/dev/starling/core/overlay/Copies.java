@@ -27,6 +27,7 @@ public final class Copies {
   private final Synchronizer synchronizer;
   private final OverlayMembers members;
   private final Majority majority;
+  private final StoredChanges onDisk;
 
   private final List<Survey> surveys = new ArrayList<>();
   private final WriteGuards writeGuards;
@@ -38,7 +39,9 @@ public final class Copies {
       Synchronizer synchronizer,
       OverlayMembers members,
       Majority majority,
+      StoredChanges onDisk,
       WriteGuards writeGuards) {
+    this.onDisk = onDisk;
     this.writeGuards = writeGuards;
     this.replica = replica;
     this.peers = peers;
@@ -65,7 +68,12 @@ public final class Copies {
 
   /** Returns whether this node and the members that {@code has} accepts are a majority. */
   public boolean isMajority(Now now, Predicate<String> has) {
-    return majority.isMajority(now, has);
+    return isMajority(now, true, has);
+  }
+
+  /** The same, but this node counts only {@code withSelf}. */
+  public boolean isMajority(Now now, boolean withSelf, Predicate<String> has) {
+    return majority.isMajority(now, withSelf, has);
   }
 
   /** Returns the changes that this process has made, including those that are not on disk yet. */
@@ -94,12 +102,25 @@ public final class Copies {
     return replica.vector().covers(changes);
   }
 
+  /** Returns whether this node counts as a copy of changes that it {@link #has}. */
+  public boolean isKeptHere(VersionVector changes) {
+    return onDisk.include(vector -> vector.covers(changes));
+  }
+
+  /** Returns whether the answer of some member waits for its disk. */
+  public boolean awaitsDisks() {
+    return peers.isAnyDurable();
+  }
+
   /** Returns whether a connected member has confirmed these changes. */
   public boolean isConfirmedBy(String member, VersionVector changes) {
     return peers.hasConfirmed(member, changes);
   }
 
-  /** Returns whether it also syncs them to its disk without delay, as it does once hurried. */
+  /**
+   * Returns whether it also syncs them to its disk without delay, as it does once hurried. With
+   * {@code durableAcks}, it has done so.
+   */
   public boolean isKeptBy(String member, VersionVector changes) {
     return peers.keeps(member, changes);
   }

@@ -56,7 +56,13 @@ public final class Durability implements Disk, Timed {
   /** Superseded writes that are not on disk yet, in the order in which they were stored. */
   private final Queue<Aside> aside = new ArrayDeque<>();
 
+  private final boolean durableAcks;
   private long number;
+  private long storedNumber;
+
+  /** The call that stores the last change that has taken effect without waiting for the disk. */
+  private long appliedNumber;
+
   private @Nullable String failure;
 
   /**
@@ -83,6 +89,18 @@ public final class Durability implements Disk, Timed {
    * @param everything supplies an image of the complete state, including pending writes
    */
   public Durability(@Nullable StateJournal journal, Supplier<StateJournal.Image> everything) {
+    this(journal, everything, false);
+  }
+
+  /** The same for a node that may confirm only what it has stored, which needs a journal. */
+  public Durability(
+      @Nullable StateJournal journal,
+      Supplier<StateJournal.Image> everything,
+      boolean durableAcks) {
+    if (durableAcks && journal == null) {
+      throw new IllegalArgumentException("durable acknowledgements need a journal");
+    }
+    this.durableAcks = durableAcks;
     this.journal = journal;
     this.everything = everything;
   }
@@ -129,9 +147,33 @@ public final class Durability implements Disk, Timed {
   /** Stores an entry without waiting for the result. */
   @Override
   public void store(StateJournal.Entry entry) {
+    if (entry instanceof StateJournal.Changes) {
+      noteApplied();
+    }
     if (journal != null && acceptsEntries()) {
       journal.add(nextSynced(), entry);
     }
+  }
+
+  /** The next call stores a change. After a failure, that is the image, which has all of them. */
+  private void noteApplied() {
+    appliedNumber = number + 1;
+  }
+
+  @Override
+  public boolean confirmsOnlyStored() {
+    return durableAcks;
+  }
+
+  @Override
+  public long mark() {
+    sync();
+    return appliedNumber;
+  }
+
+  @Override
+  public long storedMark() {
+    return failure == null ? storedNumber : FAILED;
   }
 
   /** Returns the number for a call that syncs all earlier entries, too. */
@@ -142,6 +184,7 @@ public final class Durability implements Disk, Timed {
 
   @Override
   public void storeUnsynced(Now now, StateJournal.Changes changes, long bytes) {
+    noteApplied();
     if (unsyncedBytes + bytes > MAX_UNSYNCED_BYTES) {
       store(changes);
     } else if (journal != null && acceptsEntries()) {
@@ -195,6 +238,7 @@ public final class Durability implements Disk, Timed {
   /** Replaces the contents of the journal by the complete state. */
   @Override
   public void storeEverything() {
+    noteApplied();
     if (journal != null && acceptsEntries()) {
       journal.replace(nextSynced(), everything.get());
     }
@@ -213,6 +257,7 @@ public final class Durability implements Disk, Timed {
       pauseNanos = FIRST_PAUSE_NANOS;
     }
     if (failure == null) {
+      storedNumber = upTo;
       aside.removeIf(each -> each.number() <= upTo);
     }
     for (Waiting next = waiting.peek();

@@ -5,8 +5,12 @@ import java.util.function.Predicate;
 
 /** Decides whether enough nodes have a write. By default, they never do. */
 public interface Majority {
-  /** Returns whether this node and the members that {@code has} accepts are a majority. */
-  default boolean isMajority(Now now, Predicate<String> has) {
+  /**
+   * Returns whether the members that {@code has} accepts are a majority.
+   *
+   * @param withSelf whether this node counts, too
+   */
+  default boolean isMajority(Now now, boolean withSelf, Predicate<String> has) {
     return false;
   }
 

@@ -23,6 +23,7 @@ import dev.starling.core.overlay.sending.AckSender;
 import dev.starling.core.overlay.sending.DeltaSender;
 import dev.starling.core.overlay.sending.Fanout;
 import dev.starling.core.overlay.sending.Feed;
+import dev.starling.core.overlay.store.Disk;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.overlay.store.StoreLimits;
 import dev.starling.core.port.Now;
@@ -72,6 +73,7 @@ final class Synchronizer {
   Synchronizer(
       OverlayConfig config,
       OverlayReplica replica,
+      Disk disk,
       SyncPeers peers,
       RandomGenerator random,
       OverlayOutput output,
@@ -86,11 +88,11 @@ final class Synchronizer {
     this.fanout = new Fanout(replica.node());
     this.feed = new Feed(replica, peers, fanout, snapshots, output);
     this.deltas = feed.deltas();
-    this.acks = new AckSender(output, syncNanos);
     this.exchange = new VectorExchange(replica, output, members);
     this.vectors =
         new VectorSender(config, replica, peers, deltas, fanout, exchange, output, members);
     this.transfer = new SnapshotTransfer(replica, random, exchange::send, members, vectors::send);
+    this.acks = new AckSender(output, syncNanos, disk, transfer::isPostponed);
     this.followed = new FollowedWriters(replica, fanout, transfer, output, members);
     this.missing = new MissingChanges(replica, fanout, vectors, followed, transfer);
     this.overdue = new OverdueChanges(replica, vectors, transfer, output);
@@ -147,6 +149,7 @@ final class Synchronizer {
   }
 
   void settle(Now now) {
+    acks.settle();
     vectors.settle(now);
   }
 
@@ -433,7 +436,7 @@ final class Synchronizer {
     SyncPeer peer = peers.get(from);
     if (peer != null) {
       peer.expect(changes.delta(), replica.vector());
-      output.send(from, new OverlayMessage.Ack(changes.number(), true, true));
+      acks.dropped(peer, changes);
     }
   }
 

@@ -82,6 +82,9 @@ public final class TacticalOverlay implements Protocol {
   /** What this node had after the last write of a user. */
   private VersionVector accepted = VersionVector.EMPTY;
 
+  /** Whether this input has found nothing to remove, while confirmed writes must be on disks. */
+  private boolean removedNothing;
+
   /** The leases of the writes within {@link #under}. */
   private List<WriteGuard> writeGuards = List.of();
 
@@ -156,7 +159,8 @@ public final class TacticalOverlay implements Protocol {
             config, limits, self, kept, durability, expiry, time, shares, output::emit);
     this.peers = new SyncPeers(replica, members);
     this.synchronizer =
-        new Synchronizer(config, replica, peers, random, output, members, this::writeNote);
+        new Synchronizer(
+            config, replica, durability, peers, random, output, members, this::writeNote);
     this.counters =
         new Counters(
             replica,
@@ -165,9 +169,17 @@ public final class TacticalOverlay implements Protocol {
             members,
             peers,
             (now, values) -> write(now, values, true, WriteCallback.IGNORED));
-    this.acks = new AwaitedAcks(replica, peers, synchronizer, members, majority);
+    StoredChanges onDisk = new StoredChanges(replica, durability);
+    this.acks = new AwaitedAcks(replica, peers, synchronizer, members, majority, onDisk);
     this.copies =
-        new Copies(replica, peers, synchronizer, members, majority, new WriteGuards(this::restamp));
+        new Copies(
+            replica,
+            peers,
+            synchronizer,
+            members,
+            majority,
+            onDisk,
+            new WriteGuards(this::restamp));
     this.stamped = new StampedWrites(replica, durability, synchronizer, acks);
     this.members = members;
     this.majority = majority;
@@ -249,7 +261,12 @@ public final class TacticalOverlay implements Protocol {
     checkAdmitted();
     Map<OverlayKey, Value.@Nullable Dictionary> removal = new HashMap<>();
     removal.put(new OverlayKey(kind, id), null);
-    return accept(now, removal, true, outcome);
+    return noteRemoval(accept(now, removal, true, outcome));
+  }
+
+  private boolean noteRemoval(boolean existed) {
+    removedNothing |= !existed && (durability.confirmsOnlyStored() || peers.isAnyDurable());
+    return existed;
   }
 
   /**
@@ -281,7 +298,7 @@ public final class TacticalOverlay implements Protocol {
     checkAdmitted();
     boolean existed = counters.exists(counter);
     accept(now, counters.remove(counter), true, outcome);
-    return existed;
+    return noteRemoval(existed);
   }
 
   /**
@@ -290,10 +307,30 @@ public final class TacticalOverlay implements Protocol {
    */
   public void awaitAck(Now now, Ack ack, Duration timeout, AckCallback outcome) {
     if (upstream == null) {
-      acks.add(now, ack, timeout, replica.lastOwnChanges(), outcome);
+      List<Dot> changes = replica.lastOwnChanges();
+      if (removedNothing) {
+        addChangesOfOthers(now, changes);
+      }
+      acks.add(now, ack, timeout, changes, outcome);
     } else {
       upstream.awaitAck(now, ack, timeout, outcome);
     }
+  }
+
+  /**
+   * A removal that finds nothing, such as the retry of one whose outcome was unknown, relies on the
+   * removal of another node. The store does not say which that was.
+   */
+  private void addChangesOfOthers(Now now, List<Dot> changes) {
+    VersionVector all = replica.vector();
+    all.forEachNewerThan(
+        copies.ownChanges(),
+        (writer, known, upTo) -> {
+          if (upTo != VersionVector.ALL) {
+            changes.add(new Dot(writer, upTo));
+          }
+        });
+    peers.keepers().forEach(member -> copies.askToKeep(now, member, all, true));
   }
 
   /**
@@ -368,6 +405,7 @@ public final class TacticalOverlay implements Protocol {
   /** Serves those who wait for other nodes. Must be called at the end of each input. */
   @Override
   public void settle(Now now) {
+    removedNothing = false;
     acks.settle(now);
     synchronizer.settle(now);
     if (handover != null) {

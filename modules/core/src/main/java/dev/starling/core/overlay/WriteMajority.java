@@ -102,24 +102,24 @@ public final class WriteMajority implements PeerListener, Majority {
   }
 
   /**
-   * Returns whether this node and the members that {@code has} accepts are a majority.
+   * {@inheritDoc}
    *
    * <p>A new process under the name of a voter counts as that voter, so that writes go on after a
    * lost majority. Not so for a holder: the real voters may run behind a partition, and choose the
    * next. If that process has got a seat of its own, the name has two seats, and counts once.
    */
   @Override
-  public boolean isMajority(Now now, Predicate<String> has) {
+  public boolean isMajority(Now now, boolean withSelf, Predicate<String> has) {
     ElectionView elected = election.get();
     List<String> voters = elected.voterNames();
     if (voters.isEmpty() && peers.isLeaf()) {
       // No holder asks a leaf for its data, and a leaf is never a swarm by itself.
       int least = holdsLease.test(now) ? others / 2 + 1 : 1;
-      return count(listed, has) >= least && isReached(voters, has);
+      return count(listed, has) >= least && isReached(voters, withSelf, has);
     }
     Voters states = elected.voters();
-    return isReached(voters, has)
-        && (isReached(voters, node -> has.test(node) && !isMissing(states, node))
+    return isReached(voters, withSelf, has)
+        && (isReached(voters, withSelf, node -> has.test(node) && !isMissing(states, node))
             || !(elected.commands() || holdsLease.test(now)));
   }
 
@@ -147,14 +147,16 @@ public final class WriteMajority implements PeerListener, Majority {
     return seated;
   }
 
-  private boolean isReached(List<String> voters, Predicate<String> has) {
+  private boolean isReached(List<String> voters, boolean withSelf, Predicate<String> has) {
     if (voters.isEmpty()) {
-      return 1 + count(listed, has) >= Math.max(quorum.size(), (others + 1) / 2 + 1);
+      return (withSelf ? 1 : 0) + count(listed, has)
+          >= Math.max(quorum.size(), (others + 1) / 2 + 1);
     }
     int copies = 0;
     for (int seat = 0; seat < voters.size(); seat++) {
       String node = voters.get(seat);
-      copies += voters.indexOf(node) == seat && (node.equals(self) || has.test(node)) ? 1 : 0;
+      copies +=
+          voters.indexOf(node) == seat && (node.equals(self) ? withSelf : has.test(node)) ? 1 : 0;
     }
     return 2 * copies > voters.size();
   }

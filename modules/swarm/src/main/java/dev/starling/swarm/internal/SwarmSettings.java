@@ -7,6 +7,7 @@ import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.comms.WaitForAbsent;
+import dev.starling.core.message.Feature;
 import dev.starling.core.port.LeasePort;
 import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.view.ViewConfig;
@@ -58,6 +59,7 @@ public record SwarmSettings(
     @Nullable RightsInFile rightsFile,
     @Nullable Path dataDirectory,
     Fsync fsync,
+    boolean durableAcks,
     @Nullable Executor listenerExecutor,
     long bufferBytes,
     Map<String, String> tags,
@@ -90,7 +92,7 @@ public record SwarmSettings(
         node,
         creation,
         release,
-        List.of(),
+        durableAcks ? List.of(Feature.DURABLE_ACKS.wireName()) : List.of(),
         health,
         memory().applyTo(overlay),
         memory().applyTo(comms),

@@ -56,11 +56,14 @@ final class DataQuorum {
 
   /** Returns whether these writes would survive the end of this node. */
   boolean keep(Now now, VersionVector writes) {
+    if (writes.isEmpty() || !copies.has(writes)) {
+      return writes.isEmpty();
+    }
     Predicate<String> has = node -> copies.isKeptBy(node, writes);
-    return writes.isEmpty()
-        || (copies.has(writes)
-            && isQuorum(true, has)
-            && (isMajority(now, has) || (isAllHeard(has) && isKnownToGrantor(has))));
+    boolean self = copies.isKeptHere(writes);
+    // Without voters, this node alone is a quorum. Another copy can stand in for its failed disk.
+    return isQuorum(self || (!mandate.hasVoters() && connected().stream().anyMatch(has)), has)
+        && (isMajority(now, self, has) || (isAllHeard(has) && isKnownToGrantor(has)));
   }
 
   /** Without voters, a node that hears nobody may be the one that is cut off. */
@@ -81,7 +84,11 @@ final class DataQuorum {
   }
 
   boolean isMajority(Now now, Predicate<String> has) {
-    return copies.isMajority(now, node -> copies.isSource(node) && has.test(node));
+    return isMajority(now, true, has);
+  }
+
+  private boolean isMajority(Now now, boolean self, Predicate<String> has) {
+    return copies.isMajority(now, self, node -> copies.isSource(node) && has.test(node));
   }
 
   /** Returns whether {@code has} accepts each quorum member that this node hears. */

@@ -213,10 +213,12 @@ public final class PendingReleases {
 
     /**
      * A quorum member that lags would get its backlog twice, so it is spared while others suffice.
+     * Not so if answers wait for disks: nothing tells which disk is slow or has failed.
      */
     void hurryOthers(Now now) {
       if (!ofOthers.isEmpty()) {
-        for (String node : isPatient(now) ? quorum.nearest(now, changes) : quorum.connected()) {
+        boolean spares = isPatient(now) && !copies.awaitsDisks();
+        for (String node : spares ? quorum.nearest(now, changes) : quorum.connected()) {
           copies.askToKeep(now, node, ofOthers, asked.add(node));
         }
       }

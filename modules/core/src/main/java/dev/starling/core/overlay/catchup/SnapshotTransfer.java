@@ -98,6 +98,11 @@ public final class SnapshotTransfer {
     return node.equals(source);
   }
 
+  /** Returns whether a member gets a state when the present source has finished. */
+  public boolean isPostponed(String node) {
+    return postponed.contains(node);
+  }
+
   /**
    * A member sent changes.
    *

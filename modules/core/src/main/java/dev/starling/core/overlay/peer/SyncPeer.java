@@ -31,6 +31,7 @@ public final class SyncPeer {
   private final Relation relation;
   private final boolean fetches;
   private final boolean follows;
+  private final boolean durable;
   private final long syncNanos;
 
   private Phase phase = Phase.CONNECTED;
@@ -42,7 +43,13 @@ public final class SyncPeer {
   private VersionVector syncingVector = VersionVector.EMPTY;
 
   public SyncPeer(
-      String node, Relation relation, boolean fetches, boolean follows, long syncNanos) {
+      String node,
+      Relation relation,
+      boolean fetches,
+      boolean follows,
+      boolean durable,
+      long syncNanos) {
+    this.durable = durable;
     this.node = node;
     this.relation = relation;
     this.fetches = fetches;
@@ -75,6 +82,11 @@ public final class SyncPeer {
   /** Returns whether it has the feature {@code FOLLOWS}. */
   public boolean follows() {
     return follows;
+  }
+
+  /** Returns whether it has the feature {@code DURABLE_ACKS}. */
+  public boolean isDurable() {
+    return durable;
   }
 
   /** Returns the sync interval for this member. */
@@ -190,7 +202,10 @@ public final class SyncPeer {
     confirmedVector = confirmedVector.withAll(spans);
   }
 
-  /** Returns what was sent to it before the last request to sync that it has answered. */
+  /**
+   * Returns what was sent to it before the last request to sync that it has answered. If it {@link
+   * #isDurable}, returns what is on its disk.
+   */
   public VersionVector syncingVector() {
     return syncingVector;
   }

@@ -24,6 +24,9 @@ public final class SyncPeers {
   /** The members that may rely on a confirmed change without saying so. */
   private final Set<String> tacit = new HashSet<>();
 
+  /** The members other than leaves that confirm only what is on their disks. */
+  private final Set<String> durable = new HashSet<>();
+
   public SyncPeers(OverlayReplica replica, OverlayMembers members) {
     this.replica = replica;
     this.members = members;
@@ -38,8 +41,12 @@ public final class SyncPeers {
             relationTo(node),
             members.supports(node, Feature.CHECKSUMS),
             members.supports(node, Feature.FOLLOWS),
+            members.supports(node, Feature.DURABLE_ACKS),
             pace == null ? syncNanos : pace.syncInterval().toNanos());
     peers.put(node, peer);
+    if (peer.isDurable() && !peer.isLeaf()) {
+      durable.add(node);
+    }
     if (!members.supports(node, Feature.LEAVES)) {
       tacit.add(node);
     }
@@ -58,6 +65,11 @@ public final class SyncPeers {
     return tacit.isEmpty();
   }
 
+  /** Returns whether a member on which this node may count has {@code durableAcks}. */
+  public boolean isAnyDurable() {
+    return !durable.isEmpty();
+  }
+
   /** Returns whether a member syncs casual changes late, and takes a request to do it now. */
   public boolean canAskToSync(SyncPeer peer) {
     return !tacit.contains(peer.node()) && members.mayWriteItself();
@@ -72,6 +84,7 @@ public final class SyncPeers {
 
   public @Nullable SyncPeer remove(String node) {
     tacit.remove(node);
+    durable.remove(node);
     return peers.remove(node);
   }
 

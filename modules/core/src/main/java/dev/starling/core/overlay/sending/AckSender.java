@@ -3,6 +3,7 @@ package dev.starling.core.overlay.sending;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.peer.OverlayOutput;
 import dev.starling.core.overlay.peer.SyncPeer;
+import dev.starling.core.overlay.store.Disk;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;
@@ -10,10 +11,13 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Acknowledges deltas. Of those for which nobody waits, only the last in each sync interval is
- * acknowledged, and that travels with other traffic.
+ * acknowledged, and that travels with other traffic. With {@code durableAcks}, the others are
+ * acknowledged once all that this node has applied is on its disk.
  */
 public final class AckSender {
   /** An acknowledgement confirms the changes of the replicas in its delta, and no others. */
@@ -22,9 +26,21 @@ public final class AckSender {
   private final OverlayOutput output;
   private final long syncNanos;
   private final Map<SyncPeer, Owed> owed = new LinkedHashMap<>();
+  private final Predicate<String> isPostponed;
+
+  /** Null without {@code durableAcks}. */
+  private final @Nullable HeldAcks held;
+
   private long dueNanos;
 
-  public AckSender(OverlayOutput output, long syncNanos) {
+  /**
+   * Owes nothing yet.
+   *
+   * @param isPostponed whether a member that must not go on has yet to get the state that ends this
+   */
+  public AckSender(OverlayOutput output, long syncNanos, Disk disk, Predicate<String> isPostponed) {
+    this.held = disk.confirmsOnlyStored() ? new HeldAcks(disk) : null;
+    this.isPostponed = isPostponed;
     this.output = output;
     this.syncNanos = syncNanos;
   }
@@ -47,17 +63,47 @@ public final class AckSender {
       return;
     }
     if (earlier != null) {
-      output.send(peer.node(), new OverlayMessage.Ack(earlier.number(), true));
+      send(peer, new OverlayMessage.Ack(earlier.number(), true), false);
     }
-    output.send(peer.node(), new OverlayMessage.Ack(changes.number(), goOn));
+    send(peer, new OverlayMessage.Ack(changes.number(), goOn), !changes.casual());
+  }
+
+  /** This node has dropped changes, because their sender may not write. */
+  public void dropped(SyncPeer peer, OverlayMessage.Changes changes) {
+    send(peer, new OverlayMessage.Ack(changes.number(), true, true), false);
+  }
+
+  private void send(SyncPeer peer, OverlayMessage.Ack ack, boolean awaited) {
+    if (held == null || !held.hold(peer, ack, awaited)) {
+      output.send(peer.node(), ack);
+    }
   }
 
   private void sendLater(SyncPeer peer, Owed ack) {
-    output.sendLater(peer.node(), new OverlayMessage.Ack(ack.number(), true));
+    OverlayMessage.Ack message = new OverlayMessage.Ack(ack.number(), true);
+    if (held == null || !held.hold(peer, message, false)) {
+      output.sendLater(peer.node(), message);
+    }
+  }
+
+  /** Sends the acknowledgements for which the disk has answered. */
+  public void settle() {
+    if (held != null) {
+      held.release(this::sendHeld);
+    }
+  }
+
+  /** A member that is told to stop after the state that lets it go on would wait for the next. */
+  private void sendHeld(SyncPeer peer, OverlayMessage.Ack ack) {
+    boolean goOn = ack.goOn() || !isPostponed.test(peer.node());
+    output.send(peer.node(), new OverlayMessage.Ack(ack.number(), goOn, ack.dropped()));
   }
 
   public void handleDisconnected(SyncPeer peer) {
     owed.remove(peer);
+    if (held != null) {
+      held.handleDisconnected(peer);
+    }
   }
 
   public void advance(Now now) {

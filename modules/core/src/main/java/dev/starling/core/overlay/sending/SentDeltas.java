@@ -9,7 +9,14 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 
-/** Numbers the deltas for one member, and turns its answers into confirmed changes. */
+/**
+ * Numbers the deltas for one member, and turns its answers into confirmed changes.
+ *
+ * <p>For a member with {@code durableAcks}, only the acknowledgement of an awaited delta proves
+ * what is on its disk: that delta, and what the member had confirmed before. What it was merely
+ * expected to have does not count. It may have lost or refused that, get it later from another
+ * node, and show it in a state before its disk has it.
+ */
 final class SentDeltas {
   /** Older deltas are confirmed by a later one, or by the next version vector of the member. */
   private static final int MAX_UNACKNOWLEDGED = 2_048;
@@ -87,8 +94,8 @@ final class SentDeltas {
   long numberFor(Delta<?, ?> delta, boolean atOnce) {
     if (atOnce) {
       awaited = number + 1;
-      syncedVector = peer.expectedVector();
       promptedVector = promptedVector.withAll(delta.spans());
+      syncedVector = peer.isDurable() ? confirmedOrPrompted() : peer.expectedVector();
       if (promptedVector.size() > FEW_PROMPTED) {
         promptedVector = promptedVector.newerThan(peer.confirmedVector());
       }
@@ -96,8 +103,13 @@ final class SentDeltas {
     if (unacknowledged.size() == MAX_UNACKNOWLEDGED) {
       unacknowledged.remove();
     }
-    unacknowledged.add(new Sent(++number, delta.spans(), syncedVector));
+    VersionVector synced = peer.isDurable() ? provenBy(delta, atOnce) : syncedVector;
+    unacknowledged.add(new Sent(++number, delta.spans(), synced));
     return number;
+  }
+
+  private VersionVector provenBy(Delta<?, ?> delta, boolean atOnce) {
+    return atOnce ? peer.confirmedVector().withAll(delta.spans()) : VersionVector.EMPTY;
   }
 
   /** Returns false if the acknowledgement is outdated, or for nothing that was sent. */
@@ -107,6 +119,11 @@ final class SentDeltas {
     }
     acknowledged = ack.number();
     answered(ack.number(), !ack.dropped());
+    if (peer.isDurable() && !ack.dropped() && areAwaitedAnswered()) {
+      // It may have skipped answers, so what it has not proven must be asked for again.
+      forgetUnansweredSyncs();
+      promptedVector = VersionVector.EMPTY;
+    }
     return true;
   }
 
@@ -131,11 +148,14 @@ final class SentDeltas {
   private void answered(long answer, boolean applied) {
     while (!unacknowledged.isEmpty() && unacknowledged.element().number() <= answer) {
       Sent sent = unacknowledged.remove();
-      if (sent.number() > restarted) {
+      if (!peer.isDurable() && sent.number() > restarted) {
         peer.confirmSyncing(sent.synced());
       }
       if (applied && sent.number() == answer) {
         peer.confirm(sent.spans());
+        if (peer.isDurable()) {
+          peer.confirmSyncing(sent.synced().join(peer.syncingVector()));
+        }
       }
     }
   }

@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Where a replica keeps its changes. No call waits for the result. */
 public interface Disk {
+  /** The {@link #storedMark} of a disk that has failed. It is below each {@link #mark}. */
+  long FAILED = -1;
+
   /** Returns why no write can be kept now; null if one can. */
   @Nullable String refusal(Now now);
 
@@ -23,4 +26,16 @@ public interface Disk {
 
   /** Stores the whole state, after a change that no entry describes. */
   void storeEverything();
+
+  /** Returns whether this node has {@code durableAcks}. */
+  boolean confirmsOnlyStored();
+
+  /**
+   * Has all changes synced that have taken effect so far. They are on disk once {@link #storedMark}
+   * has reached the result. Marks never decrease.
+   */
+  long mark();
+
+  /** Returns the last mark that is on disk, or {@link #FAILED}. */
+  long storedMark();
 }
