@@ -409,8 +409,11 @@ final class Synchronizer {
       return;
     }
     boolean unique = changes.more() && isOwnAndNew(peer, delta, before);
-    acks.applied(
-        now, peer, changes, transfer.handleBatch(now, peer.node(), changes.more(), unique));
+    boolean goOn = transfer.handleBatch(now, peer.node(), changes.more(), unique);
+    if (acks.applied(now, peer, changes, goOn) && goOn && changes.more()) {
+      // After a probe, the rest of a backlog waits for the answer. A state lets it go on, too.
+      vectors.send(now, peer.node(), false);
+    }
     followed.handleDelta(peer, delta);
     if (!replica.vector().equals(before)) {
       for (Delta.Span span : delta.spans()) {

@@ -31,6 +31,10 @@ final class Inode {
     return current;
   }
 
+  byte[] synced() {
+    return synced;
+  }
+
   void append(byte[] bytes) {
     int end = current.length;
     current = Arrays.copyOf(current, end + bytes.length);

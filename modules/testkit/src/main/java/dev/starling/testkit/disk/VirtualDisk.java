@@ -159,6 +159,13 @@ public final class VirtualDisk implements Storage {
     return files;
   }
 
+  /** Returns the files that the worst power failure would leave. */
+  public Map<String, byte[]> syncedFiles() {
+    Map<String, byte[]> files = new TreeMap<>();
+    synced.forEach((name, inode) -> files.put(name, inode.synced().clone()));
+    return files;
+  }
+
   /** Replaces the contents of the disk by an old copy. */
   public void restore(Map<String, byte[]> files) {
     lose();

@@ -45,8 +45,8 @@ public final class AckSender {
     this.syncNanos = syncNanos;
   }
 
-  /** This node has applied changes. */
-  public void applied(Now now, SyncPeer peer, OverlayMessage.Changes changes, boolean goOn) {
+  /** This node has applied changes. Returns whether an awaited answer waits for the disk. */
+  public boolean applied(Now now, SyncPeer peer, OverlayMessage.Changes changes, boolean goOn) {
     if (owed.isEmpty()) {
       dueNanos = now.nanos() + syncNanos;
     }
@@ -60,12 +60,12 @@ public final class AckSender {
         sendLater(peer, earlier);
       }
       owed.put(peer, new Owed(changes.number(), replicas));
-      return;
+      return false;
     }
     if (earlier != null) {
       send(peer, new OverlayMessage.Ack(earlier.number(), true), false);
     }
-    send(peer, new OverlayMessage.Ack(changes.number(), goOn), !changes.casual());
+    return !send(peer, new OverlayMessage.Ack(changes.number(), goOn), !changes.casual());
   }
 
   /** This node has dropped changes, because their sender may not write. */
@@ -73,10 +73,13 @@ public final class AckSender {
     send(peer, new OverlayMessage.Ack(changes.number(), true, true), false);
   }
 
-  private void send(SyncPeer peer, OverlayMessage.Ack ack, boolean awaited) {
-    if (held == null || !held.hold(peer, ack, awaited)) {
-      output.send(peer.node(), ack);
+  /** Returns false if it is held. */
+  private boolean send(SyncPeer peer, OverlayMessage.Ack ack, boolean awaited) {
+    if (held != null && held.hold(peer, ack, awaited)) {
+      return false;
     }
+    output.send(peer.node(), ack);
+    return true;
   }
 
   private void sendLater(SyncPeer peer, Owed ack) {

@@ -1,0 +1,55 @@
+package dev.starling.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs {@link DurableScenario} with many seeds. */
+@Tag("full")
+class DurableFaultsTest {
+  private static final long FIRST = Long.getLong("starling.firstSeed", 1);
+  private static final int SEEDS =
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 300 : 8);
+
+  @Test
+  void noConfirmedWriteIsLost() {
+    List<String> failures = new ArrayList<>();
+    Map<String, Integer> counts = new TreeMap<>();
+    for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+      String option = "-Dstarling.firstSeed=" + seed + ": ";
+      DurableScenario scenario = new DurableScenario(seed, true);
+      try {
+        scenario.run();
+      } catch (AssertionError | RuntimeException e) {
+        failures.add(option + e);
+      }
+      scenario.unstored.forEach(what -> failures.add(option + "not stored: " + what));
+      scenario.lost.forEach(what -> failures.add(option + "lost: " + what));
+      scenario.counts.forEach((kind, count) -> counts.merge(kind, count, Integer::sum));
+    }
+    System.out.printf("durable acks: %,d seeds, %s%n", SEEDS, counts);
+    assertEquals("", String.join("\n", failures));
+    assertTrue(counts.values().stream().mapToInt(count -> count).sum() > 30 * SEEDS);
+  }
+
+  @Test
+  void bothChecksFailWithoutTheSetting() {
+    int seeds = 0;
+    boolean unstored = false;
+    boolean lost = false;
+    while (!(unstored && lost) && seeds < 20) {
+      DurableScenario scenario = new DurableScenario(++seeds, false);
+      scenario.run();
+      unstored |= !scenario.unstored.isEmpty();
+      lost |= !scenario.lost.isEmpty();
+    }
+    assertTrue(unstored);
+    assertTrue(lost);
+  }
+}

@@ -1,0 +1,78 @@
+package dev.starling.testkit;
+
+import static java.time.Duration.ofSeconds;
+
+import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Rights;
+import dev.starling.core.api.Voters;
+import dev.starling.swarm.SharedMap;
+import dev.starling.testkit.world.Disks;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** Three voters, a spare and a leaf of each kind, all with disks. The leaves lack the setting. */
+final class DurableFleet {
+  static final String A = "base@a";
+  static final String B = "base@b";
+  static final String C = "base@c";
+  static final String SPARE = "base@d";
+  static final String LEAF = "van@fleet";
+  static final String RESTRICTED = "truck@fleet";
+  static final List<String> VOTERS = List.of(A, B, C);
+  static final List<String> BASES = List.of(A, B, C, SPARE);
+
+  private static final Rights RIGHTS =
+      Rights.parse("base@* all\nvan@fleet all\ntruck@fleet restricted write:maps/m/*");
+
+  final VirtualSwarm swarm;
+  final Disks disks;
+  final SyncedKeys synced;
+
+  /** Starts the voters, of which {@link #A} commands. */
+  DurableFleet(long seed, boolean durableAcks) {
+    swarm = new VirtualSwarm(seed);
+    disks = swarm.world().disks();
+    synced = new SyncedKeys(swarm);
+    swarm.add(A, B, C, SPARE, LEAF, RESTRICTED);
+    for (String node : swarm.nodes()) {
+      boolean isBase = BASES.contains(node);
+      swarm.configure(
+          node,
+          it -> {
+            it.rights(RIGHTS)
+                .dataDirectory(Path.of("data"))
+                .discovery("epmd", Map.of("hosts", String.join(",", BASES)));
+            if (isBase) {
+              it.quorum(Quorum.majorityOf(3)).durableAcks(durableAcks);
+            } else {
+              it.leaf(true);
+            }
+          });
+    }
+    for (String node : VOTERS) {
+      swarm.start(node);
+      swarm.advance(ofSeconds(1));
+    }
+    swarm.advance(ofSeconds(15));
+  }
+
+  void start(String... nodes) {
+    swarm.start(nodes);
+    swarm.advance(ofSeconds(15));
+  }
+
+  SharedMap<String, Integer> map(String node) {
+    return swarm.node(node).map("m", String.class, Integer.class);
+  }
+
+  /** Returns the voters that a node knows. */
+  List<String> voters(String node) {
+    return swarm.node(node).topology().voters().seats().stream().map(Voters.Voter::node).toList();
+  }
+
+  /** Kills all nodes, which ends the threads of their tasks. */
+  void end() {
+    swarm.nodes().forEach(swarm::kill);
+  }
+}

@@ -1,0 +1,293 @@
+package dev.starling.testkit;
+
+import static dev.starling.testkit.DurableFleet.BASES;
+import static dev.starling.testkit.DurableFleet.LEAF;
+import static dev.starling.testkit.DurableFleet.RESTRICTED;
+import static dev.starling.testkit.DurableFleet.SPARE;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+import dev.starling.core.api.Ack;
+import dev.starling.swarm.Lease;
+import dev.starling.swarm.Swarm;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/**
+ * Random writes under faults of disks, links and processes, with power cuts of all nodes.
+ *
+ * <p>Two checks rely on no statement of a node about its copies. When a program is told that a
+ * write is confirmed, the synced bytes of a majority of the voters must have it. After a power cut,
+ * the swarm starts without one voter, and the first holder of a lock must see all that was
+ * confirmed.
+ */
+final class DurableScenario {
+  private static final int ROUNDS = 3;
+  private static final int STEPS = 150;
+
+  /** A confirmed write, and how a program sees it. */
+  private record Fact(String what, Predicate<Swarm> holds) {}
+
+  /** What was not on a majority of disks when it was confirmed. */
+  final List<String> unstored = new ArrayList<>();
+
+  /** What was gone after a power cut. */
+  final List<String> lost = new ArrayList<>();
+
+  /** How many writes of each kind were confirmed, and how often the voters have changed. */
+  final Map<String, Integer> counts = new TreeMap<>();
+
+  private final SplittableRandom random;
+  private final DurableFleet fleet;
+  private final VirtualSwarm swarm;
+  private final Map<String, Fact> facts = new LinkedHashMap<>();
+  private final List<String> removable = new ArrayList<>();
+  private final Map<String, CompletableFuture<Lease>> requests = new HashMap<>();
+  private final List<String> casual = new ArrayList<>();
+  private int words;
+  private boolean cutsAtNextConfirmation;
+  private boolean isCutDue;
+
+  DurableScenario(long seed, boolean durableAcks) {
+    random = new SplittableRandom(seed);
+    fleet = new DurableFleet(seed, durableAcks);
+    swarm = fleet.swarm;
+  }
+
+  void run() {
+    fleet.start(SPARE, LEAF, RESTRICTED);
+    for (int round = 0; round < ROUNDS; round++) {
+      Set<String> before = voters();
+      BASES.forEach(node -> fleet.disks.slowDown(node, ofMillis(1 + random.nextInt(40))));
+      for (int step = 0; step < 2 * STEPS && !isCutDue; step++) {
+        cutsAtNextConfirmation = step >= STEPS;
+        if (random.nextInt(12) == 0) {
+          disturb(pick(BASES));
+        }
+        work(pick(swarm.nodes()));
+        for (int left = 1 + random.nextInt(random.nextInt(10) == 0 ? 200 : 10);
+            left > 0 && !isCutDue;
+            left--) {
+          swarm.advance(ofMillis(cutsAtNextConfirmation ? 1 : 10));
+        }
+      }
+      counts.merge("other voters", before.equals(voters()) ? 0 : 1, Integer::sum);
+      cutPowerOfAll();
+    }
+    fleet.end();
+  }
+
+  private <T> T pick(Collection<T> all) {
+    return List.copyOf(all).get(random.nextInt(all.size()));
+  }
+
+  private void disturb(String node) {
+    String other = pick(swarm.nodes());
+    switch (random.nextInt(11)) {
+      case 0 -> fleet.disks.slowDown(node, ofMillis(random.nextBoolean() ? 500 : 8_000));
+      case 1, 2 -> fleet.disks.fill(node);
+      case 3 -> fleet.disks.fail(node);
+      case 4 -> swarm.cutPower(node);
+      case 5 -> swarm.kill(node);
+      case 6 -> swarm.leave(node);
+      case 7 -> {
+        if (!other.equals(node)) {
+          swarm.cut(node, other);
+        }
+      }
+      default -> swarm.healAll();
+    }
+  }
+
+  private void work(String node) {
+    Swarm at = swarm.node(node);
+    if (!swarm.node(node).isAlive()) {
+      return;
+    }
+    String word = "<" + ++words + ">";
+    Ack ack = random.nextInt(8) == 0 ? Ack.ALL : Ack.MAJORITY;
+    switch (node.equals(RESTRICTED) ? 0 : random.nextInt(9)) {
+      case 0 ->
+          expect(
+              node.equals(RESTRICTED) ? "restricted leaf" : node.equals(LEAF) ? "leaf" : "map",
+              word,
+              fleet.map(node).withAck(ack).put(word, 1).thenRun(() -> removable.add(word)),
+              inMap(word));
+      case 1 ->
+          expect(
+              "set",
+              word,
+              at.set("s", String.class).withAck(ack).add(word),
+              reader -> reader.set("s", String.class).contains(word));
+      case 2 ->
+          expect(
+              "counter",
+              word,
+              at.counter(word).withAck(ack).add(3),
+              reader -> reader.counter(word).value() == 3);
+      case 3 ->
+          expect(
+              "overlay",
+              word,
+              at.overlay().withAck(ack).updateEntity(word, Map.of("n", 1)),
+              reader -> reader.overlay().snapshot().entities().containsKey(word));
+      case 4 -> remove(node);
+      case 5 -> {
+        casual.add(word);
+        var unused = fleet.map(node).put(word, 1);
+      }
+      default -> lock(node, word);
+    }
+  }
+
+  private static Predicate<Swarm> inMap(String word) {
+    return reader -> reader.map("m", String.class, Integer.class).get(word).isPresent();
+  }
+
+  private void expect(String kind, String word, CompletionStage<?> write, Predicate<Swarm> holds) {
+    Set<List<String>> earlier = views();
+    var unused = write.thenRun(() -> confirm(kind, word, true, earlier, holds));
+  }
+
+  /** One node removes a key and does not wait. Another one removes it a little later, and waits. */
+  private void remove(String node) {
+    String word = removable.isEmpty() ? "" : removable.remove(0);
+    String first = pick(BASES);
+    if (fleet.map(node).get(word).isEmpty() || !swarm.node(first).isAlive()) {
+      return;
+    }
+    facts.remove(word);
+    if (random.nextBoolean()) {
+      var unused = fleet.map(first).remove(word);
+      swarm.advance(ofMillis(random.nextInt(300)));
+    }
+    Set<List<String>> earlier = views();
+    var unused =
+        fleet
+            .map(node)
+            .withAck(Ack.MAJORITY)
+            .remove(word)
+            .thenRun(() -> confirm("removal", word, false, earlier, inMap(word).negate()));
+  }
+
+  /** A holder reads what another node has written without waiting, and may write, too. */
+  private void lock(String node, String word) {
+    CompletableFuture<Lease> last = requests.get(node);
+    if (last != null && !last.isDone()) {
+      return;
+    }
+    boolean writes = random.nextBoolean();
+    CompletableFuture<Lease> request = swarm.node(node).lock("l").acquireAsync(ofSeconds(5));
+    requests.put(node, request);
+    var unused = request.thenAccept(lease -> hold(node, lease, writes ? word : ""));
+  }
+
+  private void hold(String node, Lease lease, String word) {
+    Set<List<String>> earlier = views();
+    String read = casual.isEmpty() ? "" : casual.get(casual.size() - 1);
+    boolean hasRead = fleet.map(node).get(read).isPresent();
+    CompletionStage<?> write =
+        word.isEmpty()
+            ? CompletableFuture.completedFuture(null)
+            : fleet.map(node).guardedBy(lease).put(word, 1);
+    var closing = lease.closeAsync();
+    var unused =
+        write
+            .thenCompose(done -> lease.handedOver())
+            .thenAccept(
+                safe -> {
+                  if (safe && hasRead) {
+                    confirm("read under a lock", read, true, earlier, inMap(read));
+                  }
+                  if (safe && !word.isEmpty()) {
+                    confirm("write under a lock", word, true, earlier, inMap(word));
+                  }
+                });
+  }
+
+  /** Returns the sets of voters that the running nodes know. They differ during a change. */
+  private Set<List<String>> views() {
+    Set<List<String>> all = new LinkedHashSet<>();
+    for (String node : BASES) {
+      if (swarm.node(node).isAlive() && !fleet.voters(node).isEmpty()) {
+        all.add(fleet.voters(node));
+      }
+    }
+    return all;
+  }
+
+  private Set<String> voters() {
+    Set<String> all = new TreeSet<>();
+    views().forEach(all::addAll);
+    return all;
+  }
+
+  private void confirm(
+      String kind, String word, boolean exists, Set<List<String>> earlier, Predicate<Swarm> holds) {
+    Set<List<String>> views = views();
+    views.addAll(earlier);
+    List<String> holders = fleet.synced.holders(BASES, word);
+    Predicate<String> stores = node -> holders.contains(node) == exists;
+    String what = kind + " " + word + " at " + swarm.elapsed();
+    if (views.stream().noneMatch(set -> 2 * set.stream().filter(stores).count() > set.size())) {
+      unstored.add(what + ": the key is on the disks of " + holders + ", the voters are " + views);
+    }
+    facts.put(word, new Fact(what, holds));
+    counts.merge(kind, 1, Integer::sum);
+    isCutDue |= cutsAtNextConfirmation;
+  }
+
+  private void cutPowerOfAll() {
+    Set<String> voters = voters();
+    String absent = pick(voters.isEmpty() ? BASES : voters);
+    swarm.nodes().forEach(swarm::cutPower);
+    requests.clear();
+    cutsAtNextConfirmation = false;
+    isCutDue = false;
+    List<String> present = BASES.stream().filter(node -> !node.equals(absent)).toList();
+    for (String node : swarm.nodes()) {
+      fleet.disks.heal(node);
+      swarm.nodes().stream().filter(to -> !to.equals(node)).forEach(to -> swarm.heal(node, to));
+    }
+    present.forEach(swarm::start);
+    if (checkAsHolder(pick(present))) {
+      counts.merge("start without a voter", 1, Integer::sum);
+    } else {
+      swarm.start(absent); // The cut has interrupted a change of the voters.
+      if (!checkAsHolder(absent)) {
+        throw new AssertionError("no lock after a power cut, at " + swarm.elapsed());
+      }
+    }
+    swarm.healAll();
+    swarm.advance(ofSeconds(15));
+  }
+
+  private boolean checkAsHolder(String node) {
+    Swarm reader = swarm.node(node);
+    CompletableFuture<Void> checked =
+        reader
+            .lock("l")
+            .acquireAsync(ofSeconds(60))
+            .thenAccept(
+                lease -> {
+                  facts.values().stream()
+                      .filter(fact -> !fact.holds().test(reader))
+                      .forEach(fact -> lost.add(fact.what() + " on " + node));
+                  var unused = lease.closeAsync();
+                });
+    return swarm.advanceUntil(checked::isDone, ofSeconds(70))
+        && !checked.isCompletedExceptionally();
+  }
+}

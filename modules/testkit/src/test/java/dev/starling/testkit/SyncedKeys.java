@@ -1,0 +1,53 @@
+package dev.starling.testkit;
+
+import dev.starling.journal.Journal;
+import dev.starling.journal.JournalException;
+import dev.starling.journal.Options;
+import dev.starling.swarm.internal.disk.JournalRecords;
+import dev.starling.testkit.disk.VirtualDisk;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+
+/** Reads what the disks of a swarm would have after a power cut now. It asks no node. */
+final class SyncedKeys {
+  private record Reading(long syncs, String ids) {}
+
+  private final VirtualSwarm swarm;
+  private final Map<String, Reading> readings = new HashMap<>();
+
+  SyncedKeys(VirtualSwarm swarm) {
+    this.swarm = swarm;
+  }
+
+  /** Returns those of the nodes that have synced an entry whose id contains a word. */
+  List<String> holders(Collection<String> nodes, String word) {
+    return nodes.stream().filter(node -> ids(node).contains(word)).toList();
+  }
+
+  private String ids(String node) {
+    VirtualDisk disk = swarm.world().disks().journalFolder(node);
+    Reading last = readings.get(node);
+    if (last == null || last.syncs() != disk.syncs()) {
+      last = new Reading(disk.syncs(), read(disk));
+      readings.put(node, last);
+    }
+    return last.ids();
+  }
+
+  private static String read(VirtualDisk disk) {
+    VirtualDisk copy = new VirtualDisk(new SplittableRandom(0), 512);
+    copy.restore(disk.syncedFiles());
+    JournalRecords.Replay replay = new JournalRecords().new Replay();
+    try {
+      Journal.open(copy, Options.DEFAULT, replay::add).journal().close();
+    } catch (JournalException e) {
+      throw new AssertionError(e);
+    }
+    StringBuilder ids = new StringBuilder();
+    replay.image().store().forEachKey(key -> ids.append(key.id()).append('\n'));
+    return ids.toString();
+  }
+}
