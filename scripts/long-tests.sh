@@ -21,7 +21,7 @@ first_seed=${STARLING_FIRST_SEED:-$(date +%s)}
 
 # These take hours, so they are parts of their own.
 election_tests=DeploymentFaultsTest,TopologyFaultsTest
-lock_tests=LockFaultsTest,GrantFaultsTest,ShardFaultsTest,UpdateFaultsTest
+lock_tests=LockFaultsTest,GrantFaultsTest,ShardFaultsTest,UpdateFaultsTest,DurableFaultsTest
 link_tests=FleetFaultsTest,LinkFaultsTest,ShapedFaultsTest
 
 # run_simulator CLASSES: one method runs up to 10,000 histories.

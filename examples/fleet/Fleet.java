@@ -144,7 +144,9 @@ public class Fleet {
     }
     for (String name : world.nodes()) {
       world.configure(
-          name, node -> node.strict().rights(RIGHTS).dataDirectory(Path.of("simulated")));
+          name,
+          node ->
+              node.strict().rights(RIGHTS).dataDirectory(Path.of("simulated")).durableAcks(true));
     }
     world.start(world.nodes().toArray(String[]::new));
     VEHICLES.forEach(name -> world.node(name).awaitData(Duration.ofMinutes(1)));

@@ -47,6 +47,7 @@ def node(name: str, disk: str, *options: str) -> Iterator[Node]:
         "--strict",
         f"--name={name}",
         f"--data-dir={disk}/{name}",
+        "--durable-acks",
         f"--rights-file={HERE}/rights",
         "--strategy=epmd",
         f"--hosts={BASE}",

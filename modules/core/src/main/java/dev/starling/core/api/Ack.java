@@ -6,8 +6,8 @@ package dev.starling.core.api;
  * OutcomeUnknownException}.
  *
  * <p>Another node confirms a write when it has applied it in memory. If it has a data directory, it
- * stores the write right afterwards. A leaf counts for the writes of other nodes only with {@link
- * #ONE}.
+ * stores the write right afterwards. With {@code SwarmBuilder.durableAcks}, it stores it first. A
+ * leaf counts for the writes of other nodes only with {@link #ONE}.
  */
 public enum Ack {
   /** This node has the write, on its disk if it has a data directory. */
