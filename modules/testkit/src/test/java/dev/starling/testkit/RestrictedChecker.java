@@ -33,7 +33,8 @@ final class RestrictedChecker {
     CLOCK_SET,
     DISK_LOST,
     APART,
-    TOLD_HISTORY_LOST,
+    /** The bases have been apart for so long that each may give up the other's history. */
+    LONG_APART,
     TOLD_FORBIDDEN
   }
 
@@ -138,6 +139,10 @@ final class RestrictedChecker {
     return times(event, node).ceiling(millis) != null;
   }
 
+  private boolean hasLostHistory(long sinceMillis) {
+    return since(sinceMillis, Event.DISK_LOST, "") || since(sinceMillis, Event.LONG_APART, "");
+  }
+
   /** The node may go back to older data. */
   void forgetShown(String node) {
     shown.remove(node);
@@ -232,7 +237,7 @@ final class RestrictedChecker {
     if (!isLeaf(node)) {
       return since(put.millis, Event.DISK_LOST, node);
     }
-    return (put.setAside && since(put.millis, Event.TOLD_HISTORY_LOST, node))
+    return (put.setAside && hasLostHistory(put.millis))
         || (put.ttlMillis > 0 && since(0, Event.CLOCK_SET, node)) // Hidden until the next contact.
         || grantsSince(put.millis - slackMillis).anyMatch(it -> !it.allow(node, "read:" + put.path))
         || callsOf(put)
@@ -316,8 +321,7 @@ final class RestrictedChecker {
       return "removal done";
     } else if (since(removal.millis, Event.TOLD_FORBIDDEN, removal.node)) {
       return "removal forbidden";
-    } else if (swarm.nodes().stream()
-        .anyMatch(leaf -> since(last.millis, Event.TOLD_HISTORY_LOST, leaf))) {
+    } else if (hasLostHistory(last.millis)) {
       return "removal undone by a lost history";
     }
     boolean atOtherBase =
@@ -334,7 +338,6 @@ final class RestrictedChecker {
     }
     // The leaf sends its write again, unless that was forbidden.
     return atBase
-        && since(call.millis, Event.TOLD_HISTORY_LOST, call.node)
         && grantsSince(call.millis).anyMatch(it -> !it.allow(call.node, "write:" + call.path));
   }
 

@@ -6,8 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.SharedEntry;
+import dev.starling.core.api.Value;
+import dev.starling.core.overlay.store.GapNotes;
 import dev.starling.journal.JournalException;
 import dev.starling.journal.SetAsideFile;
 import dev.starling.swarm.SharedMap;
@@ -131,8 +135,19 @@ abstract class RestrictedFleet {
         assertInstanceOf(OverlayException.class, cause).reason());
   }
 
+  /** Writes the note of {@code starling restore --none}, as it is stored. */
+  void restoreNothing(String base) {
+    OverlayKey key = new OverlayKey(OverlayKind.ANNOTATION, GapNotes.PREFIX + "\u001fb");
+    Value.Dictionary note = Value.map(List.of(Value.of(1)), List.of(Value.list(Value.of(1))));
+    join(swarm.node(base).overlay().raw().put(key, note));
+  }
+
   boolean reports(String code) {
-    return swarm.node(TRUCK).problems().stream().anyMatch(problem -> problem.code().equals(code));
+    return reports(TRUCK, code);
+  }
+
+  boolean reports(String node, String code) {
+    return swarm.node(node).problems().stream().anyMatch(problem -> problem.code().equals(code));
   }
 
   boolean isOnDisk(String text) {

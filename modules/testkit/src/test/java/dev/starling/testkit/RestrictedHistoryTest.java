@@ -70,6 +70,7 @@ class RestrictedHistoryTest extends RestrictedFleet {
       } else {
         swarm.world().disks().lose(A);
         swarm.start(A);
+        restoreNothing(A);
       }
       put(A, "other", "k", value);
       restart(A);

@@ -71,6 +71,7 @@ final class RestrictedScenario extends RestrictedFleet {
   private final List<Runnable> faults = new ArrayList<>();
   private final Set<String> failingDisks = new HashSet<>();
   private final TermBuffer encoded = new TermBuffer();
+  private long apartMillis;
 
   RestrictedScenario(long seed, Consumer<String> seen) {
     super(seed);
@@ -320,6 +321,12 @@ final class RestrictedScenario extends RestrictedFleet {
     swarm.advance(ofMillis(millis));
     if (apart || areBasesApart()) {
       checker.note(Event.APART, A);
+      apartMillis += millis;
+    } else if (millis > 5_000) {
+      apartMillis = 0;
+    }
+    if (apartMillis >= 600_000) {
+      checker.note(Event.LONG_APART, A);
     }
     LEAVES.stream().filter(this::runs).forEach(this::readReports);
     NODES.stream().filter(this::runs).forEach(node -> checker.checkShown(node, values(node)));
@@ -341,7 +348,9 @@ final class RestrictedScenario extends RestrictedFleet {
         assertTrue(
             !lost || checker.since(0, Event.DISK_LOST, A) || checker.since(0, Event.APART, A),
             problem::toString);
-        checker.note(lost ? Event.TOLD_HISTORY_LOST : Event.TOLD_FORBIDDEN, leaf);
+        if (!lost) {
+          checker.note(Event.TOLD_FORBIDDEN, leaf);
+        }
         checker.setAside(files(leaf, name -> name.contains("superseded")));
       }
     }
@@ -373,6 +382,12 @@ final class RestrictedScenario extends RestrictedFleet {
     swarm.healAll();
     grant(random.nextInt(4) == 0 ? someWords() : String.join(" ", WORDS));
     for (int i = 0; i < 4; i++) {
+      advance(30_000);
+    }
+    if (BASES.stream().anyMatch(base -> reports(base, "history-awaited"))) {
+      log("no backup");
+      assertTrue(checker.since(0, Event.DISK_LOST, A), "a base waits, although no disk was lost");
+      restoreNothing(A);
       advance(30_000);
     }
     Map<String, String> all = values(A);

@@ -27,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -46,9 +47,13 @@ public final class RestoreCommand extends AppCommand {
   private static final String PATH = "/api/v1/restore";
   private static final int NOT_FOUND = 404;
   private static final int CONTENT_TOO_LARGE = 413;
+  private static final int UNPROCESSABLE_CONTENT = 422;
 
-  @Parameters(paramLabel = "FILE", description = "File that \"starling backup\" has written.")
-  private Path file = Path.of("");
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "0..1",
+      description = "File that \"starling backup\" has written. Required without --none.")
+  private @Nullable Path file;
 
   @Option(names = "--overwrite", description = "Also replaces existing values and counters.")
   private boolean overwrite;
@@ -63,10 +68,24 @@ public final class RestoreCommand extends AppCommand {
       description = "Leaves out the history. Only for a new swarm that no old node or disk joins.")
   private boolean valuesOnly;
 
+  @Option(
+      names = "--none",
+      description =
+          "Tells a base that has lost its disk that no backup will come. Its restricted leaves then send their data again, or set them aside.")
+  private boolean none;
+
   @Mixin private final ClientOptions client = new ClientOptions();
 
   @Override
   public Integer call() throws NotReachableException, ApiException {
+    if (none) {
+      return restoreNothing();
+    } else if (file == null) {
+      throw new MissingParameterException(
+          commandLine(),
+          commandLine().getCommandSpec().positionalParameters().get(0),
+          "Missing required parameter: 'FILE'");
+    }
     if (overwrite && keepRemovals) {
       throw new ParameterException(
           commandLine(), "--overwrite and --keep-removals exclude each other");
@@ -76,7 +95,7 @@ public final class RestoreCommand extends AppCommand {
           commandLine(), "--values-only excludes --overwrite and --keep-removals");
     }
     try (InputStream in = TextFile.open(file)) {
-      return restore(in) ? ExitCode.DONE : ExitCode.FAILED;
+      return restore(in, Files.size(file)) ? ExitCode.DONE : ExitCode.FAILED;
     } catch (BackupException e) {
       complain(file + " " + e.getMessage());
     } catch (IOException | UncheckedIOException e) {
@@ -87,7 +106,25 @@ public final class RestoreCommand extends AppCommand {
     return ExitCode.FAILED;
   }
 
-  private boolean restore(InputStream in) throws IOException, NotReachableException, ApiException {
+  private int restoreNothing() throws NotReachableException, ApiException {
+    if (file != null || overwrite || keepRemovals || valuesOnly) {
+      throw new ParameterException(
+          commandLine(), "--none excludes FILE, --overwrite, --keep-removals and --values-only");
+    }
+    try {
+      client.client().send("POST", PATH + "?mode=none", new byte[0]);
+    } catch (ApiException e) {
+      throw e.status() != UNPROCESSABLE_CONTENT && e.status() != NOT_FOUND
+          ? e
+          : new ApiException("the node runs an earlier release, which waits for no backup");
+    }
+    out().println("the bases wait for no backup");
+    out().flush();
+    return ExitCode.DONE;
+  }
+
+  private boolean restore(InputStream in, long size)
+      throws IOException, NotReachableException, ApiException {
     ApiClient api = client.client();
     try {
       // Finds a missing route or token before the upload.
@@ -99,7 +136,7 @@ public final class RestoreCommand extends AppCommand {
       return restoreValues(in);
     }
     try {
-      return upload(api, in);
+      return upload(api, in, size);
     } catch (ApiException e) {
       throw e.status() != CONTENT_TOO_LARGE
           ? e
@@ -109,10 +146,9 @@ public final class RestoreCommand extends AppCommand {
     }
   }
 
-  private boolean upload(ApiClient api, InputStream in)
+  private boolean upload(ApiClient api, InputStream in, long size)
       throws IOException, NotReachableException, ApiException {
     String mode = overwrite ? "overwrite" : keepRemovals ? "merge" : valuesOnly ? "values" : "fill";
-    long size = Files.size(file);
     String ofAll = size > 0 ? " of " + ProgressLine.mebibytes(size) : "";
     ProgressLine progress = new ProgressLine(err(), System::nanoTime);
     AtomicReference<@Nullable JsonNode> result = new AtomicReference<>();

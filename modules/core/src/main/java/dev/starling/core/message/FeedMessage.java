@@ -11,6 +11,7 @@ import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.VersionVector;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface FeedMessage extends Message {
   int MAX_ITEMS = 256;
   int MAX_MARKS = 16;
+  int MAX_ASKED = 32;
   int MAX_BUCKETS = 256;
   int MAX_HASHES = 1_024;
 
@@ -99,8 +101,10 @@ public sealed interface FeedMessage extends Message {
    * Tells the grants, and ends the feed if there is one.
    *
    * @param refusal why the base cannot feed the leaf now; empty if it can
+   * @param durable whether the base has a data directory
    */
-  record Offer(List<String> grants, String refusal, long clockMillis) implements Down {
+  record Offer(List<String> grants, String refusal, long clockMillis, boolean durable)
+      implements Down {
     @Override
     public @Nullable Right right() {
       return null;
@@ -119,13 +123,34 @@ public sealed interface FeedMessage extends Message {
    * @param offers how many offers the leaf has read on this connection
    * @param digests of the leaf's entries, by the hash of their keys
    * @param past null unless the leaf was a replica: the last changes that it has of ordinary nodes
+   * @param asked rounds of further processes, on which only single keys depend
+   * @param beganMillis when the data that have fed the leaf began; 0 if no base had them on disk,
+   *     or the leaf does not know
    */
   record Open(
-      long feed, long offers, List<Mark> marks, LongList digests, @Nullable VersionVector past)
+      long feed,
+      long offers,
+      List<Mark> marks,
+      LongList digests,
+      @Nullable VersionVector past,
+      List<Mark> asked,
+      long beganMillis)
       implements Up {
+    /** Creates a request without the fields that the first release of this protocol lacks. */
+    public Open(
+        long feed, long offers, List<Mark> marks, LongList digests, @Nullable VersionVector past) {
+      this(feed, offers, marks, digests, past, List.of(), 0);
+    }
+
+    /** Returns the processes of {@link Opened#has}, in its order. */
+    public List<Mark> named() {
+      return Stream.concat(marks.stream(), asked.stream()).toList();
+    }
+
     @Override
     public void check(MessageCheck check) {
       check.range("the number of marks", marks.size(), 0, MAX_MARKS);
+      check.range("the length of asked", asked.size(), 0, MAX_ASKED);
       check.range("the number of digests", digests.size(), 1, MAX_BUCKETS);
       check.range("the length of vector", past == null ? 0 : past.size(), 0, MAX_MARKS);
     }
@@ -137,6 +162,9 @@ public sealed interface FeedMessage extends Message {
    * @param related whether the base has any part of the leaf's history
    * @param differing the indexes of the digests that differ
    * @param own for a leaf that was a replica: those of its own changes that the base has
+   * @param has unless it covers the marks: the base's last round of each {@linkplain Open#named
+   *     named} process, or 0
+   * @param beganMillis when the data of the base began; 0 if it does not tell
    */
   record Opened(
       long feed,
@@ -146,10 +174,13 @@ public sealed interface FeedMessage extends Message {
       LongList differing,
       VersionVector own,
       long clockMillis,
-      long roomBytes)
+      long roomBytes,
+      LongList has,
+      long beganMillis)
       implements Down {
     @Override
     public void check(MessageCheck check) {
+      check.range("the length of has", has.size(), 0, MAX_MARKS + MAX_ASKED);
       check.range("the length of differing", differing.size(), 0, MAX_BUCKETS);
       check.count("round", round);
       check.vector(own);
@@ -200,10 +231,18 @@ public sealed interface FeedMessage extends Message {
    * @param series a random number of the process that has numbered the items
    * @param numbers one for each item, ascending
    * @param awaited whether a caller waits for the answer
+   * @param sure the numbers of the removals whose values this base has seen, although it is behind
    */
-  record Writes(long series, LongList numbers, List<Item> items, boolean awaited) implements Up {
+  record Writes(long series, LongList numbers, List<Item> items, boolean awaited, LongList sure)
+      implements Up {
+    /** Creates a batch without sure removals. */
+    public Writes(long series, LongList numbers, List<Item> items, boolean awaited) {
+      this(series, numbers, items, awaited, LongList.EMPTY);
+    }
+
     @Override
     public void check(MessageCheck check) {
+      check.range("the length of sure", sure.size(), 0, items.size());
       check.range("the number of items", items.size(), 1, MAX_ITEMS);
       check.range("the length of numbers", numbers.size(), items.size(), items.size());
       for (int i = 0; i < numbers.size(); i++) {

@@ -154,6 +154,11 @@ public final class StampedWrites {
     return SharedKey.isShared(write.key()) ? SharedEntry.ttlMillis(write.value()) : 0;
   }
 
+  /** Returns how much memory the store may take. */
+  public long limitBytes() {
+    return replica.limits().memory().limitBytes();
+  }
+
   /** Returns the time with which this node stamps its own writes. */
   public long clockMillis(Now now) {
     return Math.max(0, replica.time().millisForWrites(now));

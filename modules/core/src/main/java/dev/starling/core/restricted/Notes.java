@@ -22,9 +22,12 @@ public enum Notes {
   SEEN('s'),
   /** On bases: the numbers of a leaf's writes that are applied. */
   APPLIED('a'),
+  /** On bases: when the shared data began. */
+  BEGAN('b'),
   /** On the leaf: says that the store is no replica. */
   FORMAT('F'),
   GRANTS('G'),
+  /** On the leaf: its marks. The parts of this note hold the round of each key. */
   MARKS('M'),
   /** On the leaf: how far an unfinished comparison has come. */
   COMPARED('C'),
@@ -48,6 +51,11 @@ public enum Notes {
     return new OverlayKey(
         OverlayKind.ANNOTATION,
         prefix + UUID.nameUUIDFromBytes(subject.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /** Returns a further note of this kind, with a short name. */
+  public OverlayKey part(String name) {
+    return new OverlayKey(OverlayKind.ANNOTATION, prefix + name);
   }
 
   /** Returns the note of this kind with the subject of another note. */

@@ -7,6 +7,7 @@ import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.store.Origins;
+import dev.starling.core.restricted.base.HistoryWait;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.VersionVector;
@@ -16,6 +17,7 @@ import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.RawStore;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.internal.host.HostedNode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
@@ -177,9 +179,20 @@ public final class Restore {
     }
     restoreCounters(mode, counted);
     settle(0);
+    endWaitOfBases();
     long removed = noHistory == null ? removed(before, merged) : 0;
     return new Summary(
         values.counts(), counters.counts(), removed, noHistory, List.copyOf(reasons));
+  }
+
+  /** A base that has begun empty waits for a backup. Other swarms get no entry for that. */
+  private void endWaitOfBases() throws IOException, InterruptedException {
+    Value.Dictionary note = current().get(HistoryWait.KEY);
+    boolean mayWait = note != null || (swarm instanceof HostedNode node && node.restrictsAny());
+    if (mayWait && !HistoryWait.ENDED.equals(note)) {
+      // If the store is too full even for this, the bases go on reporting that they wait.
+      await(store.put(HistoryWait.KEY, HistoryWait.ENDED));
+    }
   }
 
   /** Returns why the history is not merged; null if it is. */

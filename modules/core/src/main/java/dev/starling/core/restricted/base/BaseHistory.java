@@ -10,6 +10,7 @@ import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.FeedMessage.Mark;
 import dev.starling.core.message.FeedMessage.Standing;
+import dev.starling.core.message.LongList;
 import dev.starling.core.port.Now;
 import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.restricted.Notes;
@@ -40,6 +41,7 @@ final class BaseHistory {
   private final long creation;
   private final OverlayKey ownKey;
   private final long startNanos;
+  private final HistoryWait historyWait = new HistoryWait();
 
   /** The other writers whose changes were lately fed, the latest last. */
   private final Map<Replica, Seen> seen = new LinkedHashMap<>();
@@ -71,6 +73,11 @@ final class BaseHistory {
   long stageRound(Now now, boolean feeds) {
     long stamp = HybridClock.stamp(parts.writes().clockMillis(now), 0);
     List<Item> notes = round == 0 ? oldNotes() : new ArrayList<>();
+    Item began =
+        historyWait.update(parts.store(), parts.writes().clockMillis(now), stamp, round == 0);
+    if (began != null) {
+      notes.add(began);
+    }
     if (feeds) {
       Item note = Notes.item(Notes.SEEN.beside(ownKey), stamp, recentWriters(now));
       if (!Objects.equals(note.value(), parts.store().get(note.key()))) {
@@ -151,15 +158,18 @@ final class BaseHistory {
         || (parts.members().isMember(node) && !parts.peers().isLeaf(node));
   }
 
+  /** Returns when the data of this node began. */
+  long beganMillis(Now now) {
+    return historyWait.beganMillis(parts.store(), parts.writes().clockMillis(now));
+  }
+
   Standing standing(Now now, FeedMessage.Open leaf) {
     boolean lacks = false;
     boolean expects = now.nanos() - lackedNanos < CALM_NANOS;
     for (Mark mark : leaf.marks()) {
       if (!covers(mark)) {
         lacks = true;
-        expects |=
-            (isOrdinary(mark.node()) && parts.members().hasProcess(mark.node(), mark.creation()))
-                || mayReturn(now, mark.node());
+        expects |= isRunning(mark) || mayReturn(now, mark.node());
       }
     }
     for (Dot last : past(leaf)) {
@@ -170,7 +180,31 @@ final class BaseHistory {
                 == last.replica().incarnation();
       }
     }
-    return !lacks ? Standing.COVERS : expects ? Standing.BEHIND : Standing.GONE;
+    if (!lacks) {
+      return Standing.COVERS;
+    }
+    return expects
+            || awaitsHistory(now, leaf)
+            || leaf.asked().stream().anyMatch(mark -> isRunning(mark) && !covers(mark))
+        ? Standing.BEHIND
+        : Standing.GONE;
+  }
+
+  /**
+   * Returns whether this node has begun empty, and a partner or a restore may yet bring the history
+   * of a leaf. If no base had that history on disk, it has ended with their processes.
+   */
+  boolean awaitsHistory(Now now, FeedMessage.Open leaf) {
+    return (parts.durability().hasJournal() || leaf.beganMillis() != 0)
+        && historyWait.awaits(parts.store(), parts.writes().clockMillis(now), leaf.beganMillis())
+        && (leaf.marks().stream()
+                .anyMatch(mark -> !covers(mark) && parts.store().get(keyOf(mark)) == null)
+            || past(leaf).stream()
+                .anyMatch(last -> parts.store().vector().get(last.replica()) == 0));
+  }
+
+  private boolean isRunning(Mark mark) {
+    return isOrdinary(mark.node()) && parts.members().hasProcess(mark.node(), mark.creation());
   }
 
   private boolean mayReturn(Now now, String node) {
@@ -182,18 +216,35 @@ final class BaseHistory {
   }
 
   private boolean covers(Mark mark) {
-    if (mark.creation() == creation && mark.node().equals(parts.self())) {
-      return true;
-    }
-    OverlayKey key = keyOf(mark);
+    return isOwn(mark) || lastRound(mark) >= mark.round();
+  }
+
+  private boolean isOwn(Mark mark) {
+    return mark.creation() == creation && mark.node().equals(parts.self());
+  }
+
+  /** Returns how many marks of a leaf this node covers. */
+  long coveredMarks(FeedMessage.Open leaf) {
+    return leaf.marks().stream().filter(this::covers).count();
+  }
+
+  /** Returns {@link FeedMessage.Opened#has}. */
+  LongList lastRounds(FeedMessage.Open leaf) {
+    return LongList.copyOf(leaf.named().stream().map(this::lastRound).toList());
+  }
+
+  /** Returns the last round of a process whose data this node has; 0 if there is none. */
+  private long lastRound(Mark process) {
+    OverlayKey key = keyOf(process);
     VersionVector vector = parts.store().vector();
-    return Notes.number(Notes.fields(parts.store().get(key)), 0) >= mark.round()
-        && Notes.fields(parts.store().get(Notes.SEEN.beside(key))).stream()
+    boolean hasChanges =
+        Notes.fields(parts.store().get(Notes.SEEN.beside(key))).stream()
             .map(Notes::elements)
             .allMatch(
                 row ->
                     vector.get(Replica.of(Notes.text(row, 0), Notes.number(row, 1)))
                         >= Notes.number(row, 2));
+    return hasChanges ? Notes.number(Notes.fields(parts.store().get(key)), 0) : 0;
   }
 
   /** Leaves out other leaves, or the answer would tell whether they exist. */

@@ -278,7 +278,9 @@ final class FeedRounds implements Timed {
                 feed.differing(),
                 own,
                 parts.writes().clockMillis(now),
-                feed.roomBytes()));
+                feed.roomBytes(),
+                feed.lastRounds,
+                history.beganMillis(now)));
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.starling.core.restricted.base;
 
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OutcomeUnknownException;
+import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.message.Feature;
@@ -13,6 +14,7 @@ import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerListener;
 import dev.starling.core.port.Timed;
+import dev.starling.core.problem.Problems;
 import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.restricted.Scope;
 import java.time.Duration;
@@ -37,6 +39,10 @@ public final class FeedServer implements PeerListener, Timed {
   private static final int PROMPT_OPENS = 4;
 
   private static final long OPEN_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
+
+  private static final String SUBJECT = "shared data";
+  private static final Problems.Cause AWAITED =
+      new Problems.Cause(Problem.Kind.STATE, "history-awaited");
 
   /** What a connected leaf was last told, and how many offers it has got. */
   private static final class Offered {
@@ -64,6 +70,9 @@ public final class FeedServer implements PeerListener, Timed {
   private @Nullable FeedRounds rounds;
   private String refusal = "";
   private long lookedNanos;
+
+  /** The request of a leaf whose history this node waits for, also after the leaf has gone. */
+  private FeedMessage.@Nullable Open awaited;
 
   /**
    * Creates the server of a node that starts.
@@ -125,7 +134,11 @@ public final class FeedServer implements PeerListener, Timed {
           .links()
           .send(
               node,
-              new FeedMessage.Offer(grants.words(), refusal, parts.writes().clockMillis(now)));
+              new FeedMessage.Offer(
+                  grants.words(),
+                  refusal,
+                  parts.writes().clockMillis(now),
+                  parts.durability().hasJournal()));
     }
   }
 
@@ -170,8 +183,10 @@ public final class FeedServer implements PeerListener, Timed {
       leaf.waiting = null;
       rounds().close(from);
     } else if (feed != null && message instanceof FeedMessage.Writes batch) {
+      feed.isInUse = true;
       rounds().write(now, feed, batch);
     } else if (feed != null && message instanceof FeedMessage.Page page) {
+      feed.isInUse = true;
       feed.handlePage(page);
     } else if (feed != null && message instanceof FeedMessage.Keep keep) {
       keep(now, feed, keep.ack());
@@ -241,12 +256,38 @@ public final class FeedServer implements PeerListener, Timed {
     for (ServedFeed feed : rounds().feeds()) {
       if (feed.needsComparison()
           || (feed.standing == Standing.BEHIND
-              && known.standing(now, feed.open) != Standing.BEHIND)) {
+              && (known.standing(now, feed.open) != Standing.BEHIND
+                  || known.coveredMarks(feed.open) > feed.coveredMarks))) {
         offer(now, feed.node);
       } else {
         feed.look(now);
         List.copyOf(feed.keeps.keySet()).forEach(ack -> keep(now, feed, ack));
       }
+    }
+    reportWait(now, known);
+  }
+
+  private void reportWait(Now now, BaseHistory known) {
+    if (awaited == null || !known.awaitsHistory(now, awaited)) {
+      awaited =
+          rounds().feeds().stream()
+              .filter(feed -> feed.standing == Standing.BEHIND && feed.isInUse)
+              .map(feed -> feed.open)
+              .filter(open -> known.awaitsHistory(now, open))
+              .findFirst()
+              .orElse(null);
+    }
+    if (awaited == null) {
+      parts.problems().solved(AWAITED, SUBJECT);
+    } else {
+      parts
+          .problems()
+          .report(
+              now.epochMillis(),
+              AWAITED,
+              SUBJECT,
+              "this base has begun without data, and its restricted leaves have older data, which they keep for now. Start a node that still has"
+                  + " the data, run \"starling restore FILE\", or run \"starling restore --none\" if there is no backup. Otherwise the wait ends after a day");
     }
   }
 

@@ -14,8 +14,10 @@ import dev.starling.core.problem.Problems;
 import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.restricted.Scope;
 import dev.starling.crdt.HybridClock;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Decides on the writes of restricted leaves, and stages them as writes of this base. */
@@ -39,6 +41,8 @@ record ProxyWriter(FeedParts parts) {
     AppliedNumbers applied = new AppliedNumbers(feed.appliedKey, parts.store());
     Map<OverlayKey, Item> changes = new LinkedHashMap<>();
     Map<Long, Long> delayed = new TreeMap<>();
+    Set<Long> sure = new HashSet<>();
+    batch.sure().forEach(sure::add);
     long grownBytes = 0;
     for (int i = 0; i < batch.items().size(); i++) {
       Item item = batch.items().get(i);
@@ -52,7 +56,9 @@ record ProxyWriter(FeedParts parts) {
       }
       var old = parts.store().write(item.key());
       if (feed.standing == Standing.BEHIND && item.value() == null) {
-        delayed.put(number, 0L); // The value that it removes may be yet to arrive.
+        if (!sure.contains(number)) {
+          delayed.put(number, 0L); // The value that it removes may be yet to arrive.
+        }
       } else if (feed.standing == Standing.BEHIND && followsFutureValue(item, present)) {
         // It must not show under a lower timestamp, or its repeat would replace what has followed.
         delayed.put(number, 0L);

@@ -44,6 +44,11 @@ final class ServedFeed {
   final Standing standing;
   final OverlayKey appliedKey;
 
+  /** What the base had of the leaf's history when the feed opened. */
+  final LongList lastRounds;
+
+  final long coveredMarks;
+
   /** The acknowledgements for which the leaf waits, and whether the base waits for them now. */
   final Map<Ack, Boolean> keeps = new EnumMap<>(Ack.class);
 
@@ -52,6 +57,9 @@ final class ServedFeed {
 
   /** The size of the writable entries, including the staged ones. */
   long usedBytes;
+
+  /** Whether the leaf has compared or written. One that comes from another swarm does neither. */
+  boolean isInUse;
 
   /** When the next turn may begin. */
   long turnNanos;
@@ -89,6 +97,9 @@ final class ServedFeed {
     this.scope = scope;
     this.open = open;
     this.standing = history.standing(now, open);
+    this.lastRounds = standing == Standing.COVERS ? LongList.EMPTY : history.lastRounds(open);
+    this.coveredMarks =
+        standing == Standing.COVERS ? open.marks().size() : history.coveredMarks(open);
     this.confirmed = new HashMap<>();
     this.appliedKey = Notes.APPLIED.key(Grants.canonical(node));
     history.dotsOf(open).forEach(this::relyOn);

@@ -164,6 +164,10 @@ public final class Conversion {
     return phase(parts.store()) == Phase.WHOLE;
   }
 
+  boolean isDone() {
+    return phase(parts.store()) == Phase.DONE;
+  }
+
   /** Returns {@link FeedMessage.Open#past}. */
   @Nullable VersionVector past() {
     if (phase(parts.store()) == Phase.DONE) {

@@ -37,12 +37,16 @@ final class Download {
   /** Pages begin small, so that even a short contact on a narrow link completes one. */
   private static final int FIRST_PAGE_HASHES = 64;
 
+  /** Beyond this many processes, the keys of a leaf are moved to one round of one of them. */
+  private static final int MAX_PROCESSES = 8;
+
   private final FeedParts parts;
   private final LeafStore store;
   private final Conversion conversion;
   private final BaseClock clock;
   private final ConnectedPeer base;
   private final Scope scope;
+  private final boolean hasDisk;
   private final long[] digests;
 
   /** The keys that are yet to be compared, ascending. */
@@ -51,6 +55,12 @@ final class Download {
   /** The entries of the present page about which the base has said nothing yet. */
   private final Map<OverlayKey, Listed> page = new LinkedHashMap<>();
 
+  /** The keys that the leaf has kept as they are, although the base has said otherwise. */
+  private final Set<OverlayKey> waiting = new LinkedHashSet<>();
+
+  private final FeedMessage.Open request;
+  private BaseRounds baseRounds;
+  private long beganMillis;
   private Standing standing = Standing.BEHIND;
   private boolean comparing = true;
   private @Nullable String lackOfMemory;
@@ -72,14 +82,15 @@ final class Download {
       LeafStore store,
       Conversion conversion,
       BaseClock clock,
-      ConnectedPeer base,
-      Scope scope) {
+      Bases.Base offered,
+      long feed) {
     this.parts = parts;
     this.store = store;
     this.conversion = conversion;
     this.clock = clock;
-    this.base = base;
-    this.scope = scope;
+    this.base = offered.peer;
+    this.scope = offered.scope;
+    this.hasDisk = offered.hasDisk;
     List<Write<OverlayKey, Value.Dictionary>> readable = new ArrayList<>();
     parts.store().forEach(readable::add);
     readable.removeIf(write -> !scope.mayRead(write.key()));
@@ -89,6 +100,22 @@ final class Download {
       digests[EntryHash.bucket(write.key(), digests.length)] += hash(now, write);
     }
     readable.stream().map(Write::key).sorted().forEach(keys::add);
+    List<Mark> marks = store.marks();
+    List<Mark> asked =
+        store.rounds().processes().stream()
+            .filter(process -> marks.stream().noneMatch(process::isOfSameProcess))
+            .limit(FeedMessage.MAX_ASKED)
+            .toList();
+    this.request =
+        new FeedMessage.Open(
+            feed,
+            offered.offers,
+            marks,
+            LongList.wrap(digests),
+            conversion.past(),
+            asked,
+            store.beganMillis());
+    this.baseRounds = new BaseRounds(markOf(0), request, LongList.EMPTY);
   }
 
   /** After a restart, the base must tell the remaining life of an entry again. */
@@ -96,8 +123,28 @@ final class Download {
     return EntryHash.of(write) + (parts.writes().isLifeEstimated(now, write) ? 1 : 0);
   }
 
-  LongList digests() {
-    return LongList.wrap(digests);
+  FeedMessage.Open request() {
+    return request;
+  }
+
+  /** Returns when the data of the base began; 0 unless they include those of this leaf. */
+  long beganMillis() {
+    return standing == Standing.COVERS ? beganMillis : 0;
+  }
+
+  /** Returns a key that waits until the base has more of the history; null if none does. */
+  @Nullable OverlayKey waitingKey() {
+    return waiting.stream().filter(key -> !isKnown(key)).findFirst().orElse(null);
+  }
+
+  /** Returns whether a base that is behind has seen each value that a key has had on this leaf. */
+  boolean hasSeen(OverlayKey key) {
+    return baseRounds.areTold() && isKnown(key) && !store.mayBeUnanswered(key);
+  }
+
+  /** The keys of a former replica have no rounds before its first comparison has ended. */
+  private boolean isKnown(OverlayKey key) {
+    return conversion.isDone() && store.rounds().isKnown(key, baseRounds::has);
   }
 
   Standing standing() {
@@ -121,6 +168,12 @@ final class Download {
 
   void handleOpened(Now now, FeedMessage.Opened opened) {
     standing = opened.standing();
+    beganMillis = opened.beganMillis();
+    baseRounds = new BaseRounds(markOf(0), request, opened.has());
+    if (standing == Standing.COVERS) {
+      store.forgetUnanswered();
+      joinProcesses();
+    }
     reportLoss(now);
     Set<Long> differing = new HashSet<>();
     opened.differing().forEach(differing::add);
@@ -131,6 +184,19 @@ final class Download {
     } else {
       resume();
       sendPage(now);
+    }
+  }
+
+  /**
+   * Each restart of a base would make the requests longer. A single mark includes all earlier
+   * rounds, and once another process covers it, it is unlikely to be lost.
+   */
+  private void joinProcesses() {
+    List<Mark> marks = request.marks();
+    if (request.asked().size() >= MAX_PROCESSES
+        && marks.size() == 1
+        && !marks.get(0).isOfSameProcess(markOf(0))) {
+      store.rounds().replace(mark -> !mark.isOfSameProcess(marks.get(0)), marks.get(0));
     }
   }
 
@@ -169,6 +235,7 @@ final class Download {
     Set<OverlayKey> aside = new LinkedHashSet<>();
     for (Item item : withRemovals(values)) {
       Unconfirmed own = store.unconfirmed(item.key());
+      waiting.remove(item.key());
       if (own == null && scope.mayRead(item.key()) && takes(now, item, aside)) {
         taken.put(item.key(), prolonged(item));
       } else if (own != null
@@ -180,6 +247,7 @@ final class Download {
     }
     store.setAside(aside);
     setAside += aside.size();
+    var before = parts.store();
     try {
       parts.writes().stage(now, taken.values(), true);
     } catch (OverlayException full) {
@@ -192,6 +260,16 @@ final class Download {
                       > Scope.bytes(item.key(), parts.store().get(item.key())));
       parts.writes().stage(now, taken.values(), false);
       fullHeapBytes = parts.store().heapBytes();
+    }
+    Mark round = markOf(values.round());
+    for (Item item : taken.values()) {
+      var old = before.write(item.key());
+      store
+          .rounds()
+          .put(
+              item.key(),
+              round,
+              item.value() != null || old == null ? 0 : Math.max(item.stamp(), old.stamp()));
     }
     if (!taken.isEmpty()) {
       mark(now, values.round());
@@ -210,7 +288,7 @@ final class Download {
   private void reportLoss(Now now) {
     if (standing == Standing.GONE && !scope.prefixes.isEmpty()) {
       String text =
-          "%s lacks data that this leaf had, as after the loss or restore of a disk, so removed keys may return. This leaf sends its writable values again"
+          "%s lacks data that this leaf had, as after the loss or restore of a disk, so some removed keys may return. This leaf sends its writable values again if they depend on that data"
               .formatted(base.node());
       String others =
           setAside == 0
@@ -252,21 +330,32 @@ final class Download {
     } else if (own == null && conversion.hadSeen(item)) {
       store.send(item.key(), item.stamp());
       return false;
-    } else if (own == null) {
-      // The history that this base lacks may have removed an older value.
-      return standing != Standing.BEHIND
-          || HybridClock.millisOf(item.stamp())
-              > store.fedMillis(mark -> !mark.isOfSameProcess(markOf(0)));
-    } else if (standing == Standing.COVERS || item.stamp() >= own.stamp()) {
+    } else if (standing == Standing.COVERS || isKnown(item.key()) || isNewer(item, own)) {
       return true;
     } else if (standing == Standing.BEHIND) {
-      return false;
-    } else if (scope.mayWrite(item.key())) {
-      store.send(item.key(), own.stamp());
+      waiting.add(item.key());
       return false;
     }
-    aside.add(item.key());
+    long stamp = own == null ? store.rounds().removedStamp(item.key()) : own.stamp();
+    if (scope.mayWrite(item.key()) && (own != null || stamp > 0)) {
+      store.send(item.key(), stamp);
+      return false;
+    } else if (own != null) {
+      aside.add(item.key());
+    }
     return true;
+  }
+
+  /** Returns whether an item would win, whatever the rounds that the base lacks have done. */
+  private boolean isNewer(Item item, @Nullable Write<OverlayKey, Value.Dictionary> own) {
+    if (own != null) {
+      return item.stamp() >= own.stamp();
+    }
+    long removedStamp = store.rounds().removedStamp(item.key());
+    return removedStamp > 0
+        ? item.stamp() > removedStamp
+        : HybridClock.millisOf(item.stamp())
+            > store.fedMillis(mark -> !mark.isOfSameProcess(markOf(0)));
   }
 
   /** A renewal may wait for its turn at the base, and must not come too late. */
@@ -286,10 +375,20 @@ final class Download {
     store.setComparedKey(null);
     if (!resumed && standing != Standing.BEHIND) {
       boolean needsMark = standing == Standing.GONE || store.marks().isEmpty();
+      if (standing == Standing.GONE) {
+        store.rounds().replace(mark -> !baseRounds.has(mark), markOf(round));
+        store.setBeganMillis(0);
+      }
+      if (!conversion.isDone()) {
+        store.rounds().raiseFloor(markOf(round));
+      }
       standing = Standing.COVERS;
       conversion.finish();
       if (needsMark) {
         mark(now, round);
+      }
+      if (hasDisk) {
+        store.setBeganMillis(beganMillis);
       }
     }
   }
@@ -299,7 +398,7 @@ final class Download {
     store.mark(now, markOf(round), standing == Standing.COVERS, clock.millis(now));
   }
 
-  private Mark markOf(long round) {
+  Mark markOf(long round) {
     return new Mark(base.node(), base.creation(), round);
   }
 }

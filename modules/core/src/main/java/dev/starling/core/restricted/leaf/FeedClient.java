@@ -2,7 +2,6 @@ package dev.starling.core.restricted.leaf;
 
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Value;
 import dev.starling.core.grant.Grants;
@@ -10,20 +9,20 @@ import dev.starling.core.message.Feature;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Standing;
 import dev.starling.core.overlay.AckCallback;
-import dev.starling.core.overlay.Durability;
 import dev.starling.core.overlay.Upstream;
 import dev.starling.core.overlay.WriteCallback;
-import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Contact;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
-import dev.starling.core.problem.Problems;
 import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.restricted.Scope;
+import dev.starling.core.restricted.leaf.Bases.Base;
+import dev.starling.core.restricted.leaf.FeedPhase.Feeding;
+import dev.starling.core.restricted.leaf.FeedPhase.Open;
+import dev.starling.core.restricted.leaf.FeedPhase.Opening;
+import dev.starling.core.restricted.leaf.FeedPhase.Paused;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,14 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The shared data of a restricted leaf: chooses the base that feeds it, and follows that base's
- * grants. Not thread-safe.
+ * grants. {@link FeedPhase} has its states. Not thread-safe.
  */
 public final class FeedClient implements Protocol, Upstream {
-  private static final String SUBJECT = "shared data";
-  private static final Problems.Cause DELAYED =
-      new Problems.Cause(Problem.Kind.STATE, "writes-delayed");
-  private static final Problems.Cause STALLED =
-      new Problems.Cause(Problem.Kind.STATE, "feed-stalled");
   private static final long LOOK_NANOS = Duration.ofSeconds(5).toNanos();
 
   /** What the client needs of the sessions. */
@@ -54,21 +48,6 @@ public final class FeedClient implements Protocol, Upstream {
     void handleGrants(Grants grants);
   }
 
-  /** A connected base, with its last offer. */
-  private static final class Base {
-    final ConnectedPeer peer;
-    Scope scope = new Scope(Grants.UNKNOWN);
-    String refusal = "";
-    long offers;
-
-    /** Assumed to be the best until the base has answered. */
-    Standing standing = Standing.COVERS;
-
-    Base(ConnectedPeer peer) {
-      this.peer = peer;
-    }
-  }
-
   private final FeedParts parts;
   private final Host host;
   private final BaseClock clock = new BaseClock();
@@ -78,29 +57,22 @@ public final class FeedClient implements Protocol, Upstream {
   private final LeafStore store;
   private final LeafWrites writes;
   private final Conversion conversion;
-  private final Map<String, Base> bases = new LinkedHashMap<>();
+  private final FeedProblems problems;
+  private final Bases bases;
+  private FeedPhase phase = Paused.IDLE;
   private Scope scope;
   private @Nullable Base chosen;
 
   /** The grants that a base has last offered, or confirmed by its answer. */
   private List<String> newestGrants = List.of();
 
-  /** The two ends of the feed; null without one. The upload begins with the answer of the base. */
-  private @Nullable Download download;
-
-  private @Nullable Upload upload;
+  /** The number of the present or the next feed. */
   private long feed;
 
   /** When the feed was opened, or its comparison has last advanced. */
   private long progressNanos;
 
   private @Nullable Long lookedNanos;
-  private @Nullable String stall;
-  private boolean mustChoose;
-  private boolean moving;
-  private boolean awaitsDisk;
-  private boolean hasData;
-  private boolean leaving;
 
   /**
    * Creates the client of a leaf whose store has come from {@link Conversion#atStart}.
@@ -116,6 +88,8 @@ public final class FeedClient implements Protocol, Upstream {
     this.store = new LeafStore(parts, series, this::handleReloaded);
     this.writes = new LeafWrites(parts, store, clock, acks);
     this.conversion = new Conversion(parts, store);
+    this.problems = new FeedProblems(parts.problems(), store);
+    this.bases = new Bases(parts.members()::isUnanswered);
     List<String> stored = writes.storedGrants();
     this.scope =
         new Scope(
@@ -137,7 +111,7 @@ public final class FeedClient implements Protocol, Upstream {
       Now now,
       Map<OverlayKey, ? extends Value.@Nullable Dictionary> values,
       WriteCallback outcome) {
-    return writes.write(now, scope, upload != null, values, outcome);
+    return writes.write(now, scope, phase instanceof Feeding, values, outcome);
   }
 
   @Override
@@ -147,7 +121,7 @@ public final class FeedClient implements Protocol, Upstream {
 
   @Override
   public boolean hasData() {
-    return hasData;
+    return store.hasData();
   }
 
   @Override
@@ -157,8 +131,7 @@ public final class FeedClient implements Protocol, Upstream {
 
   @Override
   public boolean isSending() {
-    return !store.ready.isEmpty()
-        && bases.values().stream().anyMatch(base -> base.refusal.isEmpty());
+    return !store.ready.isEmpty() && bases.anyMatch(base -> base.refusal.isEmpty());
   }
 
   @Override
@@ -168,8 +141,7 @@ public final class FeedClient implements Protocol, Upstream {
 
   @Override
   public void handleLastWrite(Now now) {
-    leaving = true;
-    store.flush(now);
+    store.stopLaziness(now);
   }
 
   @Override
@@ -180,7 +152,7 @@ public final class FeedClient implements Protocol, Upstream {
   @Override
   public void handleGreeted(Now now, Greeting greeting) {
     if (greeting.introduces(Feature.GRANTS) && parts.peers().mayBeBase(greeting.node())) {
-      bases.put(greeting.node(), new Base(greeting.peer()));
+      bases.add(greeting.peer());
     }
   }
 
@@ -194,7 +166,7 @@ public final class FeedClient implements Protocol, Upstream {
 
   @Override
   public void handleContact(Now now, String node, Contact contact) {
-    mustChoose = true;
+    reconsider();
   }
 
   /** The message may have been an offer, which only a new connection repeats. */
@@ -203,14 +175,28 @@ public final class FeedClient implements Protocol, Upstream {
     parts.links().disconnect(from);
   }
 
+  /** Ends the feed if there is one. The present input then ends with a new choice. */
   private void endFeed() {
-    if (download != null && chosen != null) {
+    if (phase instanceof Open && chosen != null) {
       parts.links().send(chosen.peer.node(), new FeedMessage.Close());
     }
-    download = null;
-    upload = null;
+    if (phase instanceof Feeding feeding) {
+      feeding.upload().end();
+    }
     feed++;
-    mustChoose = true;
+    phase = phase == Paused.MOVING ? phase : Paused.CHOOSING;
+  }
+
+  private void pause(Paused until) {
+    endFeed();
+    phase = until;
+  }
+
+  /** Something has changed that the choice of a base depends on. */
+  private void reconsider() {
+    if (phase == Paused.IDLE || bases.best(chosen) != chosen) {
+      endFeed();
+    }
   }
 
   /** A message of a connected node. */
@@ -218,32 +204,34 @@ public final class FeedClient implements Protocol, Upstream {
     Base base = bases.get(from);
     if (base != null && message instanceof FeedMessage.Offer offer) {
       handleOffer(now, base, offer);
-    } else if (base == null || base != chosen || download == null) {
+    } else if (base == null || base != chosen) {
       return;
-    } else if (upload != null) {
-      handleAnswer(now, from, download, upload, message);
-    } else if (message instanceof FeedMessage.Opened opened && opened.feed() == feed) {
-      handleOpened(now, base, download, opened);
+    } else if (phase instanceof Feeding feeding) {
+      handleAnswer(now, from, feeding.download(), feeding.upload(), message);
+    } else if (phase instanceof Opening opening
+        && message instanceof FeedMessage.Opened opened
+        && opened.feed() == feed) {
+      handleOpened(now, base, opening, opened);
     }
   }
 
   private void handleOffer(Now now, Base base, FeedMessage.Offer offer) {
-    base.offers++;
-    base.scope = new Scope(Grants.readable(parts.self(), offer.grants()));
-    newestGrants = base.scope.grants.words();
-    base.refusal =
+    base.handleOffer(
+        Grants.readable(parts.self(), offer.grants()),
         parts.peers().may(base.peer.node(), Right.WRITE)
             ? offer.refusal()
-            : "the rights of this leaf do not grant it \"write\"";
-    base.standing = Standing.COVERS;
+            : "the rights of this leaf do not grant it \"write\"",
+        offer.durable());
+    newestGrants = base.scope.grants.words();
     parts.writes().handleClock(now, base.peer.node(), offer.clockMillis());
-    mustChoose = true;
     if (base == chosen) {
       endFeed();
+    } else {
+      reconsider();
     }
   }
 
-  private void handleOpened(Now now, Base base, Download down, FeedMessage.Opened opened) {
+  private void handleOpened(Now now, Base base, Opening opening, FeedMessage.Opened opened) {
     String node = base.peer.node();
     if (clock.asksAgain(now.elapsedNanos() - progressNanos - parts.links().baseNanos(node))) {
       endFeed();
@@ -255,39 +243,44 @@ public final class FeedClient implements Protocol, Upstream {
       conversion.renew();
       store.flush(now);
       host.decideMove(node, opened.related());
-      moving = host.isHolding();
-      endFeed();
+      pause(host.isHolding() ? Paused.MOVING : Paused.CHOOSING);
       return;
     }
     base.standing = opened.standing();
     newestGrants = base.scope.grants.words();
-    if (best() != base || scope != base.scope) {
+    if (bases.best(chosen) != base || scope != base.scope) {
       endFeed();
-      return;
+    } else if ((conversion.isWhole() || opened.standing() == Standing.GONE) && isDiskFailing()) {
+      pause(Paused.AWAITING_DISK);
+    } else {
+      beginFeeding(now, node, opening, opened);
     }
-    if ((conversion.isWhole() || opened.standing() == Standing.GONE) && !maySetAside()) {
-      return;
-    }
+  }
+
+  private void beginFeeding(Now now, String node, Opening opening, FeedMessage.Opened opened) {
     if (conversion.isWhole()) {
       conversion.adopt(opened.own());
       writes.limitTo(now, scope);
     }
     writes.date(now);
     long id = feed;
-    upload =
+    Download download = opening.download();
+    Upload upload =
         new Upload(
             parts,
             store,
             acks,
             clock,
+            download,
             opened,
             message -> {
               if (feed == id) {
                 parts.links().send(node, message);
               }
             });
-    down.handleOpened(now, opened);
-    noteProgress(now, down);
+    phase = new Feeding(download, upload, opening.isProvisional());
+    download.handleOpened(now, opened);
+    noteProgress(now, download);
   }
 
   private void handleAnswer(Now now, String from, Download down, Upload up, FeedMessage message) {
@@ -306,9 +299,6 @@ public final class FeedClient implements Protocol, Upstream {
       timeout.handleAnswered(now.elapsedNanos() - up.sentNanos());
       down.mark(now, written.round());
       up.handleWritten(now, written);
-      if (leaving) {
-        store.flush(now);
-      }
     } else if (message instanceof FeedMessage.Kept kept && kept.feed() == feed) {
       acks.handleKept(kept.ack());
     }
@@ -318,63 +308,42 @@ public final class FeedClient implements Protocol, Upstream {
   private void noteProgress(Now now, Download down) {
     timeout.handleAnswered(now.elapsedNanos() - progressNanos);
     progressNanos = now.elapsedNanos();
-    if (!hasData && !down.isComparing()) {
-      noteDataOnceVisible(now);
+    if (!store.hasData() && !down.isComparing()) {
+      store.handleCompared(now);
     }
     Objects.requireNonNull(chosen).standing = down.standing();
   }
 
-  /** The program sees fed values only when they are stored. After a refusal, a new feed begins. */
-  private void noteDataOnceVisible(Now now) {
-    parts
-        .durability()
-        .afterAll(
-            now,
-            new Durability.Callback() {
-              @Override
-              public void stored(Now at) {
-                hasData = true;
-              }
-
-              @Override
-              public void refused(Now at, String why) {}
-            });
-  }
-
-  private @Nullable Base best() {
-    return bases.values().stream()
-        .filter(base -> base.offers > 0)
-        .min(
-            Comparator.comparing((Base base) -> !base.refusal.isEmpty())
-                .thenComparing(base -> parts.members().isUnanswered(base.peer.node()))
-                .thenComparing(base -> base.standing)
-                .thenComparing(base -> base != chosen))
-        .orElse(null);
+  private boolean isDiskFailing() {
+    return parts.durability().isFailing();
   }
 
   @Override
   public void settle(Now now) {
-    if (moving && !host.isHolding()) {
+    if (phase == Paused.MOVING && !host.isHolding()) {
       finishMove(now);
-    }
-    if (download != null
-        && (download.needsRepeat() || (download.standing() == Standing.GONE && !maySetAside()))) {
-      endFeed();
-    } else if (awaitsDisk && !parts.durability().isFailing()) {
-      awaitsDisk = false;
+    } else if (phase == Paused.AWAITING_DISK ? !isDiskFailing() : mustBeginAnew()) {
       endFeed();
     }
-    if (mustChoose && !moving) {
+    if (phase == Paused.CHOOSING) {
       choose(now);
     }
-    if (upload != null) {
-      upload.sendNext(now);
+    if (phase instanceof Feeding feeding) {
+      feeding.upload().sendNext(now);
     }
+  }
+
+  private boolean mustBeginAnew() {
+    return phase instanceof Open open
+        && (open.download().needsRepeat()
+            || (isDiskFailing()
+                ? open.download().standing() == Standing.GONE
+                : open.isProvisional()));
   }
 
   /** What was removed since the move were values of the other swarm. */
   private void finishMove(Now now) {
-    moving = false;
+    phase = Paused.CHOOSING;
     store.load();
     for (Unconfirmed write : store.allUnconfirmed()) {
       if (parts.store().get(write.key()) == null) {
@@ -386,41 +355,23 @@ public final class FeedClient implements Protocol, Upstream {
   }
 
   private void choose(Now now) {
-    Base base = best();
-    if (base != chosen) {
-      endFeed();
-      chosen = base;
-    }
-    mustChoose = false;
-    if (base == null || download != null) {
-      return;
-    }
-    if (isCurrent(base)) {
+    Base base = bases.best(chosen);
+    chosen = base;
+    phase = Paused.IDLE;
+    if (base != null && isCurrent(base)) {
       takeGrants(now, base);
     }
-    if (base.refusal.isEmpty()) {
+    if (base != null && base.refusal.isEmpty()) {
       progressNanos = now.elapsedNanos();
-      download = new Download(now, parts, store, conversion, clock, base.peer, base.scope);
-      parts
-          .links()
-          .send(
-              base.peer.node(),
-              new FeedMessage.Open(
-                  feed, base.offers, store.marks(), download.digests(), conversion.past()));
+      Download download = new Download(now, parts, store, conversion, clock, base, feed);
+      phase = new Opening(download, isDiskFailing());
+      parts.links().send(base.peer.node(), download.request());
     }
   }
 
   /** The offer of a base that is out of range may be outdated, and must then erase nothing. */
   private boolean isCurrent(Base base) {
     return base.scope.grants.words().equals(newestGrants);
-  }
-
-  /**
-   * A value must not leave the store before its copy is on disk. The feed begins anew when it can.
-   */
-  private boolean maySetAside() {
-    awaitsDisk |= parts.durability().isFailing();
-    return !parts.durability().isFailing();
   }
 
   private void takeGrants(Now now, Base base) {
@@ -434,7 +385,7 @@ public final class FeedClient implements Protocol, Upstream {
         && parts.peers().may(base.peer.node(), Right.WRITE)
         && (differs || !scope.grants.words().equals(writes.storedGrants()))
         && (store.allUnconfirmed().stream().allMatch(write -> scope.mayWrite(write.key()))
-            || maySetAside())) {
+            || !isDiskFailing())) {
       conversion.handleGrantsChanged();
       writes.limitTo(now, scope);
     }
@@ -446,18 +397,33 @@ public final class FeedClient implements Protocol, Upstream {
     store.advance(now);
     if (untilLookNanos(now) <= 0) {
       lookedNanos = now.nanos();
-      report(now);
-      if (upload != null) {
-        upload.look();
-      } else {
-        writes.forgetTransient(now);
-      }
-      if (isOverdue(now)) {
-        timeout.handleExpired();
-        endFeed();
-      } else if (upload != null && !lacksValues() && store.ready.isEmpty()) {
-        timeout.handleIdle();
-      }
+      look(now);
+    }
+  }
+
+  private void look(Now now) {
+    differing.update(now, bases.grantsInReach());
+    problems.update(now, scope, chosen, phase instanceof Open open ? open.download() : null);
+    if (phase instanceof Feeding feeding) {
+      feeding.upload().look();
+      noteDiskOfOtherBase(now, feeding.download().beganMillis());
+    } else {
+      writes.forgetTransient(now);
+    }
+    if (isOverdue(now)) {
+      timeout.handleExpired();
+      endFeed();
+    } else if (phase instanceof Feeding && !lacksValues() && store.ready.isEmpty()) {
+      timeout.handleIdle();
+    }
+  }
+
+  /** After a restart, a base without a data directory must wait for a partner that has one. */
+  private void noteDiskOfOtherBase(Now now, long beganMillis) {
+    if (beganMillis != 0
+        && bases.anyMatch(base -> base.hasDisk)
+        && store.setBeganMillis(beganMillis)) {
+      store.flush(now);
     }
   }
 
@@ -465,65 +431,14 @@ public final class FeedClient implements Protocol, Upstream {
   private boolean isOverdue(Now now) {
     long limitNanos = now.elapsedNanos() - timeout.nanos();
     return (lacksValues() && progressNanos - limitNanos < 0)
-        || (upload != null && upload.awaitsAnswer() && upload.sentNanos() - limitNanos < 0);
+        || (phase instanceof Feeding feeding
+            && feeding.upload().awaitsAnswer()
+            && feeding.upload().sentNanos() - limitNanos < 0);
   }
 
   private boolean lacksValues() {
-    return download != null && (download.isComparing() || download.lackOfMemory() != null);
-  }
-
-  private Map<String, Grants> grantsInReach() {
-    Map<String, Grants> offered = new LinkedHashMap<>();
-    bases.forEach(
-        (node, base) -> {
-          if (base.offers > 0 && !parts.members().isUnanswered(node)) {
-            offered.put(node, base.scope.grants);
-          }
-        });
-    return offered;
-  }
-
-  private void report(Now now) {
-    differing.update(now, grantsInReach());
-    String before = stall;
-    stall = findStall();
-    report(now, STALLED, before == null ? null : stall); // A rollout causes short ones.
-    report(
-        now,
-        DELAYED,
-        store.delayed.values().stream()
-            .filter(write -> write.neededBytes() > 0)
-            .findFirst()
-            .map(
-                write ->
-                    ("writes such as that of %s wait on this leaf, because its quota of %s bytes or the store of its base is full;"
-                            + " remove entries, or raise \"quota:\" in the rights of the bases")
-                        .formatted(Scope.describe(write.key()), scope.grants.quotaBytes()))
-            .orElse(null));
-  }
-
-  private void report(Now now, Problems.Cause cause, @Nullable String text) {
-    if (text == null) {
-      parts.problems().solved(cause, SUBJECT);
-    } else {
-      parts.problems().report(now.epochMillis(), cause, SUBJECT, text);
-    }
-  }
-
-  private @Nullable String findStall() {
-    if (chosen == null) {
-      return null;
-    } else if (!chosen.refusal.isEmpty()) {
-      return chosen.peer.node()
-          + " exchanges no shared data with this leaf, because "
-          + chosen.refusal;
-    } else if (chosen.standing == Standing.BEHIND) {
-      return chosen.peer.node()
-          + " lacks data that this leaf has got from a base, so removals wait. After the loss or restore of a disk,"
-          + " this ends by itself. If it lasts, connect the ordinary nodes with each other, or forget one that is gone for good";
-    }
-    String full = download == null ? null : download.lackOfMemory();
-    return full == null ? null : "this leaf lacks values that it may read: " + full;
+    return phase instanceof Open open
+        && (open.download().isComparing() || open.download().lackOfMemory() != null);
   }
 
   private long untilLookNanos(Now now) {

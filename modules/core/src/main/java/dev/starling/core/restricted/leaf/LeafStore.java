@@ -19,10 +19,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -36,6 +38,11 @@ import org.jspecify.annotations.Nullable;
 final class LeafStore implements Timed {
   /** A confirmation that a power cut takes only causes a repeat, so it needs no sync of its own. */
   private static final long LAZY_NANOS = Duration.ofMinutes(1).toNanos();
+
+  /** The base's time when it has fed the leaf follows a mark, and then {@link #beganMillis}. */
+  private static final int BEGAN_FIELD = 4;
+
+  private static final int MAX_UNANSWERED = 4_096;
 
   /** The writes to send, and those that wait for room, by number. */
   final NavigableMap<Long, Unconfirmed> ready = new TreeMap<>();
@@ -51,10 +58,17 @@ final class LeafStore implements Timed {
   /** With the base's time when each has last fed this leaf. */
   private final Map<Mark, Long> marks = new LinkedHashMap<>();
 
+  /** The keys with a write that some base may have applied without a confirmation arriving. */
+  private final Set<OverlayKey> unanswered = new HashSet<>();
+
+  private KeyRounds rounds;
+  private long beganMillis;
   private long offsetMillis;
   private long number;
   private long loads;
   private @Nullable Long lazyNanos;
+  private long lazinessNanos = LAZY_NANOS;
+  private boolean hasData;
 
   /**
    * Reads the notes of the store.
@@ -81,6 +95,71 @@ final class LeafStore implements Timed {
           new Mark(Notes.text(row, 0), Notes.number(row, 1), Notes.number(row, 2)),
           Notes.number(row, 3));
     }
+    handleUnanswered(allUnconfirmed().stream().filter(write -> !write.isNew()).toList());
+    List<Value> first = Notes.elements(fields.size() > 1 ? fields.get(1) : null);
+    beganMillis = Notes.number(first, BEGAN_FIELD);
+    rounds = new KeyRounds(parts.store());
+    if (first.size() <= BEGAN_FIELD) {
+      // A release without these notes has fed the store last, so any that are left are outdated.
+      rounds.reset(marks());
+    }
+  }
+
+  /** Changes of the result are stored with the next flush. */
+  KeyRounds rounds() {
+    return rounds;
+  }
+
+  /** A base may have these writes, and the leaf will not learn in which round. */
+  void handleUnanswered(List<Unconfirmed> writes) {
+    writes.stream()
+        .limit(MAX_UNANSWERED - (long) unanswered.size())
+        .forEach(write -> unanswered.add(write.key()));
+  }
+
+  boolean mayBeUnanswered(OverlayKey key) {
+    return unanswered.size() == MAX_UNANSWERED || unanswered.contains(key);
+  }
+
+  void forgetUnanswered() {
+    unanswered.clear();
+  }
+
+  /** Returns {@link FeedMessage.Open#beganMillis}. */
+  long beganMillis() {
+    return beganMillis;
+  }
+
+  /** Returns whether that has changed anything. It is stored with the marks, so it needs one. */
+  boolean setBeganMillis(long millis) {
+    boolean changes = millis != beganMillis && !marks.isEmpty();
+    if (changes) {
+      beganMillis = millis;
+      changeMarks();
+    }
+    return changes;
+  }
+
+  /** Returns whether the program can see the result of a whole comparison of this process. */
+  boolean hasData() {
+    return hasData;
+  }
+
+  /** The program sees fed values only when they are stored. After a refusal, a new feed begins. */
+  void handleCompared(Now now) {
+    parts
+        .durability()
+        .afterAll(
+            now,
+            new Durability.Callback() {
+              @Override
+              public void stored(Now at) {
+                hasData = true;
+              }
+
+              @Override
+              public void refused(Now at, String why) {}
+            });
   }
 
   @Nullable Unconfirmed unconfirmed(OverlayKey key) {
@@ -170,6 +249,10 @@ final class LeafStore implements Timed {
     }
     marks.put(mark, baseMillis);
     offsetMillis = baseMillis - now.epochMillis();
+    changeMarks();
+  }
+
+  private void changeMarks() {
     List<Value> fields = new ArrayList<>(List.of(Value.of(offsetMillis)));
     marks.forEach(
         (each, millis) ->
@@ -178,7 +261,8 @@ final class LeafStore implements Timed {
                     Value.of(each.node()),
                     Value.of(each.creation()),
                     Value.of(each.round()),
-                    Value.of(millis.longValue()))));
+                    Value.of(millis.longValue()),
+                    Value.of(beganMillis))));
     change(Notes.item(Notes.MARKS.key(), 0, fields));
   }
 
@@ -221,6 +305,9 @@ final class LeafStore implements Timed {
 
   /** Stores the collected changes together with those that the caller has staged. */
   void flush(Now now, boolean quiet, WriteCallback outcome) {
+    long limitBytes = parts.writes().limitBytes();
+    rounds.trim(parts.store(), parts.store().heapBytes() > limitBytes - limitBytes / 8);
+    rounds.takeChanges(this::change);
     parts.writes().stage(now, changes.values(), false);
     changes.clear();
     lazyNanos = null;
@@ -249,9 +336,17 @@ final class LeafStore implements Timed {
 
   /** The collected changes are stored with the next ones, or after a while. */
   void flushLater(Now now) {
-    if (lazyNanos == null) {
-      lazyNanos = now.nanos() + LAZY_NANOS;
+    if (lazinessNanos == 0) {
+      flush(now);
+    } else if (lazyNanos == null) {
+      lazyNanos = now.nanos() + lazinessNanos;
     }
+  }
+
+  /** The node is about to stop, so no change waits any more. */
+  void stopLaziness(Now now) {
+    lazinessNanos = 0;
+    flush(now);
   }
 
   @Override

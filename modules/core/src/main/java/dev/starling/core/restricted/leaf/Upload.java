@@ -25,6 +25,7 @@ final class Upload {
   private final LeafStore store;
   private final AckWaits acks;
   private final BaseClock clock;
+  private final Download download;
   private final Consumer<FeedMessage> base;
   private final boolean isBehind;
   private final List<Unconfirmed> sent = new ArrayList<>();
@@ -46,12 +47,14 @@ final class Upload {
       LeafStore store,
       AckWaits acks,
       BaseClock clock,
+      Download download,
       FeedMessage.Opened opened,
       Consumer<FeedMessage> base) {
     this.parts = parts;
     this.store = store;
     this.acks = acks;
     this.clock = clock;
+    this.download = download;
     this.base = base;
     this.isBehind = opened.standing() == Standing.BEHIND;
     this.roomBytes = opened.roomBytes();
@@ -65,6 +68,11 @@ final class Upload {
   /** Returns when the last batch was made, on the clock of {@link Now#elapsedNanos}. */
   long sentNanos() {
     return sentNanos;
+  }
+
+  /** The feed ends. */
+  void end() {
+    store.handleUnanswered(sent);
   }
 
   void handleRoom(long bytes) {
@@ -114,19 +122,25 @@ final class Upload {
   private FeedMessage.Writes nextBatch(Now now) {
     Batch batch = new Batch(BATCH_BYTES);
     long series = store.ready.firstEntry().getValue().series();
+    List<Long> sure = new ArrayList<>();
     for (Unconfirmed write : store.ready.values()) {
       if (batch.isFull() || write.series() != series) {
         break;
       }
+      Item item = toItem(now, write);
       sent.add(write);
-      batch.add(toItem(now, write));
+      batch.add(item);
+      if (isBehind && item.value() == null && download.hasSeen(write.key())) {
+        sure.add(write.number());
+      }
     }
     boolean awaited = !acks.isEmpty() || sent.size() < store.ready.size();
     return new FeedMessage.Writes(
         series,
         LongList.copyOf(sent.stream().map(Unconfirmed::number).toList()),
         batch.items,
-        awaited);
+        awaited,
+        LongList.copyOf(sure));
   }
 
   /** The time of the base can show that a value has expired. The base would not send that back. */
@@ -158,8 +172,8 @@ final class Upload {
       boolean removes = parts.store().get(write.key()) == null;
       boolean isEarly =
           write.neededBytes() == 0 && HybridClock.millisOf(write.stamp()) >= clock.millis(now);
-      if (!batch.isFull()
-          && ((removes || isEarly) ? !isBehind : write.neededBytes() <= leftBytes)) {
+      boolean isSure = !isBehind || (removes && download.hasSeen(write.key()));
+      if (!batch.isFull() && ((removes || isEarly) ? isSure : write.neededBytes() <= leftBytes)) {
         leftBytes -= removes ? 0 : write.neededBytes();
         batch.add(toItem(now, write));
         store.put(store.numbered(write));
@@ -177,6 +191,10 @@ final class Upload {
       boolean isNewest = store.ready.containsKey(write.number());
       if (neededBytes == null) {
         acks.handleConfirmed(write.key(), write.number());
+        boolean removes = isNewest && parts.store().get(write.key()) == null;
+        store
+            .rounds()
+            .put(write.key(), download.markOf(written.round()), removes ? write.stamp() : 0);
         if (isNewest) {
           store.remove(write);
         }

@@ -1,6 +1,7 @@
 package dev.starling.server.http.endpoint;
 
 import dev.starling.core.api.OverlayException;
+import dev.starling.core.restricted.base.HistoryWait;
 import dev.starling.server.backup.BackupException;
 import dev.starling.server.backup.Restore;
 import dev.starling.server.http.transport.ApiError;
@@ -31,6 +32,15 @@ import java.util.concurrent.Semaphore;
 final class RestoreEndpoint implements Endpoint {
   private static final Duration BODY_TIMEOUT = Duration.ofHours(1);
   private static final int MAX_DISCARDED_BYTES = 16 << 20;
+
+  /** The modes of a restore, and one without a backup. {@link Restore.Mode} cannot get it. */
+  private enum Mode {
+    FILL,
+    OVERWRITE,
+    MERGE,
+    VALUES,
+    NONE
+  }
 
   private final NodeHandle node;
 
@@ -65,19 +75,23 @@ final class RestoreEndpoint implements Endpoint {
   public void handle(Exchange exchange) throws IOException, InterruptedException {
     InputStream body = new TimedBody(exchange.body());
     try {
-      Restore.Mode mode = new Query(exchange).choice("mode", Restore.Mode.FILL);
+      Mode mode = new Query(exchange).choice("mode", Mode.FILL);
       Swarm swarm = BackupEndpoint.replica(node);
       if (!running.tryAcquire()) {
         throw new ApiError(HttpStatus.CONFLICT, "This node is restoring another backup.");
       }
       try {
+        if (mode == Mode.NONE) {
+          restoreNothing(swarm, body, exchange);
+          return;
+        }
         Restore restore = Restore.read(swarm, body);
-        if (mode == Restore.Mode.OVERWRITE) {
+        if (mode == Mode.OVERWRITE) {
           exchange
               .requester()
               .warn(swarm.self().name(), "begins to overwrite shared data with a backup");
         }
-        apply(restore, mode, exchange);
+        apply(restore, Restore.Mode.valueOf(mode.name()), exchange);
       } catch (BackupException e) {
         throw new ApiError(
             HttpStatus.UNPROCESSABLE_CONTENT,
@@ -91,6 +105,17 @@ final class RestoreEndpoint implements Endpoint {
       discard(body);
       throw e;
     }
+  }
+
+  private void restoreNothing(Swarm swarm, InputStream body, Exchange exchange) throws IOException {
+    if (body.read() >= 0) {
+      throw new ApiError(
+          HttpStatus.UNPROCESSABLE_CONTENT,
+          "The mode none says that there is no backup, so it takes no body. Nothing was changed.");
+    }
+    WriteRequests.await(swarm.overlay().raw().put(HistoryWait.KEY, HistoryWait.ENDED));
+    Restore.Counts zero = new Restore.Counts(0, 0, 0, 0);
+    writeLine(exchange, new Restore.Summary(zero, zero, 0, "there is no backup", List.of()));
   }
 
   /** Many clients read the response only after they have sent the body, which may be endless. */

@@ -82,4 +82,9 @@ public interface HostedNode {
   default boolean isRestricted() {
     return false;
   }
+
+  /** Returns whether the rights of this node restrict any leaf. */
+  default boolean restrictsAny() {
+    return false;
+  }
 }

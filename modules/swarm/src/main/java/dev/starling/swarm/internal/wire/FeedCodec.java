@@ -61,27 +61,48 @@ final class FeedCodec {
 
   private static void put(FeedMessage.Offer offer, FieldWriter out) {
     out.put("clock", offer.clockMillis());
+    if (offer.durable()) {
+      out.put("durable", true);
+    }
     out.put("grants", offer.grants());
     out.put("refusal", offer.refusal());
   }
 
   private static void put(FeedMessage.Open open, FieldWriter out) {
+    if (!open.asked().isEmpty()) {
+      putMarks(out, "asked", open.asked());
+    }
+    putBegan(out, open.beganMillis());
     putLongs(out, "digests", open.digests());
     out.put("feed", open.feed());
-    TermBuffer terms = out.field("marks");
-    terms.list(
-        open.marks(),
-        mark -> terms.tuple(3).text(mark.node()).integer(mark.creation()).integer(mark.round()));
+    putMarks(out, "marks", open.marks());
     out.put("offers", open.offers());
     if (open.past() != null) {
       OverlayCodec.putVector(out, open.past());
     }
   }
 
+  private static void putMarks(FieldWriter out, String key, List<Mark> marks) {
+    TermBuffer terms = out.field(key);
+    terms.list(
+        marks,
+        mark -> terms.tuple(3).text(mark.node()).integer(mark.creation()).integer(mark.round()));
+  }
+
+  private static void putBegan(FieldWriter out, long beganMillis) {
+    if (beganMillis != 0) {
+      out.put("began", beganMillis);
+    }
+  }
+
   private static void put(FeedMessage.Opened opened, FieldWriter out) {
+    putBegan(out, opened.beganMillis());
     out.put("clock", opened.clockMillis());
     putLongs(out, "differing", opened.differing());
     out.put("feed", opened.feed());
+    if (opened.has().size() > 0) {
+      putLongs(out, "has", opened.has());
+    }
     out.put("related", opened.related());
     out.put("room", opened.roomBytes());
     out.put("round", opened.round());
@@ -116,6 +137,9 @@ final class FeedCodec {
     putItems(out, writes.items());
     putLongs(out, "numbers", writes.numbers());
     out.put("series", writes.series());
+    if (writes.sure().size() > 0) {
+      putLongs(out, "sure", writes.sure());
+    }
   }
 
   private static void put(FeedMessage.Written written, FieldWriter out) {
@@ -136,25 +160,39 @@ final class FeedCodec {
     for (Term word : in.list("grants")) {
       grants.add(FieldReader.text("grants", word, 3 * Grants.MAX_WORD_CHARACTERS));
     }
-    return new FeedMessage.Offer(grants, in.text("refusal"), in.integer("clock"));
+    return new FeedMessage.Offer(
+        grants,
+        in.text("refusal"),
+        in.integer("clock"),
+        in.get("durable") != null && in.bool("durable"));
   }
 
-  private static FeedMessage.Open open(FieldReader in) throws FieldException {
+  private static List<Mark> marks(FieldReader in, String key) throws FieldException {
     List<Mark> marks = new ArrayList<>();
-    for (Term element : in.list("marks")) {
-      TupleTerm mark = FieldReader.tuple("marks", element, 3);
+    for (Term element : in.list(key)) {
+      TupleTerm mark = FieldReader.tuple(key, element, 3);
       marks.add(
           new Mark(
               FieldReader.text("node", mark.get(0)),
               FieldReader.integer("creation", mark.get(1)),
               FieldReader.integer("round", mark.get(2))));
     }
+    return marks;
+  }
+
+  private static long began(FieldReader in) throws FieldException {
+    return in.get("began") == null ? 0 : in.integer("began");
+  }
+
+  private static FeedMessage.Open open(FieldReader in) throws FieldException {
     return new FeedMessage.Open(
         in.integer("feed"),
         in.integer("offers"),
-        marks,
+        marks(in, "marks"),
         longs(in, "digests"),
-        in.get("vector") == null ? null : OverlayCodec.readVector(in));
+        in.get("vector") == null ? null : OverlayCodec.readVector(in),
+        in.get("asked") == null ? List.of() : marks(in, "asked"),
+        began(in));
   }
 
   private static FeedMessage.Opened opened(FieldReader in) throws FieldException {
@@ -166,7 +204,9 @@ final class FeedCodec {
         longs(in, "differing"),
         in.get("vector") == null ? VersionVector.EMPTY : OverlayCodec.readVector(in),
         in.integer("clock"),
-        in.integer("room"));
+        in.integer("room"),
+        in.get("has") == null ? LongList.EMPTY : longs(in, "has"),
+        began(in));
   }
 
   private static FeedMessage.Page page(FieldReader in) throws FieldException {
@@ -190,7 +230,8 @@ final class FeedCodec {
         in.integer("series"),
         longs(in, "numbers"),
         items(in),
-        in.get("awaited") != null && in.bool("awaited"));
+        in.get("awaited") != null && in.bool("awaited"),
+        in.get("sure") == null ? LongList.EMPTY : longs(in, "sure"));
   }
 
   private static FeedMessage.Written written(FieldReader in) throws FieldException {

@@ -1,0 +1,81 @@
+package dev.starling.core.restricted.leaf;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Problem;
+import dev.starling.core.message.FeedMessage.Standing;
+import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
+import dev.starling.core.restricted.Scope;
+import dev.starling.core.restricted.leaf.Bases.Base;
+import org.jspecify.annotations.Nullable;
+
+/** Reports what keeps the data of a leaf from flowing. */
+final class FeedProblems {
+  private static final String SUBJECT = "shared data";
+  private static final Problems.Cause DELAYED =
+      new Problems.Cause(Problem.Kind.STATE, "writes-delayed");
+  private static final Problems.Cause STALLED =
+      new Problems.Cause(Problem.Kind.STATE, "feed-stalled");
+
+  private final Problems problems;
+  private final LeafStore store;
+  private @Nullable String stall;
+
+  FeedProblems(Problems problems, LeafStore store) {
+    this.problems = problems;
+    this.store = store;
+  }
+
+  /** Call this periodically. */
+  void update(Now now, Scope scope, @Nullable Base chosen, @Nullable Download download) {
+    String before = stall;
+    stall = chosen == null ? null : findStall(chosen, download);
+    report(now, STALLED, before == null ? null : stall); // A rollout causes short ones.
+    report(
+        now,
+        DELAYED,
+        store.delayed.values().stream()
+            .filter(write -> write.neededBytes() > 0)
+            .findFirst()
+            .map(
+                write ->
+                    ("writes such as that of %s wait on this leaf, because its quota of %s bytes or the store of its base is full;"
+                            + " remove entries, or raise \"quota:\" in the rights of the bases")
+                        .formatted(Scope.describe(write.key()), scope.grants.quotaBytes()))
+            .orElse(null));
+  }
+
+  private void report(Now now, Problems.Cause cause, @Nullable String text) {
+    if (text == null) {
+      problems.solved(cause, SUBJECT);
+    } else {
+      problems.report(now.epochMillis(), cause, SUBJECT, text);
+    }
+  }
+
+  private @Nullable String findStall(Base chosen, @Nullable Download download) {
+    if (!chosen.refusal.isEmpty()) {
+      return chosen.peer.node()
+          + " exchanges no shared data with this leaf, because "
+          + chosen.refusal;
+    } else if (download == null) {
+      return null;
+    }
+    OverlayKey waiting = chosen.standing == Standing.BEHIND ? findWaiting(download) : null;
+    if (waiting != null) {
+      return ("%s lacks data that this leaf has got from a base, so removals wait for keys such as %s. After the restore of a disk, this ends by itself. If it lasts, see the problems"
+              + " of that base, connect the ordinary nodes with each other, or forget one that is gone for good")
+          .formatted(chosen.peer.node(), Scope.describe(waiting));
+    }
+    String full = download.lackOfMemory();
+    return full == null ? null : "this leaf lacks values that it may read: " + full;
+  }
+
+  private @Nullable OverlayKey findWaiting(Download download) {
+    return store.delayed.values().stream()
+        .filter(write -> write.neededBytes() == 0)
+        .map(Unconfirmed::key)
+        .findFirst()
+        .orElseGet(download::waitingKey);
+  }
+}

@@ -1,0 +1,254 @@
+package dev.starling.core.restricted.leaf;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.FeedMessage;
+import dev.starling.core.message.FeedMessage.Item;
+import dev.starling.core.message.FeedMessage.Mark;
+import dev.starling.core.message.NameHash;
+import dev.starling.core.restricted.Notes;
+import dev.starling.crdt.CausalStore;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers the round of a base that has last changed or removed each key of a leaf. A base that
+ * has this round knows at least as much about the key as the leaf does.
+ *
+ * <p>Keys without an entry depend on the <b>floor</b>, which has one round for each process.
+ * Forgetting an entry raises the floor, so it can put more keys in doubt, but never fewer.
+ *
+ * <p>A note takes far more memory than an entry, so each note holds {@value #PER_NOTE} entries, as
+ * text. An entry names its key by a hash.
+ */
+final class KeyRounds {
+  static final int PER_NOTE = 16;
+
+  /** Up to this many entries beyond twice the size of the store are kept, for removed keys. */
+  static final int SPARE_ENTRIES = 4_096;
+
+  /** A store that is nearly full keeps only this many entries, to leave its room to the values. */
+  static final int CRAMPED_ENTRIES = 128;
+
+  private static final int RADIX = Character.MAX_RADIX;
+  private static final OverlayKey FLOOR = Notes.MARKS.part("floor");
+
+  /** No base has this round. It stands for a floor of too many processes. */
+  private static final Mark UNKNOWN = new Mark("", 0, 1);
+
+  /**
+   * What is known of one key.
+   *
+   * @param removedStamp the timestamp of the removed value; 0 if the round has left a value
+   */
+  private record Entry(long hash, Mark mark, long removedStamp) {}
+
+  private final List<Entry> entries = new ArrayList<>();
+  private final Map<Long, Integer> indexByHash = new HashMap<>();
+  private final List<Mark> floor = new ArrayList<>();
+  private final BitSet changedNotes = new BitSet();
+  private boolean floorChanged;
+
+  /** Reads the notes of a store. */
+  KeyRounds(CausalStore<OverlayKey, Value.Dictionary> store) {
+    Notes.fields(store.get(FLOOR)).forEach(row -> floor.add(markOf(Notes.elements(row))));
+    for (int note = 0; store.get(noteKey(note)) != null; note++) {
+      Notes.fields(store.get(noteKey(note))).forEach(row -> read(Notes.elements(row)));
+    }
+    changedNotes.clear();
+  }
+
+  private static OverlayKey noteKey(int note) {
+    return Notes.MARKS.part(Integer.toString(note));
+  }
+
+  private static Mark markOf(List<Value> row) {
+    return new Mark(Notes.text(row, 0), Notes.number(row, 1), Notes.number(row, 2));
+  }
+
+  private static Value row(Mark process, Value last) {
+    return Value.list(Value.of(process.node()), Value.of(process.creation()), last);
+  }
+
+  private static Mark withRound(Mark process, long round) {
+    return new Mark(process.node(), process.creation(), round);
+  }
+
+  private void read(List<Value> row) {
+    Mark process = markOf(row);
+    for (String entry : Notes.text(row, 2).split(" ", -1)) {
+      String[] numbers = entry.split(",", -1);
+      put(
+          new Entry(
+              Long.parseUnsignedLong(numbers[0], RADIX),
+              withRound(process, Long.parseLong(numbers[1], RADIX)),
+              numbers.length > 2 ? Long.parseLong(numbers[2], RADIX) : 0));
+    }
+  }
+
+  private static long hash(OverlayKey key) {
+    return NameHash.of(key.kind().name() + key.id());
+  }
+
+  private @Nullable Entry find(OverlayKey key) {
+    Integer index = indexByHash.get(hash(key));
+    return index == null ? null : entries.get(index);
+  }
+
+  /** Returns whether a base has all rounds on which the leaf's state of a key depends. */
+  boolean isKnown(OverlayKey key, Predicate<Mark> baseHas) {
+    Entry entry = find(key);
+    return entry == null ? floor.stream().allMatch(baseHas) : baseHas.test(entry.mark());
+  }
+
+  /** Returns the timestamp of the value that a key had when it was removed; 0 if unknown. */
+  long removedStamp(OverlayKey key) {
+    Entry entry = find(key);
+    return entry == null ? 0 : entry.removedStamp();
+  }
+
+  /**
+   * Notes that a round has changed a key.
+   *
+   * @param removedStamp the timestamp of the value that it has removed; otherwise 0
+   */
+  void put(OverlayKey key, Mark mark, long removedStamp) {
+    put(new Entry(hash(key), mark, removedStamp));
+  }
+
+  private void put(Entry entry) {
+    int index = indexByHash.computeIfAbsent(entry.hash(), none -> entries.size());
+    if (index == entries.size()) {
+      entries.add(entry);
+    } else {
+      entries.set(index, entry);
+    }
+    changedNotes.set(index / PER_NOTE);
+  }
+
+  /** Lets the keys without an entry depend on a round, too. */
+  void raiseFloor(Mark mark) {
+    if (floor.stream().noneMatch(old -> old.isOfSameProcess(mark) && old.round() >= mark.round())) {
+      floor.removeIf(mark::isOfSameProcess);
+      floor.add(mark);
+      floorChanged = true;
+    }
+    if (floor.size() > FeedMessage.MAX_ASKED) {
+      reset(List.of(UNKNOWN), entries);
+    }
+  }
+
+  /** Lets all keys depend on the same rounds. */
+  void reset(List<Mark> marks) {
+    reset(marks, List.of());
+  }
+
+  private void reset(List<Mark> nextFloor, List<Entry> nextEntries) {
+    List<Entry> kept = List.copyOf(nextEntries);
+    changedNotes.set(0, (entries.size() + PER_NOTE - 1) / PER_NOTE);
+    entries.clear();
+    indexByHash.clear();
+    kept.forEach(this::put);
+    floorChanged |= !floor.equals(nextFloor);
+    floor.clear();
+    floor.addAll(nextFloor);
+  }
+
+  /** Puts a later round in the place of others. It must include all that the leaf has from them. */
+  void replace(Predicate<Mark> which, Mark later) {
+    for (Entry entry : List.copyOf(entries)) {
+      if (which.test(entry.mark())) {
+        put(new Entry(entry.hash(), later, entry.removedStamp()));
+      }
+    }
+    if (floor.removeIf(which)) {
+      floorChanged = true;
+      raiseFloor(later);
+    }
+  }
+
+  /** Returns the last round of each process on which any key depends. */
+  List<Mark> processes() {
+    Map<Mark, Long> rounds = new LinkedHashMap<>();
+    floor.forEach(mark -> rounds.merge(withRound(mark, 0), mark.round(), Math::max));
+    entries.forEach(it -> rounds.merge(withRound(it.mark(), 0), it.mark().round(), Math::max));
+    return rounds.entrySet().stream().map(it -> withRound(it.getKey(), it.getValue())).toList();
+  }
+
+  /**
+   * Keeps the number of entries within its bounds.
+   *
+   * @param isCramped whether the store is nearly full
+   */
+  void trim(CausalStore<OverlayKey, Value.Dictionary> store, boolean isCramped) {
+    if (isCramped && entries.size() > CRAMPED_ENTRIES) {
+      forgetOldest(entry -> true, CRAMPED_ENTRIES / 2);
+    } else if (entries.size() > 2L * store.size() + SPARE_ENTRIES) {
+      Set<Long> present = new HashSet<>();
+      store.forEachKey(key -> present.add(hash(key)));
+      forgetOldest(entry -> !present.contains(entry.hash()), SPARE_ENTRIES / 2);
+    }
+  }
+
+  /** The rounds of different processes have no order, so each keeps its last ones in turn. */
+  private void forgetOldest(Predicate<Entry> which, int keep) {
+    Map<Mark, Integer> counts = new HashMap<>();
+    Map<Long, Integer> ages = new HashMap<>();
+    List<Entry> candidates = new ArrayList<>(entries.stream().filter(which).toList());
+    candidates.sort(Comparator.comparingLong(entry -> -entry.mark().round()));
+    candidates.forEach(
+        it -> ages.put(it.hash(), counts.merge(withRound(it.mark(), 0), 1, Integer::sum)));
+    candidates.sort(Comparator.comparing(entry -> ages.getOrDefault(entry.hash(), 0)));
+    Set<Entry> forgotten = new HashSet<>();
+    for (Entry entry : candidates.subList(Math.min(keep, candidates.size()), candidates.size())) {
+      forgotten.add(entry);
+      raiseFloor(entry.mark());
+    }
+    reset(List.copyOf(floor), entries.stream().filter(it -> !forgotten.contains(it)).toList());
+  }
+
+  /** Hands over the notes that have changed since the last call. */
+  void takeChanges(Consumer<Item> change) {
+    if (floorChanged) {
+      change.accept(note(FLOOR, floor.stream().map(it -> row(it, Value.of(it.round()))).toList()));
+    }
+    changedNotes.stream().forEach(note -> change.accept(note(noteKey(note), rowsOf(note))));
+    floorChanged = false;
+    changedNotes.clear();
+  }
+
+  private static Item note(OverlayKey key, List<Value> rows) {
+    return rows.isEmpty() ? Item.removal(key, 0) : Notes.item(key, 0, rows);
+  }
+
+  /** Returns one row for each process, with its entries as {@code hash,round[,stamp]}. */
+  private List<Value> rowsOf(int note) {
+    Map<Mark, StringJoiner> texts = new LinkedHashMap<>();
+    for (int i = note * PER_NOTE; i < Math.min(entries.size(), (note + 1) * PER_NOTE); i++) {
+      Entry entry = entries.get(i);
+      texts
+          .computeIfAbsent(withRound(entry.mark(), 0), none -> new StringJoiner(" "))
+          .add(
+              Long.toUnsignedString(entry.hash(), RADIX)
+                  + ","
+                  + Long.toString(entry.mark().round(), RADIX)
+                  + (entry.removedStamp() == 0
+                      ? ""
+                      : "," + Long.toString(entry.removedStamp(), RADIX)));
+    }
+    return texts.entrySet().stream()
+        .map(text -> row(text.getKey(), Value.of(text.getValue().toString())))
+        .toList();
+  }
+}
