@@ -297,7 +297,11 @@ class OpenApiTest {
   private void check(String sent, HttpResponse<?> answer, String received) {
     String route = api.routeOf(answer.request().method(), answer.uri().getPath());
     JsonNode operation = api.operations().get(route);
-    assertEquals(!sent.isEmpty(), operation.has("requestBody"), route);
+    assertTrue(
+        sent.isEmpty()
+            ? !operation.at("/requestBody/required").asBoolean(false)
+            : operation.has("requestBody"),
+        route);
     operation
         .at("/requestBody/content")
         .optional(Endpoint.JSON)

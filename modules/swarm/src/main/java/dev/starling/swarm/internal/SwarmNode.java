@@ -300,6 +300,11 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   @Override
+  public boolean restrictsAny() {
+    return RightsAccess.of(parts.permissions.rights()).hasRestricted();
+  }
+
+  @Override
   public boolean mayCall() {
     return parts.permissions.allow(parts.node.name(), Right.CALL);
   }

@@ -112,7 +112,7 @@ public final class HistoryWait {
   boolean awaits(
       CausalStore<OverlayKey, Value.Dictionary> store, long nowMillis, long ofLeafMillis) {
     long began = beganMillis(store, nowMillis);
-    return isYoung(began, nowMillis)
-        && (ofLeafMillis < began || SwarmTime.isDate(ofLeafMillis) != SwarmTime.isDate(began));
+    boolean isClockBehind = ofLeafMillis > nowMillis && !SwarmTime.agree(ofLeafMillis, nowMillis);
+    return isYoung(began, nowMillis) && (ofLeafMillis < began || isClockBehind);
   }
 }
