@@ -59,7 +59,7 @@ upgrade_tests() {
     1) echo "$all,DeploymentTest#*UpgradeFromTheFirstRelease,ProxiesTest#*OfTheFirstRelease*" ;;
     2) echo "$all,$deployments,LockUpgradeTest#noLockIsLost*" ;;
     3) echo "$all,$deployments,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#a*Release*+ordersWait*" ;;
-    *) echo "$all,$deployments,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#*Release*,AgedFleetUpgradeTest" ;;
+    *) echo "$all,$deployments,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#*Release*,AgedFleetUpgradeTest,DurableAcksBeamTest#*Release" ;;
   esac
 }
 

@@ -122,6 +122,38 @@ class DurableAcksTest {
   }
 
   @Test
+  void observersThatSetNoQuorumCountOnlyOnTheVoters() {
+    List<String> observers = List.of("base@x", "base@y", "base@z");
+    observers.forEach(fleet::startObserver);
+    fill(A, B, C);
+    CompletableFuture<Void> write = put(observers.get(0), Ack.MAJORITY, word());
+    swarm.advance(ofSeconds(3));
+
+    assertFalse(write.isDone());
+    heal();
+    await(write, ofSeconds(30));
+    assertEquals(List.of(), reported(A));
+  }
+
+  @Test
+  void suchAnObserverDoesNotReleaseWithOneVoter() {
+    String observer = "base@x";
+    fleet.startObserver(observer);
+    Lease lease = await(swarm.node(observer).lock("l").acquireAsync(ofSeconds(9)), ofSeconds(9));
+    swarm.cut(observer, B);
+    swarm.cut(observer, C);
+    swarm.advance(ofSeconds(40));
+    fill(A, C);
+    fleet.disks.slowDown(B, ofSeconds(1));
+    String word = word();
+    var write = fleet.map(observer).guardedBy(lease).put(word, 1);
+    var closing = lease.closeAsync();
+
+    assertTrue(await(lease.handedOver(), ofSeconds(30)));
+    assertEquals(List.of(A, B), holders(word));
+  }
+
+  @Test
   void oneAndAllWaitForDisks() {
     fleet.disks.slowDown(B, ofMillis(50));
     fleet.disks.slowDown(C, ofMillis(500));

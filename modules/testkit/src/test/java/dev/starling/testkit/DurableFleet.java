@@ -4,6 +4,7 @@ import static java.time.Duration.ofSeconds;
 
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Rights;
+import dev.starling.core.api.Role;
 import dev.starling.core.api.Voters;
 import dev.starling.swarm.SharedMap;
 import dev.starling.testkit.world.Disks;
@@ -22,6 +23,7 @@ final class DurableFleet {
   static final List<String> VOTERS = List.of(A, B, C);
   static final List<String> BASES = List.of(A, B, C, SPARE);
 
+  private static final Map<String, String> HOSTS = Map.of("hosts", String.join(",", BASES));
   private static final Rights RIGHTS =
       Rights.parse("base@* all\nvan@fleet all\ntruck@fleet restricted write:maps/m/*");
 
@@ -40,9 +42,7 @@ final class DurableFleet {
       swarm.configure(
           node,
           it -> {
-            it.rights(RIGHTS)
-                .dataDirectory(Path.of("data"))
-                .discovery("epmd", Map.of("hosts", String.join(",", BASES)));
+            it.rights(RIGHTS).dataDirectory(Path.of("data")).discovery("epmd", HOSTS);
             if (isBase) {
               it.quorum(Quorum.majorityOf(3)).durableAcks(durableAcks);
             } else {
@@ -60,6 +60,14 @@ final class DurableFleet {
   void start(String... nodes) {
     swarm.start(nodes);
     swarm.advance(ofSeconds(15));
+  }
+
+  /** Adds a node that has neither a disk nor a quorum of its own. */
+  void startObserver(String node) {
+    swarm.add(node);
+    swarm.configure(
+        node, it -> it.strict().role(Role.OBSERVER).rights(RIGHTS).discovery("epmd", HOSTS));
+    start(node);
   }
 
   SharedMap<String, Integer> map(String node) {

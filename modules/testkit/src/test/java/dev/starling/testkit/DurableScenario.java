@@ -68,6 +68,7 @@ final class DurableScenario {
 
   void run() {
     fleet.start(SPARE, LEAF, RESTRICTED);
+    fleet.startObserver("base@x");
     for (int round = 0; round < ROUNDS; round++) {
       Set<String> before = voters();
       BASES.forEach(node -> fleet.disks.slowDown(node, ofMillis(1 + random.nextInt(40))));

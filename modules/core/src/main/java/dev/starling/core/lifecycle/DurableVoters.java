@@ -11,6 +11,7 @@ import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Timed;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.topology.Mandate;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -85,8 +86,10 @@ public final class DurableVoters implements PeerListener, Timed {
 
   /** A leaf or an observer learns only with the commander whether its swarm has voters. */
   private boolean counts(Mandate election, String node) {
-    if (election.usesSeats() || !election.voterNames().isEmpty()) {
-      return election.voterNames().contains(node);
+    List<String> voters =
+        election.usesSeats() ? election.voterNames() : election.announcedVoterNames();
+    if (election.usesSeats() || !voters.isEmpty()) {
+      return voters.contains(node);
     }
     return election.commander() != null && peers.may(node, Right.WRITE);
   }

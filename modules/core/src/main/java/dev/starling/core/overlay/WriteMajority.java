@@ -8,6 +8,7 @@ import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Voters;
+import dev.starling.core.message.Feature;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.ElectionView;
 import dev.starling.core.port.Now;
@@ -44,6 +45,9 @@ public final class WriteMajority implements PeerListener, Majority {
   /** The size of the swarm without this node. */
   private int others;
 
+  /** Whether a member that is no leaf has had {@code durableAcks}. */
+  private boolean hasMetDurable;
+
   /**
    * Creates the rule of a node.
    *
@@ -78,6 +82,7 @@ public final class WriteMajority implements PeerListener, Majority {
 
   @Override
   public void memberConnected(Now now, String node) {
+    hasMetDurable |= peers.supports(node, Feature.DURABLE_ACKS) && !peers.isLeaf(node);
     handleMember(now, node);
   }
 
@@ -112,6 +117,10 @@ public final class WriteMajority implements PeerListener, Majority {
   public boolean isMajority(Now now, boolean withSelf, Predicate<String> has) {
     ElectionView elected = election.get();
     List<String> voters = elected.voterNames();
+    if (hasMetDurable && voters.isEmpty()) {
+      // An observer may have no quorum, and a majority of the members need not have any disk.
+      voters = elected.announcedVoterNames();
+    }
     if (voters.isEmpty() && peers.isLeaf()) {
       // No holder asks a leaf for its data, and a leaf is never a swarm by itself.
       int least = holdsLease.test(now) ? others / 2 + 1 : 1;

@@ -17,6 +17,11 @@ public interface ElectionView {
   /** Returns the names of the voters; empty unless they are a fixed set. */
   List<String> voterNames();
 
+  /** The same as other members announce them, for an observer that has no quorum of its own. */
+  default List<String> announcedVoterNames() {
+    return List.of();
+  }
+
   /** Returns the voters as users see them. */
   Voters voters();
 }

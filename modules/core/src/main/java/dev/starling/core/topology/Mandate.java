@@ -235,4 +235,17 @@ public final class Mandate {
     VoterSet voters = electorate.voters();
     return voters == null ? List.of() : voters.names();
   }
+
+  /** Returns the names in the newest set of voters that a member has announced. */
+  public List<String> announcedVoterNames() {
+    VoterSet newest = null;
+    for (PeerState peer : electorate.peers.all()) {
+      Profile profile = peer.state.profile();
+      VoterSet set = profile == null ? null : profile.voters();
+      if (set != null && !set.isProposal() && (newest == null || set.isNewerThan(newest))) {
+        newest = set;
+      }
+    }
+    return newest == null ? List.of() : newest.names();
+  }
 }

@@ -544,6 +544,11 @@ public final class TopologyManager implements Protocol, ElectionView {
   }
 
   @Override
+  public List<String> announcedVoterNames() {
+    return running == null ? List.of() : running.mandate.announcedVoterNames();
+  }
+
+  @Override
   public Voters voters() {
     return running == null ? Voters.NONE : running.participation.status().voters();
   }

@@ -66,8 +66,19 @@ final class DataQuorum {
         && (isMajority(now, self, has) || (isAllHeard(has) && isKnownToGrantor(has)));
   }
 
+  /**
+   * Returns whether this node has no quorum of its own, in a swarm whose voters promise copies on
+   * their disks. The members that it happens to hear are not enough then.
+   */
+  boolean observesDurableVoters() {
+    return copies.awaitsDisks() && !mandate.hasVoters() && !mandate.announcedVoterNames().isEmpty();
+  }
+
   /** Without voters, a node that hears nobody may be the one that is cut off. */
   private boolean isKnownToGrantor(Predicate<String> has) {
+    if (observesDurableVoters()) {
+      return false;
+    }
     Commander commander = mandate.commander();
     return mandate.hasVoters()
         || (commander != null && (mandate.isSelf(commander.node()) || has.test(commander.node())));

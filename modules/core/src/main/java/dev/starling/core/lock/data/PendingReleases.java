@@ -139,7 +139,8 @@ public final class PendingReleases {
     if (secured.covers(changes)) {
       return true;
     }
-    Commander commander = link.commanderForSync();
+    Commander commander =
+        quorum.observesDurableVoters() ? mandate.commander() : link.commanderForSync();
     if (commander != null
         && copies.isConfirmedBy(commander.node(), changes)
         && !release.isPatient(now)) {
