@@ -23,6 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
@@ -87,6 +88,28 @@ class ManifestsTest {
     assertTaken(environment);
     assertEquals(
         "starling@starling-0.starling.fleet.svc.cluster.local", environment.get("STARLING_NAME"));
+  }
+
+  @Test
+  void theProductionManifestOnlyAddsTheChecklistInTwoSteps(@TempDir Path folder)
+      throws IOException {
+    Path first = KUBERNETES.resolveSibling("production.yaml");
+    String enabled = Files.readString(first).replaceAll("# (- name: STARLING_JOIN|  value:)", "$1");
+    Path second = Files.writeString(folder.resolve("second.yaml"), enabled);
+    String added = "{name=STARLING_STRICT, value=true}, {name=STARLING_DURABLE_ACKS, value=true}, ";
+    String joinOnly = "{name=STARLING_JOIN_ONLY, value=true}, ";
+    String usual = documents(KUBERNETES).toString();
+    String next = "{name=STARLING_LEAVE_TIMEOUT";
+    assertEquals(usual.replace(next, added + next), documents(first).toString());
+    assertEquals(usual.replace(next, added + joinOnly + next), documents(second).toString());
+    Map<?, ?> pod = map(object(second, "StatefulSet"), "spec", "template", "spec");
+    assertTaken(environmentInPod((Map<?, ?>) list(pod, "containers").get(0)));
+  }
+
+  @Test
+  void systemdLetsAStrictNodeLoadItsData() throws IOException {
+    List<String> unit = Files.readAllLines(DEPLOY.resolve("debian/starling.service"));
+    assertTrue(unit.contains("TimeoutStartSec=infinity"));
   }
 
   @Test

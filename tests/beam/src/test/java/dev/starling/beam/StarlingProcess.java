@@ -23,7 +23,7 @@ public final class StarlingProcess implements AutoCloseable {
           .build();
 
   /** Required by nodes whose HTTP port is open to other hosts. */
-  private static final String TOKEN = "token-of-the-tests";
+  static final String TOKEN = "token-of-the-tests";
 
   private static final JsonMapper JSON = new JsonMapper();
   private static final Duration START_BOUND = Duration.ofSeconds(60);
