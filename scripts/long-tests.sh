@@ -55,11 +55,13 @@ part_deployments() { [ "$beam" = false ] || run_module tests/deployment; }
 # upgrade_tests NUMBER: prints the tests for that release. The first three lack features that later tests need.
 upgrade_tests() {
   local all='RollingUpgradeTest,DoctorNetworkTest#*Release' deployments='*DeploymentTest#*UpgradeFromTheLastRelease'
+  local later='LockUpgradeTest#aLargeTable*,OutboxProcessesTest#*Release*,AgedFleetUpgradeTest,DurableAcksBeamTest#*Release'
   case $1 in
     1) echo "$all,DeploymentTest#*UpgradeFromTheFirstRelease,ProxiesTest#*OfTheFirstRelease*" ;;
     2) echo "$all,$deployments,LockUpgradeTest#noLockIsLost*" ;;
     3) echo "$all,$deployments,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#a*Release*+ordersWait*" ;;
-    *) echo "$all,$deployments,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#*Release*,AgedFleetUpgradeTest,DurableAcksBeamTest#*Release" ;;
+    4 | 5) echo "$all,$deployments,$later" ;;
+    *) echo "$all,$deployments,$later,RestrictedRestoreTest#theLastRelease*" ;;
   esac
 }
 

@@ -8,7 +8,9 @@ import dev.starling.core.api.Rights;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.api.Value;
+import dev.starling.core.comms.WaitForAbsent;
 import dev.starling.core.message.CommsMessage;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.ConnectedPeer;
@@ -18,6 +20,7 @@ import dev.starling.core.port.LinkWriter;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
+import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.view.ViewConfig;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,25 +86,53 @@ final class CoreBench implements Transport, EventSink {
       StateJournal.Image kept,
       StateJournal journal,
       long seed) {
-    core =
-        new SwarmCore(
-            new CoreConfig(
-                SELF,
-                1,
-                "test",
-                List.of("feature"),
-                health,
-                OverlayConfig.DEFAULT,
-                CommsConfig.DEFAULT,
-                TopologyConfig.DEFAULT,
-                ViewConfig.OFF,
-                rights),
-            incarnation,
-            kept,
-            journal,
-            new Random(seed),
-            this,
-            this);
+    this(
+        new CoreConfig(
+            SELF,
+            1,
+            "test",
+            List.of("feature"),
+            health,
+            OverlayConfig.DEFAULT,
+            CommsConfig.DEFAULT,
+            TopologyConfig.DEFAULT,
+            ViewConfig.OFF,
+            rights),
+        incarnation,
+        kept,
+        journal,
+        seed);
+  }
+
+  static CoreBench leaf(
+      Rights rights, String swarm, StateJournal.Image kept, StateJournal journal) {
+    CoreConfig config =
+        new CoreConfig(
+            SELF,
+            1,
+            "test",
+            Feature.wireNames(),
+            HealthConfig.DEFAULT,
+            OverlayConfig.DEFAULT,
+            CommsConfig.DEFAULT,
+            WaitForAbsent.WITH_LEAVES,
+            TopologyConfig.DEFAULT,
+            ViewConfig.OFF,
+            rights,
+            ElectionOptions.DEFAULT,
+            swarm,
+            true,
+            true);
+    return new CoreBench(config, INCARNATION + kept.incarnation(), kept, journal, 1);
+  }
+
+  private CoreBench(
+      CoreConfig config,
+      long incarnation,
+      StateJournal.Image kept,
+      StateJournal journal,
+      long seed) {
+    core = new SwarmCore(config, incarnation, kept, journal, new Random(seed), this, this);
     core.topology().handleDiscoveryStarted(now());
   }
 

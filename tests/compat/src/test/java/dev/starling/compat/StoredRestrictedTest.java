@@ -16,10 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Opens version 1 of the notes of a restricted leaf and its base. The leaf has a removal and two
- * writes that the base lacks, one of them from a start without any contact.
- */
+/** Opens the notes of a restricted leaf and its base. */
 @Tag("slow")
 class StoredRestrictedTest {
   private static final Rights RIGHTS =
@@ -30,6 +27,10 @@ class StoredRestrictedTest {
     return node.map(name, String.class, String.class);
   }
 
+  /**
+   * The leaf has a removal and two writes that the base lacks, one of them from a start without any
+   * contact.
+   */
   @Test
   void theLeafKeepsItsGrantsWritesAndMark(@TempDir Path folder) throws Exception {
     Path ofTruck = StoredBuilds.copy("restricted-1", "truck", folder);
@@ -51,6 +52,30 @@ class StoredRestrictedTest {
       Nodes.await("the writes", () -> own.equals(map(base, "own").asMap()));
       Nodes.await("the removal", () -> Map.of("speed", "80").equals(map(truck, "limits").asMap()));
       assertEquals(List.of(), SetAside.in(ofTruck));
+    }
+  }
+
+  /**
+   * Opens version 1 of the rounds of keys. The base is a copy from before the round that has
+   * confirmed "position", and that has removed "lifted".
+   */
+  @Test
+  void theLeafKeepsTheRoundOfEachKey(@TempDir Path folder) throws Exception {
+    Path ofTruck = StoredBuilds.copy("restricted-2", "truck", folder);
+    Path ofBase = StoredBuilds.copy("restricted-2", "base", folder);
+    try (Nodes nodes = new Nodes()) {
+      Swarm base = nodes.start("base", it -> it.rights(RIGHTS).dataDirectory(ofBase)).swarm();
+      Swarm truck =
+          nodes.start("truck", it -> it.rights(RIGHTS).dataDirectory(ofTruck).leaf(true)).swarm();
+      assertEquals(Map.of("job", "open", "position", "here"), map(truck, "own").asMap());
+      assertEquals(Map.of("speed", "80", "lifted", "30"), map(base, "limits").asMap());
+
+      assertTrue(map(base, "own").remove("job").toCompletableFuture().join());
+      truck.connect(base.self().name()).toCompletableFuture().join();
+
+      Nodes.await(
+          "the removal", () -> Map.of("position", "here").equals(map(truck, "own").asMap()));
+      assertEquals(Map.of("speed", "80"), map(truck, "limits").asMap());
     }
   }
 }

@@ -59,7 +59,7 @@ final class Download {
   private final Set<OverlayKey> waiting = new LinkedHashSet<>();
 
   private final FeedMessage.Open request;
-  private BaseRounds baseRounds;
+  private final Doubts doubts;
   private long beganMillis;
   private Standing standing = Standing.BEHIND;
   private boolean comparing = true;
@@ -115,7 +115,7 @@ final class Download {
             conversion.past(),
             asked,
             store.beganMillis());
-    this.baseRounds = new BaseRounds(markOf(0), request, LongList.EMPTY);
+    this.doubts = new Doubts(store, conversion, markOf(0));
   }
 
   /** After a restart, the base must tell the remaining life of an entry again. */
@@ -134,17 +134,11 @@ final class Download {
 
   /** Returns a key that waits until the base has more of the history; null if none does. */
   @Nullable OverlayKey waitingKey() {
-    return waiting.stream().filter(key -> !isKnown(key)).findFirst().orElse(null);
+    return waiting.stream().filter(doubts::includes).findFirst().orElse(null);
   }
 
-  /** Returns whether a base that is behind has seen each value that a key has had on this leaf. */
-  boolean hasSeen(OverlayKey key) {
-    return baseRounds.areTold() && isKnown(key) && !store.mayBeUnanswered(key);
-  }
-
-  /** The keys of a former replica have no rounds before its first comparison has ended. */
-  private boolean isKnown(OverlayKey key) {
-    return conversion.isDone() && store.rounds().isKnown(key, baseRounds::has);
+  Doubts doubts() {
+    return doubts;
   }
 
   Standing standing() {
@@ -169,7 +163,7 @@ final class Download {
   void handleOpened(Now now, FeedMessage.Opened opened) {
     standing = opened.standing();
     beganMillis = opened.beganMillis();
-    baseRounds = new BaseRounds(markOf(0), request, opened.has());
+    doubts.handleOpened(request, opened);
     if (standing == Standing.COVERS) {
       store.forgetUnanswered();
       joinProcesses();
@@ -264,12 +258,11 @@ final class Download {
     Mark round = markOf(values.round());
     for (Item item : taken.values()) {
       var old = before.write(item.key());
-      store
-          .rounds()
-          .put(
-              item.key(),
-              round,
-              item.value() != null || old == null ? 0 : Math.max(item.stamp(), old.stamp()));
+      if (item.value() == null && old != null) {
+        doubts.handleRemoved(item.key(), round, Math.max(item.stamp(), old.stamp()));
+      } else {
+        doubts.handleWritten(item.key(), round);
+      }
     }
     if (!taken.isEmpty()) {
       mark(now, values.round());
@@ -330,7 +323,7 @@ final class Download {
     } else if (own == null && conversion.hadSeen(item)) {
       store.send(item.key(), item.stamp());
       return false;
-    } else if (standing == Standing.COVERS || isKnown(item.key()) || isNewer(item, own)) {
+    } else if (standing == Standing.COVERS || !doubts.includes(item.key()) || isNewer(item, own)) {
       return true;
     } else if (standing == Standing.BEHIND) {
       waiting.add(item.key());
@@ -376,7 +369,7 @@ final class Download {
     if (!resumed && standing != Standing.BEHIND) {
       boolean needsMark = standing == Standing.GONE || store.marks().isEmpty();
       if (standing == Standing.GONE) {
-        store.rounds().replace(mark -> !baseRounds.has(mark), markOf(round));
+        store.rounds().replace(mark -> !doubts.baseHas(mark), markOf(round));
         store.setBeganMillis(0);
       }
       if (!conversion.isDone()) {

@@ -41,6 +41,12 @@ final class KeyRounds {
   /** A store that is nearly full keeps only this many entries, to leave its room to the values. */
   static final int CRAMPED_ENTRIES = 128;
 
+  /**
+   * In place of the timestamp of a removed value: the key has a value, and another base may have an
+   * earlier one.
+   */
+  static final long HIDES = -1;
+
   private static final int RADIX = Character.MAX_RADIX;
   private static final OverlayKey FLOOR = Notes.MARKS.part("floor");
 
@@ -50,7 +56,8 @@ final class KeyRounds {
   /**
    * What is known of one key.
    *
-   * @param removedStamp the timestamp of the removed value; 0 if the round has left a value
+   * @param removedStamp the timestamp of the removed value; 0 or {@link #HIDES} if the round has
+   *     left a value
    */
   private record Entry(long hash, Mark mark, long removedStamp) {}
 
@@ -112,7 +119,10 @@ final class KeyRounds {
     return entry == null ? floor.stream().allMatch(baseHas) : baseHas.test(entry.mark());
   }
 
-  /** Returns the timestamp of the value that a key had when it was removed; 0 if unknown. */
+  /**
+   * Returns the timestamp of the value that a key had when it was removed; otherwise 0 or {@link
+   * #HIDES}.
+   */
   long removedStamp(OverlayKey key) {
     Entry entry = find(key);
     return entry == null ? 0 : entry.removedStamp();
@@ -121,7 +131,8 @@ final class KeyRounds {
   /**
    * Notes that a round has changed a key.
    *
-   * @param removedStamp the timestamp of the value that it has removed; otherwise 0
+   * @param removedStamp the timestamp of the value that it has removed; otherwise 0 or {@link
+   *     #HIDES}
    */
   void put(OverlayKey key, Mark mark, long removedStamp) {
     put(new Entry(hash(key), mark, removedStamp));

@@ -130,7 +130,7 @@ final class Upload {
       Item item = toItem(now, write);
       sent.add(write);
       batch.add(item);
-      if (isBehind && item.value() == null && download.hasSeen(write.key())) {
+      if (isBehind && item.value() == null && download.doubts().isSureRemoval(write.key())) {
         sure.add(write.number());
       }
     }
@@ -172,7 +172,7 @@ final class Upload {
       boolean removes = parts.store().get(write.key()) == null;
       boolean isEarly =
           write.neededBytes() == 0 && HybridClock.millisOf(write.stamp()) >= clock.millis(now);
-      boolean isSure = !isBehind || (removes && download.hasSeen(write.key()));
+      boolean isSure = !isBehind || (removes && download.doubts().isSureRemoval(write.key()));
       if (!batch.isFull() && ((removes || isEarly) ? isSure : write.neededBytes() <= leftBytes)) {
         leftBytes -= removes ? 0 : write.neededBytes();
         batch.add(toItem(now, write));
@@ -191,10 +191,12 @@ final class Upload {
       boolean isNewest = store.ready.containsKey(write.number());
       if (neededBytes == null) {
         acks.handleConfirmed(write.key(), write.number());
-        boolean removes = isNewest && parts.store().get(write.key()) == null;
-        store
-            .rounds()
-            .put(write.key(), download.markOf(written.round()), removes ? write.stamp() : 0);
+        FeedMessage.Mark round = download.markOf(written.round());
+        if (isNewest && parts.store().get(write.key()) == null) {
+          download.doubts().handleRemoved(write.key(), round, write.stamp());
+        } else {
+          download.doubts().handleWritten(write.key(), round);
+        }
         if (isNewest) {
           store.remove(write);
         }
