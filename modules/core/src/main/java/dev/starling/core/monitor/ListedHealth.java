@@ -1,5 +1,6 @@
 package dev.starling.core.monitor;
 
+import dev.starling.core.api.DownReason;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.message.LeafPace;
@@ -70,7 +71,11 @@ public final class ListedHealth {
         || ended.contains(now, entry.node(), entry.creation())) {
       return;
     }
-    monitor.handleIncarnation(now, entry.node(), entry.creation());
+    if (known != null) {
+      // It is not noted as ended. The entry may be the outdated one, and the next roster must then
+      // be able to bring the running process back.
+      monitor.declareDown(now, known, DownReason.NEW_INCARNATION);
+    }
     monitor
         .indirect()
         .joinRelayed(now, entry.node(), entry.creation(), entry.incarnation(), via, true);

@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  *       time for which a node may go without a ping. Time in which the observer was suspended does
  *       not count, except for one ping interval.
  *   <li>A refused connection or a missing name marks only dead processes as down.
+ *   <li>An outdated roster may make a process seem replaced by its predecessor. It is back soon
+ *       after the rosters agree on it again.
  *   <li>The events lead to the same list as the snapshot. This is checked after each event; in a
  *       large swarm, each second.
  *   <li>Connected nodes are in the list once they have shown their kind, and incarnations never go
@@ -56,6 +58,9 @@ public final class HealthChecker implements Observer {
    * closed after 30 s.
    */
   private static final long BELIEVED_NANOS = 31_000_000_000L;
+
+  /** A roster needs 15 s to replace a member by a lower incarnation, and is read every 5 s. */
+  private static final int DISPLACED_SECONDS = 25;
 
   private final World world;
   private final SimulatedProcess self;
@@ -410,11 +415,7 @@ public final class HealthChecker implements Observer {
               "%s is down on %s, but it runs",
               node,
               input);
-      case NEW_INCARNATION ->
-          check(
-              mayHaveEnded(node),
-              "%s is down because of a new incarnation, but its old process runs",
-              node);
+      case NEW_INCARNATION -> checkReplaced(peers.get(node));
       case LEFT ->
           check(
               input.message() instanceof SessionMessage.Leave
@@ -425,6 +426,34 @@ public final class HealthChecker implements Observer {
               "%s did not leave",
               node);
     }
+  }
+
+  private void checkReplaced(ObservedPeer peer) {
+    if (!mayHaveEnded(peer.node)) {
+      check(
+          rosters.praisesAnother(peer.node, peer.creation),
+          "%s is down because of a new incarnation, but its old process runs",
+          peer.node);
+      peer.displaced = peer.creation;
+    }
+  }
+
+  private void checkDisplaced(ObservedPeer peer) {
+    if (peer.creation == peer.displaced || !world.isAlive(peer.displaced)) {
+      peer.displaced = 0;
+    }
+    boolean isDue =
+        !rosters.praisesAnother(peer.node, peer.displaced)
+            && rosters.praises(peer.node, peer.displaced, this::isHeard);
+    peer.displacedSeconds = isDue ? peer.displacedSeconds + 1 : 0;
+    check(
+        peer.displacedSeconds <= DISPLACED_SECONDS,
+        "the rosters list the running process of %s, but it stays replaced",
+        peer.node);
+  }
+
+  private boolean isHeard(String node) {
+    return self.awakeNanos() - peers.get(node).latestSignNanos <= intervalNanos + slackNanos();
   }
 
   /** The name of a process that runs can lead to its twin. */
@@ -451,6 +480,9 @@ public final class HealthChecker implements Observer {
         recordRelayReport(peer, awake);
       }
       checkSilence(peer, awake);
+      if (peer.displaced != 0 && awake) {
+        checkDisplaced(peer);
+      }
     }
     peers.recordCheck(self.awakeNanos());
     // Each member shown as connected has a connection. If the counts are equal, these are the same

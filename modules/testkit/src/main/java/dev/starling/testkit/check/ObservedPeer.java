@@ -31,6 +31,12 @@ final class ObservedPeer {
   long creation;
   long incarnation = Long.MIN_VALUE;
 
+  /** A running process that an outdated roster has replaced in the list; 0 if there is none. */
+  long displaced;
+
+  /** For how many seconds the rosters have agreed that it is the right one. */
+  int displacedSeconds;
+
   boolean shownAsConnected;
   boolean shownVia;
 

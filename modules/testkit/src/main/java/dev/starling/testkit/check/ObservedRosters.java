@@ -40,6 +40,25 @@ final class ObservedRosters {
     return says(node, entry -> entry.reason() == reason);
   }
 
+  /** Returns whether a roster calls a process of that node healthy that is not this one. */
+  boolean praisesAnother(String node, long creation) {
+    return says(node, entry -> isHealthy(entry) && entry.creation() != creation);
+  }
+
+  /** Returns whether one of some senders calls this process healthy. */
+  boolean praises(String node, long creation, Predicate<String> senders) {
+    return byNode.getOrDefault(node, Map.of()).entrySet().stream()
+        .anyMatch(
+            each ->
+                isHealthy(each.getValue())
+                    && each.getValue().creation() == creation
+                    && senders.test(each.getKey().sender()));
+  }
+
+  private static boolean isHealthy(RosterEntry entry) {
+    return entry.state() == RosterEntry.State.HEALTHY;
+  }
+
   private boolean says(String node, Predicate<RosterEntry> what) {
     Map<Source, RosterEntry> entries = byNode.get(node);
     return entries != null && entries.values().stream().anyMatch(what);

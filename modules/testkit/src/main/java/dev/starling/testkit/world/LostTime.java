@@ -1,11 +1,7 @@
 package dev.starling.testkit.world;
 
-import dev.starling.core.api.HealthConfig;
-
 /** Adds up the virtual time in which a {@link SimulatedProcess} was paused or slow. */
 final class LostTime {
-  private static final long INTERVAL_NANOS = HealthConfig.DEFAULT.pingInterval().toNanos();
-
   private boolean paused;
   private long pausedSinceNanos;
   private long pausedNanos;
@@ -23,11 +19,12 @@ final class LostTime {
     pausedSinceNanos = nowNanos;
   }
 
-  void resume(long nowNanos) {
+  /** A process sleeps for up to its ping interval, and cannot notice that part of a pause. */
+  void resume(long nowNanos, long intervalNanos) {
     paused = false;
     long nanos = nowNanos - pausedSinceNanos;
     pausedNanos += nanos;
-    pausedBeyondAnIntervalNanos += Math.max(0, nanos - INTERVAL_NANOS);
+    pausedBeyondAnIntervalNanos += Math.max(0, nanos - intervalNanos);
   }
 
   void setSlow(long nowNanos, boolean isSlow) {

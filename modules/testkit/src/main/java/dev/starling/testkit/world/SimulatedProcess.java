@@ -372,7 +372,7 @@ public final class SimulatedProcess implements Transport {
     if (dead || !isPaused()) {
       return;
     }
-    lostTime.resume(world.nowNanos());
+    lostTime.resume(world.nowNanos(), config.health().pingInterval().toNanos());
     if (timerMissed && random.nextBoolean()) {
       handle(new PendingInput(CoreInput.TIMER, SwarmCore::advance));
     }
