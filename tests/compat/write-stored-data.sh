@@ -98,6 +98,8 @@ outbox=false
 if call a GET outbox >/dev/null 2>&1; then outbox=true; fi
 keys=false
 if java -jar "$jar" outbox send --help 2>/dev/null | grep -e --key >/dev/null; then keys=true; fi
+restricted=false
+if java -jar "$jar" node --help | grep -e --strict >/dev/null; then restricted=true; fi
 large=false
 if curl -fsS --noproxy '*' "http://127.0.0.1:${port[a]}/metrics" | grep lock_table_used >/dev/null; then large=true; fi
 [ $collections = false ] || java -jar "$jar" backup backup --url "http://127.0.0.1:${port[a]}"
@@ -229,6 +231,68 @@ if [ $keys = true ]; then
   report later
   record a leaf/expected.json "${paths[@]}"
   cp -r leaf/clean leaf/killed
+  stop TERM a
+fi
+
+if [ $restricted = true ]; then
+  mkdir fleet reports
+  printf '%s\n' 'b@* all' 'unlisted refuse' \
+    'a@127.0.0.1 restricted to:b@* write:maps/jobs/{name}/* write:sets/seen/* write:entities/{name} read:maps/limits/*' >fleet/rights
+  truck=(--leaf --swarm fleet --rights-file fleet/rights)
+  base=(--swarm fleet --rights-file fleet/rights)
+
+  # The base has notes of a restricted leaf. Then each of the two changes keys while the other is off.
+  start b fleet/base/clean "${base[@]}"
+  start a fleet/truck/clean "${truck[@]}"
+  for key in speed lifted; do call b PUT "maps/limits/$key" 80; done
+  await shows a maps/limits lifted
+  for key in kept dropped processed changed; do call a PUT "maps/jobs/a%2F$key?ack=one" '"sent"'; done
+  call a PUT 'sets/seen/dropped?ack=one'
+  stop TERM a
+  call b DELETE maps/jobs/a%2Fprocessed
+  call b DELETE maps/limits/lifted
+  call b PUT maps/limits/weight 40
+  cp -r fleet/base/clean fleet/base/killed
+  stop TERM b
+  # The unsent changes of the first start reach the snapshot, and those of the second stay in the log.
+  start a fleet/truck/clean "${truck[@]}"
+  call a DELETE maps/jobs/a%2Fdropped
+  call a PUT maps/jobs/a%2Fchanged '"Größe ✓"'
+  stop KILL a
+  start a fleet/truck/clean "${truck[@]}"
+  call a DELETE sets/seen/dropped
+  call a PUT sets/seen/added
+  call a PUT overlay/entities/a '{"km":12}'
+  call a PUT maps/jobs/a%2Fnew '"unsent"'
+  record a fleet/expected.json maps/jobs maps/limits sets/seen
+  cp -r fleet/truck/clean fleet/truck/killed
+  stop TERM a
+
+  # Messages for a pattern. A snapshot packs all outcomes but the last 1,000 into blocks.
+  paths=(outbox 'outbox?outcome=delivered&limit=40')
+  # to_any_base TEXT: a stores it with itself as its key.
+  to_any_base() {
+    paths+=("outbox/$(call a POST outbox "{\"to\":\"b@*\",\"body\":\"$1\",\"lifetimeMs\":604800000}" "Idempotency-Key: $1" | cut -d '"' -f 4)")
+  }
+  start_in_2090 b "$work/any"
+  start_in_2090 a reports/clean
+  to_any_base packed
+  call a POST 'outbox#[1-1100]' '{"to":"b@*","body":0,"lifetimeMs":604800000}' >/dev/null
+  # These bodies fill the log, so that a snapshot follows.
+  call a POST 'outbox#[1-120]' "{\"to\":\"b@*\",\"body\":\"$(printf 'x%.0s' {1..7500})\",\"lifetimeMs\":604800000}" >/dev/null
+  await shows a outbox '^\[\]'
+  await test -f reports/clean/outbox/snapshot-2
+  stop TERM b a
+  # The body of a message for a receiver that is ready is copied into its record.
+  start_in_2090 b "$work/any" --inbox
+  start_in_2090 a reports/clean
+  to_any_base unconfirmed
+  await shows b inbox unconfirmed
+  to_any_base copied
+  stop KILL b
+  to_any_base waiting
+  record a reports/expected.json "${paths[@]}"
+  cp -r reports/clean reports/killed
   stop TERM a
 fi
 find . \( -name lock -o -name reserve \) -delete

@@ -35,7 +35,7 @@ final class StoredBuilds {
   /** Copies a file or directory of a build into a folder, and returns the copy. */
   static Path copy(String build, String name, Path folder) throws IOException {
     Path from = STORED.resolve(build).resolve(name);
-    Path to = folder.resolve(from.getFileName().toString());
+    Path to = Files.createDirectories(folder).resolve(from.getFileName().toString());
     try (Stream<Path> files = Files.walk(from)) {
       for (Path file : files.toList()) {
         Files.copy(file, to.resolve(from.relativize(file).toString()));
