@@ -754,10 +754,12 @@ public final class SwarmNode implements Swarm, HostedNode {
   private void handOverAndStop() {
     Handover handover = new Handover(List.of("anything, because closing the node has failed"));
     try {
+      views.locks.giveUpOwnInTheWay();
+      long drainedNanos = beginLeaving();
       views.locks.giveUpOwn();
       handover =
           departure.handOver(
-              beginLeaving(),
+              drainedNanos,
               this::markOverdueLeases,
               nanos -> {
                 drain.end(nanos);

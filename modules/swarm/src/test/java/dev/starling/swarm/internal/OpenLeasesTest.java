@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
+import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.erldist.connection.Await;
 import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Handover;
@@ -134,6 +135,38 @@ class OpenLeasesTest {
     try (Lease lease = taken.join()) {
       assertLeftAlone(lease);
     }
+  }
+
+  @Test
+  void theLeaseOfTheClosingThreadLastsForTheBacklog() throws InterruptedException {
+    Lease lease = node.lock("own").acquire(TIMEOUT);
+    CompletableFuture<Boolean> wasCurrent = new CompletableFuture<>();
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    runIn(
+        "handler",
+        () -> {
+          begun.complete(null);
+          Await.until("the stop begins", () -> node.readiness().equals(Lifecycle.LEAVING));
+          wasCurrent.complete(lease.isCurrent());
+        });
+    begun.join();
+    assertTrue(node.leave().missed().isEmpty());
+    assertTrue(wasCurrent.join());
+  }
+
+  @Test
+  void aHandlerThatWaitsForThatLeaseGetsIt() throws InterruptedException {
+    var unused = node.lock("own").acquire(TIMEOUT);
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    runIn(
+        "handler",
+        () -> {
+          take("own").close();
+          done.complete(null);
+        });
+    Await.until("it waits", () -> node.gauges().get("locks_waiting") == 1);
+    node.close();
+    assertTrue(done.isDone());
   }
 
   private void assertLeftAlone(Lease lease) {

@@ -139,6 +139,10 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     scope = LeaseScope.enter(this, keys);
   }
 
+  boolean guardsItsThread() {
+    return scope != null;
+  }
+
   void leaveScope() {
     Objects.requireNonNull(scope).close();
   }

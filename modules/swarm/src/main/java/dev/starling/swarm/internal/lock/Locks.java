@@ -167,6 +167,16 @@ public final class Locks {
     List.copyOf(open).forEach(HeldLease::giveUpIfOwn);
   }
 
+  /**
+   * The same before the drain. The messages that wait may need a lease of this thread, so only
+   * those go now that handlers cannot use, or for which one of them may be waiting.
+   */
+  public void giveUpOwnInTheWay() {
+    List.copyOf(open).stream()
+        .filter(lease -> lease.guardsItsThread() || waits.hasRequestFor(lease.name()))
+        .forEach(HeldLease::giveUpIfOwn);
+  }
+
   /** The node begins to stop. Returns the leases that are open. */
   public List<LeaseAtStop> beginStop() {
     return List.copyOf(open).stream().map(HeldLease::beginStop).toList();

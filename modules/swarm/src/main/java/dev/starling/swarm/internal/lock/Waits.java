@@ -33,6 +33,10 @@ final class Waits {
             });
   }
 
+  boolean hasRequestFor(String name) {
+    return beganNanos.keySet().stream().anyMatch(request -> request.name().equals(name));
+  }
+
   long open() {
     return beganNanos.size();
   }
