@@ -12,7 +12,7 @@ root=$(CDPATH='' cd -P "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 . "$root/scripts/release-list.sh"
 export LC_ALL=C.UTF-8
 
-parts="starter guides examples package nodes"
+parts="starter guides examples package nodes stops"
 refuse() { say "usage: scripts/released-programs.sh RELEASE [PART...], from second to last; the parts are: $parts"; exit 2; }
 commit=$(release_commit "${1:-}") || refuse
 [ "$commit" != "$(release_commit first)" ] || refuse
@@ -22,7 +22,7 @@ for part in "$@"; do [[ $part =~ ^(${parts// /|})$ ]] || refuse; done
 need_java && need_maven || exit 1
 
 release=${commit:0:8}
-built=${XDG_CACHE_HOME:-$HOME/.cache}/starling/releases/$commit-programs
+built=${XDG_CACHE_HOME:-$HOME/.cache}/starling/releases/$commit-programs-2
 out=$root/target/released-programs
 modules=tests/deployment,modules/spring-boot-starter
 junit=$(sed -n 's:.*<junit.version>\(.*\)</.*:\1:p' "$root/pom.xml")
@@ -34,11 +34,14 @@ tree=$work/tree
 maven() { mvn -B -q -Dspotless.check.skip=true "$@"; }
 
 build_release() {
+  local classes
   say "compiling the release $release and its tests"
   mkdir "$work/build"
   git -C "$root" archive "$commit" | tar -x -C "$work/build"
   (cd "$work/build" && maven -pl $modules -am test-compile -P-errorprone)
-  # Without its own code, no test can use that by mistake.
+  # Without its own code, no test can use that by mistake. Only the part "stops" runs the copy.
+  mkdir "$work/build/own-classes"
+  for classes in "$work/build"/modules/*/target/classes; do cp -R "$classes/." "$work/build/own-classes"; done
   rm -rf "$work/build"/{app,modules/*}/target/classes
   [ -d "$built" ] || mv "$work/build" "$built"
 }
@@ -46,7 +49,7 @@ build_release() {
 # The profile "lint" writes the class paths.
 build_clone() {
   say "building this clone"
-  maven -f "$root/pom.xml" -pl $modules -am package -DskipTests -Plint
+  maven -f "$root/pom.xml" -pl $modules,tests/compat -am package -DskipTests -Plint
   [ -f "$out/junit-platform-console-standalone-$junit.jar" ] ||
     maven -f "$root/pom.xml" -N dependency:copy "-DoutputDirectory=$out" \
       "-Dartifact=org.junit.platform:junit-platform-console-standalone:$junit"
@@ -174,6 +177,23 @@ part_nodes() {
   run_package
 }
 
+# count_stops NAME CLASS_PATH: runs the present program of tests/compat with these libraries.
+count_stops() {
+  isolated "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
+    -cp "$root/tests/compat/target/test-classes:$2" dev.starling.compat.stops.Stops "$logs/$1" 2>"$logs/$1.log"
+}
+
+# Only prints. StopsTest judges the present code. The first three releases have no outbox.
+print_stops() {
+  local libraries
+  [ -f "$built/own-classes/dev/starling/swarm/Outbox.class" ] || return 0
+  libraries=$(<"$root/tests/compat/target/test.classpath")
+  count_stops "$release" "$built/own-classes:$(tr : '\n' <<<"$libraries" | grep -vF "$root/" | paste -sd : -)" >"$logs/release.txt" || return 1
+  count_stops present "$libraries" >"$logs/present.txt" || return 1
+  printf '%-42s\t%s\t%s\n' lost/repeated/misreported "$release" present
+  cut -f 2 "$logs/present.txt" | paste "$logs/release.txt" -
+}
+
 # judge PART: compares its results with the listed differences.
 judge() {
   awk -v prefix="$release $1 " '
@@ -197,7 +217,11 @@ for part in $parts; do
   rm -rf "$logs"
   mkdir -p "$logs"
   use_package "$root"
-  "part_$part" >"$logs/results.txt"
-  judge "$part" || { say "see $logs"; status=1; }
+  if [ "$part" = stops ]; then
+    print_stops || { say "see $logs"; status=1; }
+  else
+    "part_$part" >"$logs/results.txt"
+    judge "$part" || { say "see $logs"; status=1; }
+  fi
 done
 exit $status
