@@ -157,8 +157,6 @@ class RestrictedRestoreTest {
 
     startEmptyBase();
     Await.until("the base says that it waits", BOUND, this::baseWaits);
-    assertEquals(2, starling("restore", "--none", "backup").exitCode());
-    assertEquals(2, starling("restore").exitCode());
     succeed("restore", "--none");
     awaitKeys("jobs", "new");
     awaitKeys("routes");

@@ -112,7 +112,9 @@ public final class RestoreCommand extends AppCommand {
           commandLine(), "--none excludes FILE, --overwrite, --keep-removals and --values-only");
     }
     try {
-      client.client().send("POST", PATH + "?mode=none", new byte[0]);
+      client
+          .client()
+          .upload(PATH + "?mode=none", InputStream.nullInputStream(), sent -> {}, line -> {});
     } catch (ApiException e) {
       throw e.status() != UNPROCESSABLE_CONTENT && e.status() != NOT_FOUND
           ? e
