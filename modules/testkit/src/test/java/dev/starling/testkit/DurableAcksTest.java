@@ -146,8 +146,8 @@ class DurableAcksTest {
     fill(A, C);
     fleet.disks.slowDown(B, ofSeconds(1));
     String word = word();
-    var write = fleet.map(observer).guardedBy(lease).put(word, 1);
-    var closing = lease.closeAsync();
+    var unused = fleet.map(observer).guardedBy(lease).put(word, 1);
+    var unusedToo = lease.closeAsync();
 
     assertTrue(await(lease.handedOver(), ofSeconds(30)));
     assertEquals(List.of(A, B), holders(word));
@@ -292,7 +292,7 @@ class DurableAcksTest {
         writes.add(put(A, Ack.MAJORITY, word()));
         swarm.advance(ofMillis(5));
       }
-      var casual = fleet.map(A).put("casual", round);
+      var unused = fleet.map(A).put("casual", round);
       swarm.advance(ofSeconds(2));
       assertTrue(writes.stream().noneMatch(CompletableFuture::isDone));
 

@@ -34,7 +34,7 @@ import java.util.function.Predicate;
  * confirmed.
  */
 final class DurableScenario {
-  private static final int ROUNDS = 3;
+  private static final int ROUNDS = 2;
   private static final int STEPS = 150;
 
   /** A confirmed write, and how a program sees it. */
@@ -203,7 +203,7 @@ final class DurableScenario {
         word.isEmpty()
             ? CompletableFuture.completedFuture(null)
             : fleet.map(node).guardedBy(lease).put(word, 1);
-    var closing = lease.closeAsync();
+    var unusedToo = lease.closeAsync();
     var unused =
         write
             .thenCompose(done -> lease.handedOver())

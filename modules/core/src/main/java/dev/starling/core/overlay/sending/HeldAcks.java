@@ -25,6 +25,9 @@ final class HeldAcks {
    */
   static final int MAX_PER_MEMBER = 256;
 
+  /** Needs no disk, not even one that works. */
+  private static final long NO_MARK = Long.MIN_VALUE;
+
   private record Held(long mark, Ack ack) {}
 
   private final Disk disk;
@@ -42,10 +45,7 @@ final class HeldAcks {
    */
   boolean hold(SyncPeer peer, Ack ack, boolean awaited) {
     Deque<Held> queue = held.get(peer);
-    if (queue == null && !awaited) {
-      return false;
-    }
-    long mark = awaited ? disk.mark() : queue.getLast().mark();
+    long mark = awaited ? disk.mark() : NO_MARK;
     if (queue == null) {
       if (mark <= disk.storedMark()) {
         return false;
@@ -53,7 +53,7 @@ final class HeldAcks {
       queue = new ArrayDeque<>();
       held.put(peer, queue);
     } else if (queue.size() == MAX_PER_MEMBER) {
-      queue.removeLast();
+      mark = Math.max(mark, queue.removeLast().mark());
     }
     return queue.add(new Held(mark, ack));
   }

@@ -109,6 +109,18 @@ class DurableAnswersTest implements OverlayOutput, StateJournal {
   }
 
   @Test
+  void anAnswerThatReplacesAnotherWaitsAsLong() {
+    for (long number = 1; number <= 256; number++) {
+      receive(number, false, true);
+    }
+    long awaited = journaled;
+    receive(257, true, true);
+
+    assertEquals(255, answersAfterStoring(awaited - 1).size());
+    assertEquals(List.of(new Ack(257, true)), answersAfterStoring(awaited));
+  }
+
+  @Test
   void answersEndWithTheirConnection() {
     receive(1, false, true);
     acks.handleDisconnected(peer);
