@@ -212,8 +212,7 @@ class DurableAcksTest {
         swarm.advance(ofMillis(1));
       }
       var unused = lease.closeAsync();
-      // The next holder is on the commander, and learns of the release first.
-      await(swarm.node(A).lock("l").acquireAsync(ofSeconds(9)), ofSeconds(9)).close();
+      assertTrue(await(lease.handedOver(), ofSeconds(9)));
       assertEquals(List.of(A, B), holders(word));
       heal();
       swarm.advance(ofSeconds(15));
