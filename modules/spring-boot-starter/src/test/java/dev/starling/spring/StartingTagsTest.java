@@ -192,6 +192,24 @@ class StartingTagsTest {
   }
 
   @Test
+  void theReceiverOfAnEarlierStoredMessageSeesThem(@TempDir Path data) {
+    try (Swarm earlier = node(WORKER).dataDirectory(data).start()) {
+      var id = earlier.outbox().send("dispatcher@*", Value.NULL, Duration.ofHours(1));
+      id.toCompletableFuture().join();
+    }
+    start(
+        false,
+        (context, swarm) -> {
+          CompletableFuture<Map<String, String>> seen = new CompletableFuture<>();
+          dispatcher.comms().onMessage(any -> seen.complete(dispatcher.monitor().tags(WORKER)));
+          swarm.connect(dispatcher.self().name());
+          await("it arrives", seen::isDone);
+          assertEquals(TAGS, seen.join());
+        },
+        "starling.data-directory=" + data);
+  }
+
+  @Test
   void aTagThatTheStartRemovesEndsAtItsReceiver() {
     start(
         false,

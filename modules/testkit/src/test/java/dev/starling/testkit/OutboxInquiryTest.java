@@ -167,6 +167,58 @@ class OutboxInquiryTest {
   }
 
   @Test
+  void aBaseOfAPatternThatReturnsAfterTheAlarmIsStillAsked() {
+    report("base@*", 10);
+    switchOff();
+    swarm.cut(TRUCK, handled.get(9));
+    swarm.cut(EAST, WEST);
+    swarm.start(TRUCK);
+    swarm.advance(ofMinutes(3));
+    assertEquals(State.EXPIRED, last());
+    swarm.healAll();
+    swarm.advance(ofMinutes(1));
+    assertEquals(Set.of(State.DELIVERED), states());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void shortRunsDoNotKeepALostReportPendingForGood(boolean meetsBases) {
+    report("base@*", 10);
+    leaveRange();
+    report("base@*", 1);
+    switchOff();
+    if (meetsBases) {
+      swarm.healAll();
+    } else {
+      List.of(EAST, WEST).forEach(swarm::kill);
+      swarm.world().skip(ofDays(8));
+    }
+    swarm.start(TRUCK);
+    swarm.advance(ofSeconds(10));
+    assertEquals(State.PENDING, last());
+    restart();
+    assertEquals(State.EXPIRED, last());
+  }
+
+  @Test
+  void manyQuestionsDoNotHoldUpAFreshReport() {
+    swarm.link(TRUCK).roundTrip(Duration.ofMillis(600));
+    report("base@*", 1);
+    leaveRange();
+    for (int i = 0; i < 1_000; i++) {
+      var unused = outbox().send("base@*", Value.of(i), LIFE);
+    }
+    swarm.advance(ofSeconds(1));
+    switchOff();
+    swarm.healAll();
+    swarm.start(TRUCK);
+    swarm.advance(ofSeconds(10));
+    report("base@*", 1);
+    swarm.advance(ofSeconds(2));
+    assertEquals(2, handled.size());
+  }
+
+  @Test
   void aReportThatIsAskedAboutCanBeCanceled() {
     report(EAST, 10);
     switchOff();

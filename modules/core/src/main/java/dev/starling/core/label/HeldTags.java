@@ -1,8 +1,11 @@
 package dev.starling.core.label;
 
+import dev.starling.core.grant.Glob;
+import dev.starling.core.grant.Grants;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelRecord;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -18,18 +21,23 @@ import java.util.SortedMap;
 final class HeldTags {
   private final SortedMap<String, String> tags;
   private final Set<String> viewers = new HashSet<>();
+  private final Map<String, Glob> patterns = new HashMap<>();
 
   HeldTags(SortedMap<String, String> tags) {
     this.tags = tags;
   }
 
-  /** Returns false if the node sees them already. */
-  boolean showTo(String node) {
-    return viewers.add(node);
+  /** Takes a name, or a pattern of the outbox. */
+  void showTo(String to) {
+    if (to.indexOf('*') >= 0) {
+      patterns.computeIfAbsent(to, Glob::ofNodes);
+    }
+    viewers.add(to);
   }
 
   boolean areShownTo(String node) {
-    return viewers.contains(node);
+    return viewers.contains(node)
+        || patterns.values().stream().anyMatch(each -> each.matches(Grants.canonical(node)));
   }
 
   LabelRecord addTo(LabelRecord own) {

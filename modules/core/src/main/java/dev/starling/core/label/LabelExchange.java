@@ -4,7 +4,6 @@ import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.SwarmEvent;
-import dev.starling.core.grant.Glob;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LabelKind;
@@ -195,36 +194,26 @@ public final class LabelExchange implements Protocol {
 
   /** The program sends to a node, or to a pattern of names. Call it before the message leaves. */
   public void handleSending(Now now, String to) {
-    if (held == null) {
+    HeldTags tags = held;
+    if (tags == null || (peers.containsKey(to) && tags.areShownTo(to))) {
       return;
     }
-    show(now, held, to);
-    if (to.indexOf('*') >= 0) {
-      Glob pattern = Glob.ofNodes(to);
-      for (NodeHealth member : members.snapshot(now)) {
-        if (pattern.matches(Grants.canonical(member.node()))) {
-          show(now, held, member.node());
-        }
-      }
+    List<Peer> blind = peers.values().stream().filter(peer -> !tags.areShownTo(peer.node)).toList();
+    tags.showTo(to);
+    NodeHealth member = peers.containsKey(to) ? null : members.health(now, to);
+    String via = member == null ? null : member.via();
+    if (via != null) {
+      tags.showTo(via); // The receiver follows the nodes on its path to this one.
     }
+    blind.stream()
+        .filter(peer -> tags.areShownTo(peer.node))
+        .forEach(peer -> send(peer, List.of(snapshot().own())));
   }
 
   /** The same for the subscribers of a topic. */
   public void handlePublishing(Now now, String topic) {
     if (held != null) {
       snapshot().holders(LabelKind.TOPIC, topic).keySet().forEach(to -> handleSending(now, to));
-    }
-  }
-
-  private void show(Now now, HeldTags tags, String node) {
-    Peer peer = peers.get(node);
-    if (tags.showTo(node) && peer != null) {
-      send(peer, List.of(snapshot().own()));
-    }
-    NodeHealth member = members.health(now, node);
-    String via = peer != null || member == null ? null : member.via();
-    if (via != null && !tags.areShownTo(via)) {
-      show(now, tags, via); // The receiver follows the nodes on its path to this one.
     }
   }
 

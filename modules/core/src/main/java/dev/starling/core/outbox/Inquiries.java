@@ -1,6 +1,8 @@
 package dev.starling.core.outbox;
 
 import dev.starling.core.message.StoredMessage;
+import dev.starling.core.port.Now;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,6 +20,12 @@ import org.jspecify.annotations.Nullable;
 final class Inquiries {
   /** An alarm waits for about so many seconds. The asking goes on after it. */
   private static final int PATIENCE_TICKS = 60;
+
+  /** After one node of a pattern has denied a message, the others are awaited for so long. */
+  private static final int DENIED_TICKS = 3_600;
+
+  /** A program that never runs for a minute still learns of a loss, this long after the expiry. */
+  private static final long OVERDUE_MILLIS = Duration.ofDays(7).toMillis();
 
   private static final class Inquiry {
     final Pending message;
@@ -80,13 +88,23 @@ final class Inquiries {
 
   /** A second has passed. Returns the messages whose alarm is due now. */
   List<Pending> tick() {
-    open.values().removeIf(each -> each.reported && !each.denials.isEmpty());
-    return report(each -> ++each.ticks > PATIENCE_TICKS);
+    open.values().forEach(each -> each.ticks++);
+    open.values().removeIf(each -> each.ticks > DENIED_TICKS && !each.denials.isEmpty());
+    return report(each -> each.ticks > PATIENCE_TICKS);
   }
 
-  /** Ends the wait of some alarms, and returns their messages. */
-  List<Pending> reportNow(Predicate<Pending> selected) {
-    return report(each -> selected.test(each.message));
+  /** The process ends. Returns the messages whose alarm is not left to the next one. */
+  List<Pending> reportAtEnd(Now now) {
+    return report(
+        each ->
+            !each.message.hasLeftOnlyBeforeStart()
+                || !each.denials.isEmpty()
+                || each.message.remainingMillis(now) < -OVERDUE_MILLIS);
+  }
+
+  /** Ends the wait of all alarms, and returns their messages. */
+  List<Pending> reportAll() {
+    return report(any -> true);
   }
 
   private List<Pending> report(Predicate<Inquiry> isDue) {

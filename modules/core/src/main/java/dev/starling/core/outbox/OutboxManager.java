@@ -6,6 +6,7 @@ import dev.starling.core.api.OutboxException.Reason;
 import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayLimits;
+import dev.starling.core.api.Problem;
 import dev.starling.core.api.Value;
 import dev.starling.core.comms.OutboxChannel;
 import dev.starling.core.comms.OutboxChannel.Path;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends the stored messages of this node, and receives those of others. Not thread-safe. */
 public final class OutboxManager implements PeerListener, Timed, OutboxChannel.Endpoint {
+  public static final Problems.Cause EXPIRED =
+      new Problems.Cause(Problem.Kind.PEER, "outbox-expired");
+
   static final int MAX_RECEIVERS = 4_096;
   private static final long TICK_NANOS = 1_000_000_000;
 
@@ -227,7 +231,7 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
   }
 
   private void remove(Now now, Destination unused) {
-    unused.backlog.report(unused.backlog.inquiries.reportNow(any -> true));
+    unused.backlog.report(unused.backlog.inquiries.reportAll());
     problems.update(now, unused, true);
     if (unused instanceof PatternSender pattern) {
       pattern.release(now);
@@ -362,13 +366,12 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
     closed = true;
   }
 
-  /** The next process asks only about messages that are still pending on the disk. */
   @Override
   public void handleExit(Now now) {
     for (Destination each : destinations.all().toList()) {
       Backlog backlog = each.backlog;
       backlog.markClocks(now);
-      backlog.report(backlog.inquiries.reportNow(message -> !message.hasLeftOnlyBeforeStart()));
+      backlog.report(backlog.inquiries.reportAtEnd(now));
       problems.reportExpired(now, each);
     }
   }

@@ -19,8 +19,6 @@ final class OutboxProblems {
   static final int MAX_NAMED = 32;
 
   private static final String OTHERS = "other receivers";
-  private static final Problems.Cause EXPIRED =
-      new Problems.Cause(Problem.Kind.PEER, "outbox-expired");
   private static final Problems.Cause CLOCK =
       new Problems.Cause(Problem.Kind.CLOCK, "outbox-clock");
   private static final Problems.Cause AGE =
@@ -89,7 +87,7 @@ final class OutboxProblems {
     if (count == 0) {
       return;
     }
-    expired.keySet().removeIf(subject -> !problems.has(EXPIRED, subject));
+    expired.keySet().removeIf(subject -> !problems.has(OutboxManager.EXPIRED, subject));
     boolean named = expired.containsKey(sender.to) || expired.size() < MAX_NAMED;
     String subject = named ? sender.to : OTHERS;
     long total = expired.merge(subject, count, Long::sum);
@@ -99,7 +97,7 @@ final class OutboxProblems {
             + (named ? sender.to : "further nodes, such as " + sender.to)
             + "; list the outbox by the outcome \"expired\", and send again what is still needed,"
             + " with a new idempotency key if it had one";
-    problems.occurred(now, EXPIRED, subject, 1, text);
+    problems.occurred(now, OutboxManager.EXPIRED, subject, 1, text);
   }
 
   private void show(Now now, Problems.Cause cause, String to, @Nullable String text) {

@@ -236,6 +236,13 @@ final class Window {
   /** Returns how many messages may be in the batch that begins with this one. */
   private long roomFor(Pending first) {
     int most = StoredMessage.Batch.MAX_ITEMS;
+    if (first.backlog.forPattern && first.hasEnded()) {
+      // They cause no work, and a backlog that has expired must not hold up fresh messages.
+      return slots.tailMap(cursor).values().stream()
+          .limit(most)
+          .takeWhile(Pending::hasEnded)
+          .count();
+    }
     return first.backlog.forPattern
         ? Math.min(most, work.room(slots.size() - (next - cursor)))
         : most;

@@ -38,6 +38,7 @@ final class Drain {
   private final AtomicLong spentNanos = new AtomicLong();
   private @Nullable Unfinished listed;
   private @Nullable OpenLeases leases;
+  private volatile boolean closing;
 
   Drain(NodeParts parts, ExposedFunctions functions, Duration leaveTimeout) {
     this.parts = parts;
@@ -56,6 +57,11 @@ final class Drain {
       leases = new OpenLeases(parts, functions, budgetNanos);
     }
     return leases;
+  }
+
+  /** The node is being closed, so the thread that waits here releases no lock any more. */
+  void handleClosing() {
+    closing = true;
   }
 
   /** Attracts no further work, and waits for what has come. The node still serves afterwards. */
@@ -79,7 +85,7 @@ final class Drain {
       if (parts.labels.withdrawTags()) {
         parts.loop.input(
             (core, now) -> {
-              core.labels().announce(now, parts.labels.snapshot().own());
+              parts.labels.announceNow(core, now);
               core.topics().awaitKnown(now, known::complete);
             });
       } else {
@@ -147,7 +153,14 @@ final class Drain {
   private boolean spend(Unfinished work, long maxNanos) {
     long beforeNanos = spentNanos.get();
     long startNanos = System.nanoTime();
-    boolean finished = await(work, Math.min(budgetNanos - beforeNanos, maxNanos));
+    Unfinished unblocked =
+        () -> {
+          if (closing) {
+            parts.views.locks.giveUpOwnInTheWay();
+          }
+          return work.remains();
+        };
+    boolean finished = await(unblocked, Math.min(budgetNanos - beforeNanos, maxNanos));
     spentNanos.accumulateAndGet(beforeNanos + (System.nanoTime() - startNanos), Math::max);
     return finished;
   }

@@ -176,6 +176,11 @@ final class NodeParts {
             labels::endHold);
     this.beamViews = views(executor.beam(), executor.beam(), Runnable::run, () -> {});
     this.outbox = startOutbox(outboxThread == null ? null : outboxThread.disk());
+    // Stored messages of earlier processes leave during the start, too.
+    outbox
+        .pendingByReceiver()
+        .keySet()
+        .forEach(to -> loop.labels().handleSending(CoreLoop.now(), to));
     this.permissions =
         new Permissions(
             RightsAccess.of(settings.rights()).appliedBy(node.name()),

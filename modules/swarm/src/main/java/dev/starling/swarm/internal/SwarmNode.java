@@ -17,6 +17,7 @@ import dev.starling.core.leaf.LeafProblems;
 import dev.starling.core.lifecycle.LastMessages;
 import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.message.LabelKind;
+import dev.starling.core.outbox.OutboxManager;
 import dev.starling.core.problem.Problems;
 import dev.starling.erldist.callback.Advice;
 import dev.starling.erldist.callback.OffloadedFuture;
@@ -95,6 +96,10 @@ public final class SwarmNode implements Swarm, HostedNode {
 
   private static final Problems.Cause UNPROVEN =
       new Problems.Cause(Problem.Kind.RIGHTS, "restricted-without-tls");
+
+  /** The problems that the end of a handover can cause, when logging may have stopped. */
+  private static final List<String> LAST_LOSSES =
+      List.of(LastMessages.ABANDONED.code(), OutboxManager.EXPIRED.code());
 
   private final SwarmSettings settings;
   private final NodeParts parts;
@@ -359,7 +364,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     }
     loop.shared().faults().messages().takeLastLines().forEach(System.err::println);
     problems().stream()
-        .filter(problem -> problem.code().equals(LastMessages.ABANDONED.code()))
+        .filter(problem -> LAST_LOSSES.contains(problem.code()))
         .forEach(problem -> System.err.println(problem.subject() + ": " + problem.text()));
     if (!closed.get()) {
       log.accept("has left the swarm");
@@ -754,7 +759,7 @@ public final class SwarmNode implements Swarm, HostedNode {
   private void handOverAndStop() {
     Handover handover = new Handover(List.of("anything, because closing the node has failed"));
     try {
-      views.locks.giveUpOwnInTheWay();
+      drain.handleClosing();
       long drainedNanos = beginLeaving();
       views.locks.giveUpOwn();
       handover =

@@ -157,14 +157,17 @@ class OpenLeasesTest {
   @Test
   void aHandlerThatWaitsForThatLeaseGetsIt() throws InterruptedException {
     var unused = node.lock("own").acquire(TIMEOUT);
+    CompletableFuture<Void> begun = new CompletableFuture<>();
     CompletableFuture<Void> done = new CompletableFuture<>();
     runIn(
         "handler",
         () -> {
+          begun.complete(null);
+          Await.until("the stop begins", () -> node.readiness().equals(Lifecycle.LEAVING));
           take("own").close();
           done.complete(null);
         });
-    Await.until("it waits", () -> node.gauges().get("locks_waiting") == 1);
+    begun.join();
     node.close();
     assertTrue(done.isDone());
   }

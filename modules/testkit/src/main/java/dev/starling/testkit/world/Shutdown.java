@@ -73,6 +73,7 @@ public final class Shutdown {
   private void finish() {
     process.input(CoreInput.HANDOVER, (core, now) -> missed = core.lifecycle().finish(now));
     if (process.isConfigured()) {
+      process.input(CoreInput.HANDOVER, (core, now) -> core.outbox().handleExit(now));
       world.disks().closeOutbox(process.host);
     }
     world.leave(process.host);

@@ -64,7 +64,7 @@ final class FleetTrial {
     site.await(partner, () -> node.monitor().health(partner).isPresent());
     for (int i = 0; i < MESSAGES; i++) {
       String number = Integer.toString(i);
-      Duration life = i % 2 == 0 ? SHORT_LIFE : Duration.ofHours(1);
+      Duration life = i % 2 == 0 ? Duration.ofHours(1) : SHORT_LIFE;
       String id = node.outbox().send(partner, Value.of(number), life).toCompletableFuture().join();
       site.note(name + "-sent", id);
       if (name.equals("truck")) {

@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.label;
 
+import dev.starling.core.SwarmCore;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.label.LabelSnapshot;
@@ -238,13 +239,16 @@ public final class Labels {
       access.input(
           (core, now) -> {
             announcing.set(false);
-            synchronized (this) {
-              core.labels().announce(now, snapshot().own());
-              if (hold == null) {
-                core.labels().endHold(now);
-              }
-            }
+            announceNow(core, now);
           });
+    }
+  }
+
+  /** Passes the newest labels of this process to the core. Only for the event loop. */
+  public synchronized void announceNow(SwarmCore core, Now now) {
+    core.labels().announce(now, snapshot().own());
+    if (hold == null) {
+      core.labels().endHold(now);
     }
   }
 

@@ -168,7 +168,7 @@ public final class Locks {
   }
 
   /**
-   * The same before the drain. The messages that wait may need a lease of this thread, so only
+   * The same during the drain. The messages that wait may need a lease of this thread, so only
    * those go now that handlers cannot use, or for which one of them may be waiting.
    */
   public void giveUpOwnInTheWay() {

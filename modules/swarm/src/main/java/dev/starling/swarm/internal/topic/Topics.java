@@ -386,7 +386,7 @@ public final class Topics {
       return;
     }
     // The input of the labels themselves may come later, if another thread has changed one.
-    core.labels().announce(now, hub.labels.snapshot().own());
+    hub.labels.announceNow(core, now);
     core.topics()
         .awaitKnown(
             now,
