@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -299,6 +300,31 @@ class DurableAcksTest {
       await(CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new)), ofSeconds(15));
       swarm.advance(ofSeconds(30));
     }
+  }
+
+  @Test
+  void concurrentWritesShareSyncs() {
+    long shared = syncsOf80Writes(8);
+    long single = syncsOf80Writes(1);
+    assertTrue(single <= 3 * 80, single + " syncs for 80 writes on three disks");
+    assertTrue(2 * shared < single, shared + " syncs with 8 writers, " + single + " with one");
+  }
+
+  /** Each writer makes its next write when the last one is confirmed. */
+  private long syncsOf80Writes(int writers) {
+    LongSupplier syncs =
+        () -> VOTERS.stream().mapToLong(node -> fleet.disks.journalFolder(node).syncs()).sum();
+    long before = syncs.getAsLong();
+    SharedMap<String, Integer> map = fleet.map(A).withAck(Ack.MAJORITY);
+    for (int writer = 0; writer < writers; writer++) {
+      String key = "k" + writer;
+      CompletionStage<Void> last = map.put(key, 0);
+      for (int i = 1; i < 80 / writers; i++) {
+        last = last.thenCompose(done -> map.put(key, 1));
+      }
+    }
+    swarm.advance(ofSeconds(2));
+    return syncs.getAsLong() - before;
   }
 
   @Test

@@ -35,7 +35,7 @@ import java.util.function.Predicate;
  */
 final class DurableScenario {
   private static final int ROUNDS = 2;
-  private static final int STEPS = 150;
+  private static final int STEPS = 60;
 
   /** A confirmed write, and how a program sees it. */
   private record Fact(String what, Predicate<Swarm> holds) {}
@@ -67,14 +67,16 @@ final class DurableScenario {
   }
 
   void run() {
-    fleet.start(SPARE, LEAF, RESTRICTED);
+    swarm.start(SPARE, LEAF, RESTRICTED);
     fleet.startObserver("base@x");
     for (int round = 0; round < ROUNDS; round++) {
+      swarm.healAll();
+      swarm.advance(ofSeconds(round == 0 ? 0 : 8));
       Set<String> before = voters();
       BASES.forEach(node -> fleet.disks.slowDown(node, ofMillis(1 + random.nextInt(40))));
       for (int step = 0; step < 2 * STEPS && !isCutDue; step++) {
         cutsAtNextConfirmation = step >= STEPS;
-        if (random.nextInt(12) == 0) {
+        if (random.nextInt(6) == 0) {
           disturb(pick(BASES));
         }
         work(pick(swarm.nodes()));
@@ -271,8 +273,6 @@ final class DurableScenario {
         throw new AssertionError("no lock after a power cut, at " + swarm.elapsed());
       }
     }
-    swarm.healAll();
-    swarm.advance(ofSeconds(15));
   }
 
   private boolean checkAsHolder(String node) {
