@@ -282,7 +282,7 @@ public final class SwarmCore implements Timed {
             this::locks,
             random,
             output);
-    topology.restore(config.swarm(), kept.home().lastReady());
+    topology.restore(config.swarm(), kept.resumable());
     comms.preferRelays(topology::isRelay);
     comms.waitForAbsent(config.waitForAbsent(), this::isKnown);
     this.rosters = new Rosters(self, peers, peers.leaves(), monitor, connector, comms, output);
@@ -411,8 +411,15 @@ public final class SwarmCore implements Timed {
   /** Voters and lease stores remember their swarm themselves, but an old record must not stay. */
   private @Nullable ReadyRecord readyRecord(CoreConfig config, Home home, boolean durable) {
     boolean byAge = config.election().leases() == null && config.topology().quorum().size() == 1;
+    boolean wasAlone = home.lastReady() != null && !home.lastReady().hadPartners();
     return (durable && byAge && !peers.isLeaf()) || home.lastReady() != null
-        ? new ReadyRecord(config.swarm(), peers.isLeaf(), lifecycle, topology, move)
+        ? new ReadyRecord(
+            config.swarm(),
+            peers.isLeaf(),
+            config.election().joinOnly() && !wasAlone,
+            lifecycle,
+            topology,
+            move)
         : null;
   }
 

@@ -141,7 +141,8 @@ class TlsSwarmTest {
     assertTrue(
         refused
             .getMessage()
-            .endsWith("the certificate is valid for nodes on 127.0.0.1, not for a@localhost"),
+            .endsWith(
+                "the certificate is valid for nodes on 127.0.0.1, not for a@localhost; one for this node alone has CN=a@localhost and the alternative name DNS:localhost"),
         refused.getMessage());
   }
 

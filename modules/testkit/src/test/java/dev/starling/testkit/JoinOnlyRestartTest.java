@@ -106,6 +106,32 @@ class JoinOnlyRestartTest {
   }
 
   @Test
+  void aNodeThatHasOnlyRunAloneWithoutNameAndDataWaits() {
+    start("a", "", false, it -> {});
+    swarm.advance(ofSeconds(30));
+    for (int round = 0; round < 2; round++) {
+      cutPower("a");
+      join("", "a");
+      assertWait("check discovery", "a");
+    }
+  }
+
+  @Test
+  void anObserverDoesNotMakeACutOffNodeForgetItsPartner() {
+    found("a", "b");
+    start("c", NAME, false, it -> it.role(Role.OBSERVER));
+    assertServe("a", "b", "c");
+    swarm.cut("a", "b");
+    swarm.cut("b", "c");
+    cutPower("a");
+    join(NAME, "a");
+    swarm.advance(ofMinutes(2));
+    cutPower("a", "c");
+    join(NAME, "a");
+    assertWait("restore the network", "a");
+  }
+
+  @Test
   void leavesAndObserversAreNoPartners() {
     found("a");
     start("b", NAME, false, it -> it.leaf(true));

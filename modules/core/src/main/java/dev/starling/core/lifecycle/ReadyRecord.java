@@ -25,7 +25,7 @@ public final class ReadyRecord implements Protocol {
 
   private boolean hasPartners;
 
-  /** When this node last knew a partner. */
+  /** When this node last knew a partner, or has started. */
   private long partnerNanos;
 
   private long decisions = -1;
@@ -33,11 +33,22 @@ public final class ReadyRecord implements Protocol {
   /** Whether the disk may differ from what this node knows now. */
   private boolean changed = true;
 
-  /** Takes the name with which this node is configured. */
+  /**
+   * Takes the name with which this node is configured.
+   *
+   * @param expectsPartners whether it joins others. A leaf or an observer can end its wait while it
+   *     is cut off from them, and it must not conclude from that that it is the only node
+   */
   public ReadyRecord(
-      String swarm, boolean isLeaf, Lifecycle lifecycle, TopologyManager topology, SwarmMove move) {
+      String swarm,
+      boolean isLeaf,
+      boolean expectsPartners,
+      Lifecycle lifecycle,
+      TopologyManager topology,
+      SwarmMove move) {
     this.swarm = swarm;
     this.isLeaf = isLeaf;
+    this.hasPartners = expectsPartners;
     this.lifecycle = lifecycle;
     this.topology = topology;
     this.move = move;
@@ -54,9 +65,9 @@ public final class ReadyRecord implements Protocol {
     }
     Participation own = topology.participation(now);
     if (decided != decisions) {
-      decisions = decided;
       boolean knowsPartner = isLeaf || own.knowsPossibleCommander();
-      partnerNanos = knowsPartner ? now.nanos() : partnerNanos;
+      partnerNanos = knowsPartner || decisions < 0 ? now.nanos() : partnerNanos;
+      decisions = decided;
       boolean has = knowsPartner || (hasPartners && now.nanos() - partnerNanos < ABSENCE_NANOS);
       changed |= has != hasPartners;
       hasPartners = has;

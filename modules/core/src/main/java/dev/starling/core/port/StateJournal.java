@@ -6,7 +6,9 @@ import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.Vote;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
+import dev.starling.crdt.VersionVector;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores state on disk, in the order of the calls. Calls return immediately; their results are
@@ -70,6 +72,21 @@ public interface StateJournal {
       LockChanges locks,
       Home home) {
     public static final Image EMPTY = new Image(0, Vote.NONE, CausalStore.empty());
+
+    /**
+     * Returns the swarm that a join-only node may resume; null if there is none. A node that has
+     * run alone, without a name and without data, has none. A package starts it so when it is
+     * installed, before anybody has told it which swarm to join.
+     */
+    public @Nullable LastReady resumable() {
+      LastReady last = home.lastReady();
+      boolean isBlank =
+          last != null
+              && last.swarm().isEmpty()
+              && !last.hadPartners()
+              && store.vector().equals(VersionVector.EMPTY);
+      return isBlank ? null : last;
+    }
 
     /** Creates an image that remembers no swarm. */
     public Image(

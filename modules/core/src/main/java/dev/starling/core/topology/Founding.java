@@ -70,10 +70,10 @@ final class Founding {
     if (last == null) {
       return NO_SWARM
           + "check discovery and the swarm name. If no node of the swarm runs or will return, start"
-          + " one node once without that option";
+          + " one node once without that option, and with a swarm name";
     } else if (!last.swarm().equals(swarm)) {
       return NO_SWARM
-          + "it was last ready under the swarm name \"%s\", and now has \"%s\". Correct the name, or rename the swarm by starting one node once without that option"
+          + "it was last ready under the swarm name \"%s\", and now has \"%s\". Check discovery and correct the name, or rename the swarm by starting one node once without that option"
               .formatted(last.swarm(), swarm);
     }
     return NO_SWARM

@@ -66,9 +66,14 @@ sealed interface KeySource {
     public Object version() throws IOException {
       List<Object> versions = new ArrayList<>();
       for (Path file : List.of(certificate, key, authorities)) {
-        if (Files.isReadable(file)) {
+        if (Files.exists(file)) {
           BasicFileAttributes now = Files.readAttributes(file, BasicFileAttributes.class);
-          versions.add(List.of(now.lastModifiedTime(), now.size(), String.valueOf(now.fileKey())));
+          versions.add(
+              List.of(
+                  now.lastModifiedTime(),
+                  now.size(),
+                  String.valueOf(now.fileKey()),
+                  Files.isReadable(file)));
         }
       }
       return versions;

@@ -99,12 +99,9 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
     }
     // Whoever is only told that a host is missing adds it, and makes a certificate for all its
     // nodes.
-    String commonName = CertifiedNames.commonName(certificate);
-    boolean isMeantForHost =
-        commonName != null && !commonName.equals(node.alive()) && names.includeHost(commonName);
     throw new CertificateException(
         ("the certificate is valid for " + names.describe() + ", not for " + node)
-            + (names.node() != null || isMeantForHost
+            + (names.node() != null
                 ? ""
                 : "; one for this node alone has CN="
                     + node

@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -58,7 +59,8 @@ final class RevocationList {
    * Replaces the lists of this authority by one that also has its certificates among {@code
    * revoked}. Returns the same lists if there are no such certificates, and no list is outdated.
    *
-   * @param start of the new list and its new entries, so that a slow clock accepts them
+   * @param start of the new list, and at the latest of its entries, so that a slow clock accepts
+   *     them
    * @param end the new list outlasts this time, and the authority
    */
   Set<X509CRL> replaceIn(
@@ -77,7 +79,10 @@ final class RevocationList {
       Set<? extends X509CRLEntry> entries = list.getRevokedCertificates();
       if (entries != null) {
         entries.forEach(
-            entry -> serials.put(entry.getSerialNumber(), entry.getRevocationDate().toInstant()));
+            entry ->
+                serials.put(
+                    entry.getSerialNumber(),
+                    Collections.min(List.of(start, entry.getRevocationDate().toInstant()))));
       }
       byte[] before = list.getExtensionValue(NUMBER);
       number = before == null ? number : number.max(new BigInteger(content(before)));

@@ -12,6 +12,7 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +23,8 @@ public final class RightsInFile {
   private final Path file;
   private String text;
   private Rights rights;
+  private static final Pattern BARE_NAME = Pattern.compile("[^\\s#]+");
+
   private final RetryLog problems = new RetryLog(LOG, "the rights of nodes stay the same");
 
   /**
@@ -78,7 +81,7 @@ public final class RightsInFile {
       String now = read(file);
       if (!now.equals(text)) {
         Rights next = parse(file, now);
-        requireWhole(RightsAccess.of(rights), RightsAccess.of(next));
+        requireWhole(RightsAccess.of(rights), RightsAccess.of(next), now);
         text = now;
         rights = next;
         warnings().forEach(ForeignSyntax::warn);
@@ -95,7 +98,13 @@ public final class RightsInFile {
    * A job that fails while it writes the file leaves it empty or without its end. That is still
    * valid, but would let each vehicle, or any other name, read all shared data.
    */
-  private void requireWhole(RightsAccess<Rights> used, RightsAccess<Rights> next) {
+  private void requireWhole(RightsAccess<Rights> used, RightsAccess<Rights> next, String content) {
+    String lastLine = content.substring(content.lastIndexOf('\n') + 1).strip();
+    if (used.hasRestricted() && BARE_NAME.matcher(lastLine).matches()) {
+      throw new IllegalArgumentException(
+          file
+              + " ends after a name, so it seems to be incomplete; write it again, or end the line");
+    }
     if ((used.hasRestricted() || used.refusesUnlisted()) && used.hasRules() && !next.hasRules()) {
       throw new IllegalArgumentException(
           file + " has no rule for any node, so it seems to be incomplete; write it again");

@@ -104,6 +104,7 @@ class RightsInFileTest {
         "# exported at noon\n",
         "unlisted refuse\n",
         "unlisted allow\n",
+        "unlisted refuse\nbase@* all\ntruck*@fleet ",
         "base@* all\n",
         "base@* all\ntruck*@fleet restricted\n",
         "base@* all\ntruck*@fleet restricted\nunlisted ref"
