@@ -234,6 +234,29 @@ class DurableAcksTest {
   }
 
   @Test
+  void soDoesOneOfARestrictedLeafForWhichItsBaseFindsNothing() {
+    String observer = "base@x";
+    swarm.cut(RESTRICTED, A);
+    swarm.cut(RESTRICTED, C);
+    fleet.start(RESTRICTED);
+    fleet.startObserver(observer);
+    for (int round = 0; round < 2; round++) {
+      String word = word();
+      await(put(RESTRICTED, Ack.ALL, word), ofSeconds(1));
+      List.of(A, C).forEach(voter -> swarm.cut(observer, voter));
+      await(fleet.map(observer).remove(word), QUICK);
+      while (fleet.map(B).get(word).isPresent()) {
+        swarm.advance(ofMillis(1));
+      }
+
+      assertTrue(await(fleet.map(RESTRICTED).withAck(Ack.MAJORITY).remove(word), QUICK));
+      assertTrue(holders(word).size() <= 1);
+      List.of(A, C).forEach(voter -> swarm.heal(observer, voter));
+      swarm.advance(ofSeconds(10));
+    }
+  }
+
+  @Test
   void aVoterThatCatchesUpConfirmsOnlyWhatItHasStored() {
     for (int round = 0; round < 2; round++) {
       swarm.cutPower(C);

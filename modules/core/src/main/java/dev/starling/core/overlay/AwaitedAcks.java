@@ -3,11 +3,14 @@ package dev.starling.core.overlay;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.overlay.peer.OverlayMembers;
+import dev.starling.core.overlay.peer.SyncPeer;
 import dev.starling.core.overlay.peer.SyncPeers;
 import dev.starling.core.overlay.peer.Vectors;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Dot;
+import dev.starling.crdt.Replica;
+import dev.starling.crdt.VersionVector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -51,6 +54,9 @@ final class AwaitedAcks {
     final AckCallback callback;
 
     List<Dot> changes;
+
+    /** All that this node had at the call, if it waits for that. */
+    @Nullable VersionVector all;
 
     Waiter(
         long number, Now now, Ack ack, Duration timeout, List<Dot> changes, AckCallback callback) {
@@ -105,7 +111,20 @@ final class AwaitedAcks {
     return order != 0 ? order : Long.compare(a.number, b.number);
   }
 
-  void add(Now now, Ack ack, Duration timeout, List<Dot> changes, AckCallback callback) {
+  /**
+   * Adds a call.
+   *
+   * @param maySkip whether its write may have been skipped, as a repeated removal is. It then
+   *     relies on the change that made it needless. The store does not say which that was, so with
+   *     {@code durableAcks} the call waits for all that this node has
+   */
+  void add(
+      Now now,
+      Ack ack,
+      Duration timeout,
+      List<Dot> changes,
+      boolean maySkip,
+      AckCallback callback) {
     if (left) {
       callback.unknown(unknown("this node has left the swarm"));
     } else if (byDeadline.size() >= MAX_WAITING) {
@@ -115,6 +134,24 @@ final class AwaitedAcks {
       Waiter waiter = new Waiter(calls++, now, ack, bounded, changes, callback);
       byAck.computeIfAbsent(ack, none -> new LinkedHashSet<>()).add(waiter);
       byDeadline.add(waiter);
+      if (maySkip && (onDisk.isRequired() || peers.isAnyDurable())) {
+        awaitAll(now, waiter);
+      }
+    }
+  }
+
+  private void awaitAll(Now now, Waiter waiter) {
+    Map<Replica, Long> counters = replica.vector().toMap(); // Retired writers are safe.
+    counters.forEach((writer, counter) -> waiter.changes.add(new Dot(writer, counter)));
+    waiter.all = VersionVector.of(counters);
+    askToKeep(now, waiter.all, true);
+  }
+
+  private void askToKeep(Now now, VersionVector changes, boolean isFirst) {
+    for (SyncPeer peer : List.copyOf(peers.all())) {
+      if (!peer.isLeaf()) {
+        synchronizer.askToKeep(now, peer, changes, isFirst);
+      }
     }
   }
 
@@ -140,6 +177,9 @@ final class AwaitedAcks {
     for (Set<Waiter> waiters : byAck.values()) {
       for (Waiter waiter : waiters) {
         if (!isAcknowledged(now, waiter)) {
+          if (waiter.all != null) {
+            askToKeep(now, waiter.all, false);
+          }
           if (waiter.ack != Ack.LOCAL) {
             synchronizer.askToSync(now, waiter.changes, node -> counts(waiter.ack, node));
           }

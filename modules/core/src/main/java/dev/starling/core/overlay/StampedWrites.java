@@ -121,7 +121,7 @@ public final class StampedWrites {
   public void awaitAck(Now now, Ack ack, Duration timeout, List<Dot> others, AckCallback outcome) {
     List<Dot> changes = replica.lastOwnChanges();
     changes.addAll(others);
-    acks.add(now, ack, timeout, changes, outcome);
+    acks.add(now, ack, timeout, changes, true, outcome);
   }
 
   /** Returns a write with its remaining life; a removal if that is over. */

@@ -25,13 +25,18 @@ final class StoredChanges {
     this.disk = disk;
   }
 
+  /** Returns whether this node has {@code durableAcks}. */
+  boolean isRequired() {
+    return disk.confirmsOnlyStored();
+  }
+
   /**
    * Returns whether this node counts. If not, it has the changes synced.
    *
    * @param wanted accepts a vector that has the changes, as that of the replica does
    */
   boolean include(Predicate<VersionVector> wanted) {
-    if (!disk.confirmsOnlyStored()) {
+    if (!isRequired()) {
       return true;
     }
     if (mark <= disk.storedMark() && !wanted.test(marked)) {

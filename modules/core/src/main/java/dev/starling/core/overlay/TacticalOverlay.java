@@ -82,7 +82,7 @@ public final class TacticalOverlay implements Protocol {
   /** What this node had after the last write of a user. */
   private VersionVector accepted = VersionVector.EMPTY;
 
-  /** Whether this input has found nothing to remove, while confirmed writes must be on disks. */
+  /** Whether this input has found nothing to remove. */
   private boolean removedNothing;
 
   /** The leases of the writes within {@link #under}. */
@@ -265,7 +265,7 @@ public final class TacticalOverlay implements Protocol {
   }
 
   private boolean noteRemoval(boolean existed) {
-    removedNothing |= !existed && (durability.confirmsOnlyStored() || peers.isAnyDurable());
+    removedNothing |= !existed;
     return existed;
   }
 
@@ -307,30 +307,10 @@ public final class TacticalOverlay implements Protocol {
    */
   public void awaitAck(Now now, Ack ack, Duration timeout, AckCallback outcome) {
     if (upstream == null) {
-      List<Dot> changes = replica.lastOwnChanges();
-      if (removedNothing) {
-        addChangesOfOthers(now, changes);
-      }
-      acks.add(now, ack, timeout, changes, outcome);
+      acks.add(now, ack, timeout, replica.lastOwnChanges(), removedNothing, outcome);
     } else {
       upstream.awaitAck(now, ack, timeout, outcome);
     }
-  }
-
-  /**
-   * A removal that finds nothing, such as the retry of one whose outcome was unknown, relies on the
-   * removal of another node. The store does not say which that was.
-   */
-  private void addChangesOfOthers(Now now, List<Dot> changes) {
-    VersionVector all = replica.vector();
-    all.forEachNewerThan(
-        copies.ownChanges(),
-        (writer, known, upTo) -> {
-          if (upTo != VersionVector.ALL) {
-            changes.add(new Dot(writer, upTo));
-          }
-        });
-    peers.keepers().forEach(member -> copies.askToKeep(now, member, all, true));
   }
 
   /**
