@@ -14,6 +14,7 @@
 
   <properties>
     <curator.version>5.9.0</curator.version>
+    <grpc.version>1.68.1</grpc.version>
   </properties>
 
   <dependencies>
@@ -35,6 +36,16 @@
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-test</artifactId>
       <version>${curator.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-stub</artifactId>
+      <version>${grpc.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty-shaded</artifactId>
+      <version>${grpc.version}</version>
     </dependency>
     <dependency>
       <groupId>tools.jackson.core</groupId>

@@ -15,11 +15,16 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
@@ -49,28 +54,48 @@ final class LockBenchmark {
   /** So many of the other locks are taken or freed at once. */
   private static final int BATCH = 500;
 
-  private interface Step {
+  interface Step {
     void run() throws Exception;
   }
 
   /** What is measured, and the steps before and after each sample. */
-  private record Row(String name, Step cycle, Step before, Step after) {
+  record Row(String name, int threads, Step cycle, Step before, Step after) {
     Row(String name, Step cycle) {
-      this(name, cycle, () -> {}, () -> {});
+      this(name, 1, cycle);
+    }
+
+    Row(String name, int threads, Step cycle) {
+      this(name, threads, cycle, () -> {}, () -> {});
+    }
+
+    Row(String name, Step cycle, Step before, Step after) {
+      this(name, 1, cycle, before, after);
     }
 
     /** Returns the time of each cycle in nanoseconds, sorted. */
     long[] sample(long seconds) throws Exception {
       before.run();
-      LongStream.Builder nanos = LongStream.builder();
       long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
+      Callable<LongStream> cycles = () -> repeatUntil(end);
+      ExecutorService pool = Executors.newFixedThreadPool(threads);
+      LongStream nanos = LongStream.empty();
+      List<Future<LongStream>> results = pool.invokeAll(Collections.nCopies(threads, cycles));
+      pool.shutdown();
+      for (Future<LongStream> each : results) {
+        nanos = LongStream.concat(nanos, each.get());
+      }
+      after.run();
+      return nanos.sorted().toArray();
+    }
+
+    private LongStream repeatUntil(long end) throws Exception {
+      LongStream.Builder nanos = LongStream.builder();
       do {
         long begin = System.nanoTime();
         cycle.run();
         nanos.add(System.nanoTime() - begin);
       } while (System.nanoTime() - end < 0);
-      after.run();
-      return nanos.build().sorted().toArray();
+      return nanos.build();
     }
   }
 
@@ -78,13 +103,14 @@ final class LockBenchmark {
 
   public static void main(String[] arguments) throws Exception {
     Runtime.getRuntime().addShutdownHook(new Thread(Processes::killAll));
-    try (Swarm starling = startStarling();
+    try (Swarm starling = startStarling(false);
         CuratorFramework curator = startCurator()) {
       List<Row> rows = new ArrayList<>(rows(starling, curator));
       if (arguments.length > 3) {
         rows.add(etcd());
       }
       measure(
+          "lock and unlock",
           rows,
           Long.parseLong(arguments[0]),
           Integer.parseInt(arguments[1]),
@@ -113,7 +139,7 @@ final class LockBenchmark {
             }),
         new Row(
             "Starling, while another thread reads and writes",
-            () -> holding(lock.asLock()),
+            () -> holding(lock.asLock(), () -> {}),
             other::start,
             other::stop),
         new Row("Curator, with a write", () -> holding(mutex, () -> increment(curator))),
@@ -150,18 +176,22 @@ final class LockBenchmark {
     }
   }
 
-  private static void holding(Lock lock) {
+  static void holding(Lock lock, Step work) throws Exception {
     lock.lock();
-    lock.unlock();
+    try {
+      work.run();
+    } finally {
+      lock.unlock();
+    }
   }
 
-  private static void holding(InterProcessMutex mutex, Step work) throws Exception {
+  static void holding(InterProcessMutex mutex, Step work) throws Exception {
     mutex.acquire();
     work.run();
     mutex.release();
   }
 
-  private static void increment(CuratorFramework curator) throws Exception {
+  static void increment(CuratorFramework curator) throws Exception {
     long n = ByteBuffer.wrap(curator.getData().forPath("/n")).getLong();
     curator.setData().forPath("/n", ByteBuffer.allocate(Long.BYTES).putLong(n + 1).array());
   }
@@ -203,19 +233,22 @@ final class LockBenchmark {
         .quorum(Quorum.majorityOf(VOTERS.size()));
   }
 
-  /** Runs a voter. The argument is its name. */
+  /** Runs a voter. The arguments are its name, and whether it has {@code durableAcks}. */
   static final class Voter {
     private Voter() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-      node(arguments[0]).dataDirectory(Path.of(arguments[0])).start();
+      node(arguments[0])
+          .dataDirectory(Path.of(arguments[0]))
+          .durableAcks(Boolean.parseBoolean(arguments[1]))
+          .start();
       Thread.currentThread().join();
     }
   }
 
-  private static Swarm startStarling() throws Exception {
+  static Swarm startStarling(boolean durableAcks) throws Exception {
     for (String voter : VOTERS) {
-      Processes.java(voter, Voter.class, List.of(voter));
+      Processes.java(voter, Voter.class, List.of(voter, Boolean.toString(durableAcks)));
     }
     Swarm client = node("client").role(Role.OBSERVER).start();
     long end = System.nanoTime() + PATIENCE.toNanos();
@@ -229,7 +262,7 @@ final class LockBenchmark {
     return client;
   }
 
-  private static CuratorFramework startCurator() throws Exception {
+  static CuratorFramework startCurator() throws Exception {
     String leader = leaderOf(CuratorElection.startServers(TICK_MILLIS));
     CuratorFramework client =
         CuratorFrameworkFactory.builder()
@@ -272,7 +305,7 @@ final class LockBenchmark {
   }
 
   /** The rows take turns, so that a change of the machine's speed concerns all of them. */
-  private static void measure(List<Row> rows, long seconds, int samples, long warmUpSeconds)
+  static void measure(String title, List<Row> rows, long seconds, int samples, long warmUpSeconds)
       throws Exception {
     List<List<long[]>> results = new ArrayList<>();
     for (Row row : rows) {
@@ -285,16 +318,17 @@ final class LockBenchmark {
       }
     }
     System.out.println(
-        "| lock and unlock | samples | per second | median, ms | 99th percentile, ms |");
+        "| " + title + " | samples | per second | median, ms | 99th percentile, ms |");
     System.out.println("| --- | --- | --- | --- | --- |");
     for (int i = 0; i < rows.size(); i++) {
       List<long[]> all = results.get(i);
+      double second = 1e9 * rows.get(i).threads();
       System.out.printf(
           Locale.ROOT,
           "| %s | %d | %s | %s | %s |%n",
           rows.get(i).name(),
           samples,
-          spread("%.0f", all, nanos -> nanos.length * 1e9 / Arrays.stream(nanos).sum()),
+          spread("%.0f", all, nanos -> nanos.length * second / Arrays.stream(nanos).sum()),
           spread("%.2f", all, nanos -> nanos[nanos.length / 2] / 1e6),
           spread("%.2f", all, nanos -> nanos[(int) (nanos.length * 0.99)] / 1e6));
     }
