@@ -37,6 +37,9 @@ final class LossScenario extends RestrictedFleet {
   private final LossChecker checker;
   private final Consumer<String> seen;
 
+  /** The truck that is a full leaf now; empty if there is none. */
+  private String replica = "";
+
   LossScenario(long seed, Consumer<String> seen) {
     super(seed);
     this.seen = seen;
@@ -143,12 +146,14 @@ final class LossScenario extends RestrictedFleet {
             "base@* all\n%s send-own write\n%s restricted %s\nunlisted refuse"
                 .formatted(truck, restricted, FleetKey.GRANTS)));
     checker.handleBecameReplica(truck);
+    replica = truck;
     powerOn(truck);
     advance(30_000);
     work(4);
     advance(3_000);
     swarm.kill(truck);
     change(restricted(FleetKey.GRANTS));
+    replica = "";
     powerOn(truck);
     work(2);
   }
@@ -191,7 +196,11 @@ final class LossScenario extends RestrictedFleet {
       if (random.nextInt(8) == 0) {
         log("power cut " + truck);
         checker.handlePowerCut(truck);
-        swarm.cutPower(truck);
+        if (truck.equals(replica)) {
+          swarm.kill(truck); // A replica syncs the changes of others up to 5 s after it shows them.
+        } else {
+          swarm.cutPower(truck);
+        }
         powerOn(truck);
       } else {
         BASES.forEach(base -> connect(base, truck, random.nextBoolean()));
