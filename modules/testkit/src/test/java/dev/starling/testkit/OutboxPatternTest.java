@@ -46,6 +46,7 @@ class OutboxPatternTest {
   private final VirtualSwarm swarm = fleet.swarm;
   private final Map<String, Subscription> handlers = new HashMap<>();
   private final List<MessageReceived> handled = fleet.handled;
+  private final List<String> broken = new ArrayList<>();
   private String lastBase = "";
 
   OutboxPatternTest() {
@@ -82,7 +83,7 @@ class OutboxPatternTest {
   private void handle(String base, MessageReceived message) {
     lastBase = base;
     handled.add(message);
-    if (message.body().equals(Value.of("bad"))) {
+    if (message.body().equals(Value.of("bad")) || broken.contains(base)) {
       throw new IllegalStateException();
     }
   }
@@ -241,6 +242,40 @@ class OutboxPatternTest {
       fleet.result(outbox().cancel(id));
       assertTrue(drain() < 1_000);
     }
+  }
+
+  /** The last report has a short lifetime, and waits behind one that has the given lifetime. */
+  @ParameterizedTest
+  @ValueSource(ints = {200, 86_400})
+  void basesThatKeepFailingLoseTheReportsAtHalfALifetime(int firstSeconds) {
+    startWithTwoBases();
+    listen(C);
+    for (int round = 0; round < 2; round++) {
+      String sound = lastBase.equals(A) ? B : A;
+      broken.clear();
+      broken.addAll(List.of(A, B, C));
+      broken.remove(sound);
+      String first = fleet.result(outbox().send(ANY, 1, Duration.ofSeconds(firstSeconds)));
+      String last = fleet.result(outbox().send(ANY, 2, Duration.ofSeconds(200)));
+      assertEquals(107_000, (double) drain(), 8_000);
+      assertEquals(sound, lastBase);
+      for (String id : List.of(first, last)) {
+        assertEquals(State.DELIVERED, outbox().outcome(id).orElseThrow().state());
+      }
+    }
+  }
+
+  @Test
+  void aReportThatFailsEverywhereChangesItsBaseEverMoreRarely() {
+    startWithTwoBases();
+    fleet.result(outbox().send(ANY, "bad", Duration.ofSeconds(1_200)));
+    int changes = 0;
+    while (!outbox().pending(1).isEmpty()) {
+      String before = lastBase;
+      fleet.pass(1);
+      changes += lastBase.equals(before) ? 0 : 1;
+    }
+    assertTrue(changes >= 2 && changes <= 12, "changes: " + changes);
   }
 
   @Test

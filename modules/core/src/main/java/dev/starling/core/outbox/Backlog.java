@@ -282,6 +282,14 @@ final class Backlog {
     return expired;
   }
 
+  /** Returns the message with the least remaining life; null if there is none. */
+  @Nullable Pending nextToExpire(Now now) {
+    return all.values().stream()
+        .map(series -> series.byDeadline.first())
+        .min(Comparator.comparingLong(message -> message.remainingMillis(now)))
+        .orElse(null);
+  }
+
   /** Returns for how long the oldest message has waited; 0 if there is none. */
   long oldestMillis(Now now) {
     if (isEmpty()) {

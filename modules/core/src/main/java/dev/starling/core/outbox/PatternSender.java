@@ -16,6 +16,7 @@ final class PatternSender extends Destination {
   private final ReceiverChoice choice;
   private final BiFunction<Now, String, Sender> senders;
   private final Patience patience = new Patience();
+  private final Failures failures = new Failures();
 
   /** The receivers that have stalled, the latest last. */
   private final List<String> stalled = new ArrayList<>();
@@ -51,7 +52,7 @@ final class PatternSender extends Destination {
     }
     if (choiceDue && !backlog.isEmpty()) {
       choiceDue = false;
-      if (receiver == null || !hasPath() || isStalled()) {
+      if (receiver == null || !hasPath() || isStalled() || failures.isOver()) {
         change(now);
       }
     }
@@ -83,13 +84,14 @@ final class PatternSender extends Destination {
       return;
     }
     stalled.remove(receiver.to);
-    if (isStalled()) {
+    if (isStalled() || failures.isOver()) {
       stalled.add(receiver.to);
     }
     if (stalled.size() > MAX_STALLED) {
       stalled.remove(0);
     }
     patience.handleChange(isStalled());
+    failures.handleChange();
     receiver.giveBack(now, backlog);
     receiver = null;
   }
@@ -106,6 +108,10 @@ final class PatternSender extends Destination {
       } else if (waitsForReceiver()) {
         patience.handleWaited();
       }
+      if (progress) {
+        failures.handleProgress();
+      }
+      failures.tick(now, blocker == null ? null : blocker.message(), backlog);
     }
     choiceDue = true;
     age(now, !backlog.isEmpty(), progress);
