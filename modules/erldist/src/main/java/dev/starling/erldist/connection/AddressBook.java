@@ -3,6 +3,8 @@ package dev.starling.erldist.connection;
 import dev.starling.erldist.bytes.BoundedMap;
 import dev.starling.erldist.internal.HostPort;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,22 @@ final class AddressBook {
     try {
       return resolve(destination)
           .thenApply(all -> all.stream().sorted(order).limit(MAX_ADDRESSES).toList());
+    } catch (Throwable e) {
+      return CompletableFuture.failedStage(e);
+    }
+  }
+
+  /** Returns the addresses in turn: those after the one that has last worked come first. */
+  CompletionStage<List<InetSocketAddress>> lookUpOthers(String destination) {
+    Success last = worked.get(destination);
+    try {
+      return resolve(destination)
+          .thenApply(
+              all -> {
+                List<InetSocketAddress> turns = new ArrayList<>(all);
+                Collections.rotate(turns, last == null ? 0 : -1 - all.indexOf(last.address()));
+                return turns.stream().limit(MAX_ADDRESSES).toList();
+              });
     } catch (Throwable e) {
       return CompletableFuture.failedStage(e);
     }

@@ -186,9 +186,7 @@ final class Dial implements HandshakeHandler.Listener {
   private void lookUp(@Nullable InetSocketAddress guess) {
     state = State.CONNECTING;
     int current = ++attempt;
-    (guess != null
-            ? CompletableFuture.completedStage(List.of(guess))
-            : table.addresses().lookUp(targets.destination(), HostPort.isAddress(node)))
+    (guess != null ? CompletableFuture.completedStage(List.of(guess)) : findAddresses())
         .whenCompleteAsync(
             (found, problem) -> {
               if (state == State.CONNECTING && attempt == current) {
@@ -196,6 +194,16 @@ final class Dial implements HandshakeHandler.Listener {
               }
             },
             settings.eventLoop());
+  }
+
+  /** Whoever dials a {@code host:port} again that has led to a connection wants another node. */
+  private CompletionStage<List<InetSocketAddress>> findAddresses() {
+    String found = HostPort.isAddress(node) ? table.addresses().lastNodeAt(node) : null;
+    return found != null
+            && table.connection(found) instanceof TcpConnection existing
+            && existing.destinations().contains(node)
+        ? table.addresses().lookUpOthers(node)
+        : table.addresses().lookUp(targets.destination(), HostPort.isAddress(node));
   }
 
   private @Nullable InetSocketAddress guess() {

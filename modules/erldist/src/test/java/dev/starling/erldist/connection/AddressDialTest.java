@@ -124,6 +124,19 @@ class AddressDialTest {
   }
 
   @Test
+  void furtherDialsOfAConnectedAddressTryItsRecordsInTurn() {
+    TestNode truck = node(TRUCK);
+    List<String> names = List.of(ONE, TWO, "three@inner.test");
+    publish(names.stream().mapToInt(name -> node(name).endpoint.port()).toArray());
+
+    for (int i = 0; i < 2 * names.size(); i++) {
+      Connection found = Await.result(truck.endpoint.connectAt(DEPOT));
+      assertEquals(names.get(i % names.size()), found.peer().node());
+    }
+    truck.handler.awaitEvents(names.stream().map("connected "::concat).toArray(String[]::new));
+  }
+
+  @Test
   void aWrongCookieTellsMoreThanARefusal() throws IOException {
     TestNode stranger = node(ONE, options -> options.cookies(() -> List.of(Cookie.of("other"))));
     publish(refusingPort(), stranger.endpoint.port(), refusingPort());
