@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Priority;
+import dev.starling.core.api.Rights;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
@@ -29,6 +30,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -176,19 +178,19 @@ class BalancedBasesTest {
         .toList();
   }
 
-  private HttpProgram startHaproxy() throws Exception {
+  private HttpProgram startHaproxy(String more) throws Exception {
     String sections =
         Files.readString(Path.of("../deploy/proxy/haproxy-bases.cfg"))
             .replace("bind :443", "bind 127.0.0.1:" + publicPort)
             .replace("10.0.0.1:9100", "127.0.0.2:" + basePort)
             .replace("10.0.0.2:9100", "127.0.0.3:" + basePort);
-    return open(HttpProgram.haproxy(folder, publicPort, sections + STRICTER));
+    return open(HttpProgram.haproxy(folder, publicPort, sections + more));
   }
 
   @Tag("full")
   @Test
   void noOrderIsLostThroughAReloadOfHaproxyAndARollout() throws Exception {
-    HttpProgram proxy = startHaproxy();
+    HttpProgram proxy = startHaproxy(STRICTER);
     String dir = "--dir=" + folder;
     assertEquals(
         0, Run.of("certs", BASES.get(0), BASES.get(1), "--also-host=localhost", dir).exitCode());
@@ -219,6 +221,53 @@ class BalancedBasesTest {
       assertAllArrive();
     }
     assertEquals(List.of(own), connected(truck));
+  }
+
+  /** A base that may not write refuses its leaves, as one with a full disk does. */
+  @Tag("full")
+  @Test
+  void aRestrictedLeafLooksBehindHaproxyUntilABaseTakesItsWrites() throws Exception {
+    String lines = "truck@* restricted to:base@* write:maps/at/*\nbase@* ";
+    Rights rights = Rights.parse(lines + "all");
+    Swarm refusing =
+        open(node(BASES.get(0)).distPort(basePort).rights(Rights.parse(lines + "send")).start());
+    List<Value> received = new CopyOnWriteArrayList<>();
+    refusing.comms().onMessage(message -> received.add(message.body()));
+    List<SwarmEvent> events = new CopyOnWriteArrayList<>();
+    refusing.subscribe(events::add);
+    startHaproxy("");
+    Swarm truck =
+        open(node(TRUCK).leaf(true).rights(rights).bases("127.0.0.1:" + publicPort).start());
+    Await.until("it has a base", () -> connected(refusing).contains(TRUCK));
+    truck.map("at", String.class, String.class).put("k", "gate").toCompletableFuture().join();
+
+    long dials = truck.counters().getOrDefault("dials", 0L);
+    List<Value> reports = new CopyOnWriteArrayList<>();
+    Runnable report =
+        () -> {
+          reports.add(Value.of(reports.size()));
+          var unused =
+              truck.comms().send(BASES.get(0), Value.of(reports.size() - 1), Priority.HIGH);
+        };
+    Await.until(
+        "it has met the same base again",
+        () -> {
+          report.run();
+          return truck.counters().getOrDefault("dials", 0L) > dials;
+        });
+    assertEquals(OptionalLong.of(1), truck.unsentWrites());
+    Swarm sound = open(node(BASES.get(1)).distPort(basePort).rights(rights).start());
+    Await.until(
+        "the write is confirmed",
+        () -> {
+          report.run();
+          return truck.unsentWrites().orElseThrow() == 0;
+        });
+
+    assertEquals(Map.of("k", "gate"), sound.map("at", String.class, String.class).asMap());
+    Await.until("all reports have arrived", () -> reports.equals(received));
+    assertEquals(
+        List.of(), events.stream().filter(SwarmEvent.ConnectionRefused.class::isInstance).toList());
   }
 
   @Test

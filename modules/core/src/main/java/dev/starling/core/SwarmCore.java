@@ -64,6 +64,7 @@ import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.restricted.base.FeedServer;
 import dev.starling.core.restricted.leaf.Conversion;
 import dev.starling.core.restricted.leaf.FeedClient;
+import dev.starling.core.restricted.leaf.FormerStore;
 import dev.starling.core.session.LinkSampler;
 import dev.starling.core.session.OwnIncarnation;
 import dev.starling.core.session.ProtocolList;
@@ -80,6 +81,7 @@ import dev.starling.crdt.Replica;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
@@ -140,6 +142,9 @@ public final class SwarmCore implements Timed {
   private final Lifecycle lifecycle;
   private final ProtocolList protocols = new ProtocolList();
   private Vote vote;
+
+  /** See {@link FormerStore}. */
+  private StateJournal.@Nullable Aside aside;
 
   private final Sessions peers;
   private final LinkScheduler links;
@@ -224,13 +229,16 @@ public final class SwarmCore implements Timed {
             this::topology,
             now -> locks().holdsAny(now));
     this.time = new SwarmTime(peers.isLeaf());
+    Replica replica = Replica.of(self, incarnation);
+    boolean restricted = peers.ownGrants() != null;
+    var store = restricted ? FormerStore.restore(kept, replica) : kept.store();
+    this.aside = restricted ? null : FormerStore.keep(kept, replica, problems);
     this.overlay =
         new TacticalOverlay(
             // No member asks a restricted leaf for the changes that it has missed.
-            peers.ownGrants() == null ? config.overlay() : config.overlay().withRecords(0, 0),
-            Replica.of(self, incarnation),
-            Conversion.atStart(
-                kept, Replica.of(self, incarnation), peers.ownGrants() != null, problems),
+            restricted ? config.overlay().withRecords(0, 0) : config.overlay(),
+            replica,
+            Conversion.atStart(store, kept.home(), replica, restricted),
             durability,
             random,
             time,
@@ -247,7 +255,10 @@ public final class SwarmCore implements Timed {
         new FeedServer(
             parts, config.creation(), () -> !lifecycle().lacksData() && !lifecycle().isLeaving());
     this.feed =
-        peers.ownGrants() == null ? null : startFeed(parts, config.swarm(), kept.home(), random);
+        restricted
+            ? startFeed(
+                parts, config.swarm(), kept.home(), Conversion.lastName(store, self), random)
+            : null;
     links.pullFrom(Lane.STATE, this::pollState);
     this.comms =
         new CommsManager(
@@ -423,9 +434,11 @@ public final class SwarmCore implements Timed {
         : null;
   }
 
-  private FeedClient startFeed(FeedParts parts, String swarm, Home home, RandomGenerator random) {
+  private FeedClient startFeed(
+      FeedParts parts, String swarm, Home home, String lastName, RandomGenerator random) {
     boolean isAtHome = swarm.isEmpty() || home.swarm().isEmpty() || swarm.equals(home.swarm());
-    FeedClient client = new FeedClient(parts, new FeedHost(), random.nextLong(), isAtHome);
+    FeedClient client =
+        new FeedClient(parts, new FeedHost(), random.nextLong(), isAtHome, lastName);
     overlay.writeThrough(client);
     peers.setOwnGrants(client.grants());
     return client;
@@ -446,6 +459,21 @@ public final class SwarmCore implements Timed {
     public void handleGrants(Grants grants) {
       peers.setOwnGrants(grants);
       protocols.handleRightsChanged();
+    }
+
+    @Override
+    public void seekOtherBases() {
+      connector.seekOtherBases();
+    }
+
+    @Override
+    public List<Long> restoredSeries() {
+      return outbox.restoredSeries();
+    }
+
+    @Override
+    public long countPending(List<Long> series) {
+      return outbox.messagesOf(series).count();
     }
   }
 
@@ -494,7 +522,7 @@ public final class SwarmCore implements Timed {
     }
     protocols
         .add(majority)
-        .add(move, OverlayMessage.class, move::handleMessage)
+        .add(move, OverlayMessage.class, this::handleOverlay)
         .add(overlay)
         .add(
             feed == null ? feeds : feed,
@@ -509,6 +537,15 @@ public final class SwarmCore implements Timed {
         .add(leafProblems, ProblemMessage.class, leafProblems::handleMessage)
         .add(links, LinkMessage.class, links::handleMessage)
         .requireAllReaders();
+  }
+
+  /** Only a node that has accepted this one as a replica sends such a message. */
+  private void handleOverlay(Now now, String from, OverlayMessage message) {
+    if (aside != null) {
+      aside = null;
+      durability.storeEverything();
+    }
+    move.handleMessage(now, from, message);
   }
 
   private void handleComms(Now now, String from, CommsMessage message) {
@@ -640,6 +677,11 @@ public final class SwarmCore implements Timed {
     return overlay;
   }
 
+  /** Returns the number of keys that wait for a base; empty unless this is a restricted leaf. */
+  public OptionalLong unsentWrites() {
+    return feed == null ? OptionalLong.empty() : OptionalLong.of(feed.unsentWrites());
+  }
+
   /** Returns the component that sends and receives messages of users. */
   public CommsManager comms() {
     return comms;
@@ -706,7 +748,7 @@ public final class SwarmCore implements Timed {
   /** Returns the complete state that the journal contains. */
   private StateJournal.Image image() {
     return new StateJournal.Image(
-        incarnation.micros(), vote, overlay.staged(), locks.image(), move.home());
+        incarnation.micros(), vote, overlay.staged(), locks.image(), move.home(), aside);
   }
 
   /**

@@ -12,6 +12,7 @@ import dev.starling.core.message.Feature;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Standing;
 import dev.starling.core.message.LongList;
+import dev.starling.core.message.Room;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.port.Home;
@@ -104,7 +105,7 @@ class FeedPhasesTest implements StateJournal {
             LongList.EMPTY,
             VersionVector.EMPTY,
             bench.now().epochMillis(),
-            1_000,
+            Room.of(1_000),
             LongList.EMPTY,
             0));
   }

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletionStage;
@@ -286,6 +287,20 @@ public interface Swarm extends AutoCloseable {
    * SwarmBuilder#suspectAfter}, 5 s by default; restart the process then.
    */
   Duration stalledFor();
+
+  /**
+   * Returns how many keys of a restricted leaf have a last write or removal that no base has
+   * confirmed, including those that wait for room. A write counts once its stage is complete.
+   * Messages in the {@link #outbox} do not count.
+   *
+   * <p>The number can be too high until a base answers: after a power cut, which can take the last
+   * confirmations, and on a former full leaf, where all values that it has written count.
+   *
+   * @return empty unless this node is a restricted leaf
+   */
+  default OptionalLong unsentWrites() {
+    return OptionalLong.empty();
+  }
 
   /** Returns the counters since the start, by metric name. */
   Map<String, Long> counters();

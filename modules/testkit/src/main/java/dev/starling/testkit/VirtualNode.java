@@ -45,6 +45,7 @@ import dev.starling.testkit.world.World;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletionStage;
@@ -275,6 +276,11 @@ public final class VirtualNode implements Swarm {
   @Override
   public Map<String, Long> gauges() {
     return Map.of();
+  }
+
+  @Override
+  public OptionalLong unsentWrites() {
+    return process().core().unsentWrites();
   }
 
   @Override

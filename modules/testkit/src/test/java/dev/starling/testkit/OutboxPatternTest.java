@@ -268,7 +268,7 @@ class OutboxPatternTest {
   @Test
   void aReportThatFailsEverywhereChangesItsBaseEverMoreRarely() {
     startWithTwoBases();
-    fleet.result(outbox().send(ANY, "bad", Duration.ofSeconds(1_200)));
+    fleet.result(outbox().send(ANY, "bad", Duration.ofMinutes(20)));
     int changes = 0;
     while (!outbox().pending(1).isEmpty()) {
       String before = lastBase;

@@ -1,10 +1,12 @@
 package dev.starling.compat;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Rights;
+import dev.starling.server.SwarmServer;
 import dev.starling.swarm.SetAside;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
@@ -76,6 +78,43 @@ class StoredRestrictedTest {
       Nodes.await(
           "the removal", () -> Map.of("position", "here").equals(map(truck, "own").asMap()));
       assertEquals(Map.of("speed", "80"), map(truck, "limits").asMap());
+    }
+  }
+
+  /**
+   * Opens version 1 of the store that is kept aside. The leaf has removed "done" and written
+   * "report". It has then started without rights, and written "later".
+   */
+  @Test
+  void aReplicaKeepsItsRestrictedStoreAside(@TempDir Path folder) throws Exception {
+    Path ofTruck = StoredBuilds.copy("restricted-3", "replica", folder);
+    try (Nodes nodes = new Nodes()) {
+      SwarmServer truck =
+          nodes.start("truck", it -> it.rights(RIGHTS).dataDirectory(ofTruck).leaf(true));
+      assertEquals(Map.of("speed", "80"), map(truck.swarm(), "limits").asMap());
+      assertEquals(Map.of("report", "1", "later", "2"), map(truck.swarm(), "own").asMap());
+      assertTrue(Nodes.get(truck, "/api/v1/node").contains("\"unsentWrites\":3"));
+      assertTrue(Nodes.get(truck, "/metrics").contains("\nstarling_unsent_writes 3.0\n"));
+
+      SwarmServer base = nodes.start("base", it -> it.rights(RIGHTS));
+      assertFalse(Nodes.get(base, "/api/v1/node").contains("unsentWrites"));
+      assertFalse(Nodes.get(base, "/metrics").contains("unsent_writes"));
+    }
+  }
+
+  /**
+   * Opens version 1 of the former name. The leaf has stored one message under each name. Its clock
+   * was in 2090, so that they are held instead of expiring while the files age.
+   */
+  @Test
+  void aRenamedLeafKnowsTheMessagesOfItsFormerName(@TempDir Path folder) throws Exception {
+    Path ofTruck = StoredBuilds.copy("restricted-3", "renamed", folder);
+    try (Nodes nodes = new Nodes()) {
+      Swarm truck =
+          nodes.start("truck2", it -> it.rights(RIGHTS).dataDirectory(ofTruck).leaf(true)).swarm();
+      assertEquals(2, truck.outbox().pending().size());
+      String text = "was truck@127.0.0.1, and has 1 pending message of that name";
+      Nodes.await("the problem", () -> truck.problems().toString().contains(text));
     }
   }
 }

@@ -89,6 +89,9 @@ public final class Connector implements PeerListener, Timed {
 
   private final Set<String> givenAddresses = new HashSet<>();
 
+  /** The addresses that are being dialed for {@link #seekOtherBases}. */
+  private final Set<String> searched = new HashSet<>();
+
   private boolean completesMesh;
 
   private boolean left;
@@ -182,9 +185,25 @@ public final class Connector implements PeerListener, Timed {
     return hasAddresses;
   }
 
+  /**
+   * Dials each address again that has led to a connected base, because a load balancer may have
+   * another one. The present connections stay, so a dial that meets the same base loses nothing.
+   */
+  public void seekOtherBases() {
+    for (Candidate address : addresses.values().stream().flatMap(List::stream).toList()) {
+      if (!left && searched.add(address.node)) {
+        startedDials++;
+        transport.dial(address.node);
+      }
+    }
+  }
+
   /** The dial to an address has led to a node, of whose connection the sessions know already. */
   public void handleFoundAt(Now now, String address, String node) {
     Candidate candidate = candidates.get(address);
+    if (searched.remove(address) && candidate != null && candidate.isConnected()) {
+      moveAddress(candidate, node);
+    }
     if (candidate == null || !candidate.isDialing()) {
       return;
     }
@@ -198,6 +217,14 @@ public final class Connector implements PeerListener, Timed {
       addresses.computeIfAbsent(node, any -> new ArrayList<>()).add(candidate);
     } else {
       handleClosed(now, address);
+    }
+  }
+
+  /** An address shares the fate of the base that it has led to last. */
+  private void moveAddress(Candidate address, String node) {
+    if (peers.mayBeBase(node) && selection.isConnected(node)) {
+      addresses.values().forEach(each -> each.remove(address));
+      addresses.computeIfAbsent(node, any -> new ArrayList<>()).add(address);
     }
   }
 
@@ -414,6 +441,9 @@ public final class Connector implements PeerListener, Timed {
 
   /** A dial failed. */
   public void handleDialFailed(Now now, String node, DialFailure failure, String detail) {
+    if (searched.remove(node) && selection.isConnected(node)) {
+      return;
+    }
     if (!peers.expectsDials(node)) {
       retryLater(now, node, DialFailure.SUPERSEDED, detail);
       dropIfLeaf(now, node);

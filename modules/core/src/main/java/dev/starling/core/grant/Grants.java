@@ -46,8 +46,14 @@ public final class Grants {
    * Keys that the leaf may read.
    *
    * @param collection the name of a map or set; empty for the other kinds
+   * @param word the grant as it was written
    */
-  public record Keys(Kind kind, Glob collection, Glob key, boolean writable) {}
+  public record Keys(Kind kind, Glob collection, Glob key, boolean writable, String word) {
+    /** Returns whether these keys differ for each leaf. */
+    public boolean isNamed() {
+      return word.contains(NAME);
+    }
+  }
 
   private final List<String> words;
   private final List<Glob> receivers = new ArrayList<>();
@@ -130,7 +136,8 @@ public final class Grants {
             kind,
             Glob.of(count == 3 ? parts.get(1) : "", name),
             Glob.of(parts.get(count - 1), name),
-            writable);
+            writable,
+            word);
       }
     }
     throw unusable(
@@ -203,7 +210,7 @@ public final class Grants {
     return List.copyOf(keys);
   }
 
-  /** Returns the limit for the keys and values that the leaf may write: the largest one granted. */
+  /** Returns the limit for each part of what the leaf may write: the largest one granted. */
   public long quotaBytes() {
     return quotaBytes < 0 ? DEFAULT_QUOTA_BYTES : quotaBytes;
   }

@@ -174,7 +174,7 @@ public sealed interface FeedMessage extends Message {
       LongList differing,
       VersionVector own,
       long clockMillis,
-      long roomBytes,
+      Room room,
       LongList has,
       long beganMillis)
       implements Down {
@@ -185,7 +185,7 @@ public sealed interface FeedMessage extends Message {
       check.count("round", round);
       check.vector(own);
       check.clock("clock", clockMillis);
-      check.count("room", roomBytes);
+      room.check(check);
     }
   }
 
@@ -206,7 +206,6 @@ public sealed interface FeedMessage extends Message {
    * Carries the newest values of keys.
    *
    * @param lacked null unless this ends a {@link Page}: its hashes that the base does not have
-   * @param roomBytes by how much the leaf's writable keys may grow
    */
   record Values(
       long feed,
@@ -214,14 +213,14 @@ public sealed interface FeedMessage extends Message {
       List<Item> items,
       @Nullable LongList lacked,
       long clockMillis,
-      long roomBytes)
+      Room room)
       implements Down {
     @Override
     public void check(MessageCheck check) {
       check.count("round", round);
       items.forEach(item -> item.check(check));
       check.clock("clock", clockMillis);
-      check.count("room", roomBytes);
+      room.check(check);
     }
   }
 
@@ -258,14 +257,14 @@ public sealed interface FeedMessage extends Message {
    *
    * @param delayed the exceptions: their numbers, and the room that each needs in bytes
    */
-  record Written(long feed, long round, Map<Long, Long> delayed, long clockMillis, long roomBytes)
+  record Written(long feed, long round, Map<Long, Long> delayed, long clockMillis, Room room)
       implements Down {
     @Override
     public void check(MessageCheck check) {
       check.count("round", round);
       delayed.values().forEach(bytes -> check.count("delayed", bytes));
       check.clock("clock", clockMillis);
-      check.count("room", roomBytes);
+      room.check(check);
     }
   }
 

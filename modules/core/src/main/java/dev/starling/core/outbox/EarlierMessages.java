@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The messages that were pending when a leaf started under another swarm name. */
+/** The messages that were pending when a leaf started under another name, or swarm name. */
 public final class EarlierMessages {
   private static final int BATCH_BYTES = 2 << 20;
   private static final int BATCH_MESSAGES = 10_000;
@@ -36,6 +36,11 @@ public final class EarlierMessages {
   /** Returns whether none of them is pending any more. */
   public boolean isEmpty() {
     return pending().findAny().isEmpty();
+  }
+
+  /** Returns how many of them are pending. */
+  public long count() {
+    return pending().count();
   }
 
   /** Reads as many as may be in memory at once. Damaged ones are missing in the result. */

@@ -57,6 +57,13 @@ public interface StateJournal {
   record LeftMessages(List<UnsentMessage> messages) implements LeftBehind {}
 
   /**
+   * The store of a restricted leaf that has since started as a replica.
+   *
+   * @param node the name under which it has done that
+   */
+  record Aside(String node, CausalStore<OverlayKey, Value.Dictionary> store) {}
+
+  /**
    * The complete stored state.
    *
    * @param incarnation the highest incarnation of this node
@@ -64,13 +71,15 @@ public interface StateJournal {
    * @param store the shared state
    * @param locks its copy of the table of locks
    * @param home the swarm to which it belongs
+   * @param aside null unless it was a restricted leaf, and has met no other replica since
    */
   record Image(
       long incarnation,
       Vote vote,
       CausalStore<OverlayKey, Value.Dictionary> store,
       LockChanges locks,
-      Home home) {
+      Home home,
+      @Nullable Aside aside) {
     public static final Image EMPTY = new Image(0, Vote.NONE, CausalStore.empty());
 
     /**
@@ -86,6 +95,16 @@ public interface StateJournal {
               && !last.hadPartners()
               && store.vector().equals(VersionVector.EMPTY);
       return isBlank ? null : last;
+    }
+
+    /** Creates an image with only one store. */
+    public Image(
+        long incarnation,
+        Vote vote,
+        CausalStore<OverlayKey, Value.Dictionary> store,
+        LockChanges locks,
+        Home home) {
+      this(incarnation, vote, store, locks, home, null);
     }
 
     /** Creates an image that remembers no swarm. */
@@ -111,13 +130,14 @@ public interface StateJournal {
         for (Delta<OverlayKey, Value.Dictionary> delta : changes.deltas()) {
           after = after.apply(delta);
         }
-        return new Image(incarnation, vote, after, locks, home);
+        return new Image(incarnation, vote, after, locks, home, aside);
       } else if (entry instanceof Voted promised) {
-        return new Image(incarnation, promised.vote(), store, locks, home);
+        return new Image(incarnation, promised.vote(), store, locks, home, aside);
       } else if (entry instanceof IncarnationChanged changed) {
-        return new Image(Math.max(incarnation, changed.incarnation()), vote, store, locks, home);
+        return new Image(
+            Math.max(incarnation, changed.incarnation()), vote, store, locks, home, aside);
       } else if (entry instanceof HomeChanged changed) {
-        return new Image(incarnation, vote, store, locks, changed.home());
+        return new Image(incarnation, vote, store, locks, changed.home(), aside);
       }
       return this;
     }

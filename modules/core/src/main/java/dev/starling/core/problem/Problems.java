@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * The lasting problems of a node. A component that detects a problem calls {@link #report}, and
@@ -86,6 +87,17 @@ public final class Problems implements Timed {
   private final Map<Key, Occurrences> occurrences = new TreeMap<>();
 
   private List<Problem> all = List.of();
+  private Consumer<String> notices = text -> {};
+
+  /** Sets the receiver of {@link #notice}. */
+  public void logNoticesTo(Consumer<String> log) {
+    notices = log;
+  }
+
+  /** Logs a line about something that is probably intended, and so must not fire an alert. */
+  public void notice(String text) {
+    notices.accept(text);
+  }
 
   /**
    * Adds a problem, or replaces the text of an existing one.

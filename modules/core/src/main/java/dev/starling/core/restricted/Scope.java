@@ -10,6 +10,7 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.message.FeedMessage.Item;
+import dev.starling.core.message.Room.Part;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -26,10 +27,14 @@ public final class Scope {
   public final List<OverlayKey> prefixes = new ArrayList<>();
 
   private final List<Grants.Keys> patterns;
+  private final List<Grants.Keys> writable;
+  private final List<Grants.Keys> named;
 
   public Scope(Grants grants) {
     this.grants = grants;
     this.patterns = grants.keys();
+    this.writable = patterns.stream().filter(Grants.Keys::writable).toList();
+    this.named = writable.stream().filter(Grants.Keys::isNamed).toList();
     for (OverlayKey prefix : patterns.stream().map(Scope::prefix).sorted().toList()) {
       if (prefixes.isEmpty() || !startsWith(prefix, prefixes.get(prefixes.size() - 1))) {
         prefixes.add(prefix);
@@ -60,27 +65,42 @@ public final class Scope {
   }
 
   public boolean mayRead(OverlayKey key) {
-    return covers(key, false);
+    return find(key, patterns) != null;
   }
 
   public boolean mayWrite(OverlayKey key) {
-    return covers(key, true);
+    return find(key, writable) != null;
   }
 
-  private boolean covers(OverlayKey key, boolean toWrite) {
+  /** Returns the part of the quota toward which a writable key counts. */
+  public Part partOf(OverlayKey key) {
+    return hasBothParts() && find(key, named) != null ? Part.NAMED : Part.COMMON;
+  }
+
+  /** Returns false if the writable keys are all of one kind. They then count as common. */
+  public boolean hasBothParts() {
+    return !named.isEmpty() && named.size() < writable.size();
+  }
+
+  /** Returns the first grant that covers a key, as it was written; null if none does. */
+  public @Nullable String grantOf(OverlayKey key) {
+    Grants.Keys keys = find(key, patterns);
+    return keys == null ? null : keys.word();
+  }
+
+  private static Grants.@Nullable Keys find(OverlayKey key, List<Grants.Keys> patterns) {
     SharedKey shared = SharedKey.of(key);
     Grants.Kind kind = kindOf(key, shared);
     for (Grants.Keys keys : patterns) {
       if (keys.kind() == kind
-          && (keys.writable() || !toWrite)
           && (shared == null
               ? keys.key().matches(key.id())
               : keys.collection().matches(shared.collection())
                   && keys.key().matches(shared.key()))) {
-        return true;
+        return keys;
       }
     }
-    return false;
+    return null;
   }
 
   private static Grants.@Nullable Kind kindOf(OverlayKey key, @Nullable SharedKey shared) {

@@ -5,12 +5,13 @@ import java.io.StringWriter;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
  * Converts responses and events to JSON: records, maps, lists, {@link Value}s, text, numbers and
- * null. Fields keep their order.
+ * null. Fields keep their order, and one with an empty {@link OptionalLong} is left out.
  *
  * @deprecated This helper is public only for other parts of Starling. Use a library for JSON, or
  *     {@link JsonValueWriter} for values.
@@ -78,8 +79,12 @@ public final class Json {
   }
 
   private static void writeField(String name, @Nullable Object value, JsonGenerator out) {
-    out.writeName(name);
-    write(value, out);
+    if (value instanceof OptionalLong optional) {
+      optional.ifPresent(number -> out.writeNumberProperty(name, number));
+    } else {
+      out.writeName(name);
+      write(value, out);
+    }
   }
 
   private static @Nullable Object read(Method accessor, Record fields) {

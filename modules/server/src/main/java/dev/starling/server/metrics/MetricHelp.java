@@ -94,6 +94,7 @@ final class MetricHelp {
       case "topic_subscriptions" -> "Number of subscriptions to topics on this node";
       case "topic_undelivered" ->
           "Number of copies of published messages that were dropped, refused or not confirmed";
+      case "unsent_writes" -> "Number of keys whose last write or removal no base has confirmed";
       case "voters" -> "Number of voters, present or missing; 0 without a set of voters";
       case "voters_present" -> "Number of voters that this node reaches, itself included";
       case "voters_wanted" -> "Number of voters that the swarm tries to keep";

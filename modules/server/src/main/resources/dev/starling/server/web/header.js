@@ -54,6 +54,7 @@ function draw() {
   drawQuorum(topology?.quorum);
   drawVoters(store.voters, self.problems ?? []);
   drawCounts();
+  drawUnsent(self.unsentWrites);
   drawOutbox(self.outbox);
   setAttribute(document.documentElement, "data-names", areReplicas() ? "hosts" : null);
 }
@@ -110,6 +111,14 @@ function drawCounts() {
     setText(byId(`count-${status}`), number);
     byId(`stat-${status}`).hidden = number === 0 && status !== "healthy";
   }
+}
+
+/** @param {number | undefined} keys absent unless the node is a restricted leaf */
+function drawUnsent(keys) {
+  byId("stat-unsent").hidden = keys === undefined;
+  if (keys === undefined) return;
+  setText(byId("unsent"), keys === 0 ? "none" : plural(keys, "key"));
+  setText(byId("unsent-detail"), keys === 0 ? "all confirmed" : "waiting for a base");
 }
 
 function drawOutbox(outbox) {

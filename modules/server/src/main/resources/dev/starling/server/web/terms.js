@@ -21,6 +21,7 @@ export const TERMS = {
   "not safe": ["Quorum not safe", "The quorum is not a majority of the voters, so two partitions could each elect a commander."],
   voter: ["Voter", "A node with a seat in the election. A commander needs a majority of the voters. A voter is missing if this node cannot reach it."],
   outbox: ["Outbox", "Messages that wait on the disk of this node until their receivers have handled them."],
+  "unsent writes": ["Unsent writes", "Keys that this restricted leaf has written or removed, and that no base has confirmed yet. Stored messages are counted under Outbox."],
   tag: ["Tag", "A key and a value by which other nodes find a node. Tags end with their node."],
   topic: ["Topic", "A name under which nodes publish messages to all nodes that subscribe."],
   shard: ["Shard", "One part of a job that is spread over the nodes that take part. It has one owner, or none during a handover."],

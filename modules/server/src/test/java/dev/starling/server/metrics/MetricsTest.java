@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.Rights;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmBuilder;
 import dev.starling.testkit.support.FakeSwarm;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -39,14 +41,17 @@ class MetricsTest {
     swarm.traffic = List.of(FakeSwarm.radio("b@h"));
     swarm.strategies = List.of(new StrategyStatus("gossip", 1_000, null));
     Set<String> actual = names("^# TYPE (starling_\\w+)", new PrometheusText(swarm).read());
-    try (Swarm node =
-        Swarm.builder().name("metrics@127.0.0.1").cookie("x").epmd(EpmdMode.NONE).start()) {
-      String text = new PrometheusText(node).read();
-      actual.addAll(names("^# TYPE (starling_\\w+)", text));
-      assertEquals(
-          names("^# TYPE (\\w+)", text),
-          names("^# HELP (\\w+) (?!" + MetricHelp.UNKNOWN + ")\\w", text),
-          "each metric needs a description, or a line in MetricHelp");
+    SwarmBuilder restricted =
+        Swarm.builder().leaf(true).rights(Rights.parse("metrics@* restricted"));
+    for (SwarmBuilder builder : List.of(Swarm.builder(), restricted)) {
+      try (Swarm node = builder.name("metrics@127.0.0.1").cookie("x").epmd(EpmdMode.NONE).start()) {
+        String text = new PrometheusText(node).read();
+        actual.addAll(names("^# TYPE (starling_\\w+)", text));
+        assertEquals(
+            names("^# TYPE (\\w+)", text),
+            names("^# HELP (\\w+) (?!" + MetricHelp.UNKNOWN + ")\\w", text),
+            "each metric needs a description, or a line in MetricHelp");
+      }
     }
 
     String page = Files.readString(PAGE);

@@ -73,6 +73,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -625,7 +626,13 @@ public final class SwarmNode implements Swarm, HostedNode {
     gauges.put("topic_subscriptions", parts.topics.subscriptions());
     gauges.put("locks_held", views.locks.held() + parts.beamViews.locks.held());
     gauges.put("locks_waiting", views.locks.waiting() + parts.beamViews.locks.waiting());
+    unsentWrites().ifPresent(keys -> gauges.put("unsent_writes", keys));
     return Collections.unmodifiableMap(gauges);
+  }
+
+  @Override
+  public OptionalLong unsentWrites() {
+    return loop.unsentWrites();
   }
 
   @Override

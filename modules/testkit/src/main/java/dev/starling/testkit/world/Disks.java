@@ -194,6 +194,13 @@ public final class Disks {
     }
   }
 
+  /** Swaps the disks of two nodes that do not run. */
+  public void swap(String one, String other) {
+    DataDirectory ofOne = directory(one);
+    directories.put(one, directory(other));
+    directories.put(other, ofOne);
+  }
+
   /** Registers a listener that receives the name of each node whose disk loses synced data. */
   public void onLoss(Consumer<String> listener) {
     lossListeners.add(listener);

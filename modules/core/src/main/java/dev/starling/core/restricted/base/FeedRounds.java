@@ -170,7 +170,9 @@ final class FeedRounds implements Timed {
     List<ServedFeed> readers = index.readers(key);
     long growth = Scope.bytes(key, value) - Scope.bytes(key, old == null ? null : old.value());
     for (ServedFeed feed : readers) {
-      feed.usedBytes += growth != 0 && feed.scope.mayWrite(key) ? growth : 0;
+      if (growth != 0 && feed.scope.mayWrite(key)) {
+        feed.handleGrown(key, growth);
+      }
     }
     if (!readers.isEmpty()) {
       changed.merge(key, old == null ? 0 : old.stamp(), Math::max);
@@ -278,7 +280,7 @@ final class FeedRounds implements Timed {
                 feed.differing(),
                 own,
                 parts.writes().clockMillis(now),
-                feed.roomBytes(),
+                feed.room(),
                 feed.lastRounds,
                 history.beganMillis(now)));
   }
@@ -306,6 +308,6 @@ final class FeedRounds implements Timed {
                 storedRound,
                 delayed,
                 parts.writes().clockMillis(now),
-                feed.roomBytes()));
+                feed.room()));
   }
 }

@@ -9,6 +9,7 @@ import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.FeedMessage.Standing;
 import dev.starling.core.message.MessageCheck;
+import dev.starling.core.message.Room;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.restricted.FeedParts;
@@ -28,22 +29,21 @@ record ProxyWriter(FeedParts parts) {
   /** Returns the numbers of the writes that must wait, and the room that each needs. */
   Map<Long, Long> stage(Now now, ServedFeed feed, FeedMessage.Writes batch) {
     try {
-      return stage(now, feed, batch, feed.roomBytes());
+      return stage(now, feed, batch, feed.room());
     } catch (OverlayException full) {
       feed.handleStoreFull(now);
-      return stage(now, feed, batch, 0);
+      return stage(now, feed, batch, Room.NONE);
     }
   }
 
-  private Map<Long, Long> stage(
-      Now now, ServedFeed feed, FeedMessage.Writes batch, long roomBytes) {
+  private Map<Long, Long> stage(Now now, ServedFeed feed, FeedMessage.Writes batch, Room room) {
     long present = HybridClock.stamp(parts.writes().clockMillis(now), 0);
     AppliedNumbers applied = new AppliedNumbers(feed.appliedKey, parts.store());
     Map<OverlayKey, Item> changes = new LinkedHashMap<>();
     Map<Long, Long> delayed = new TreeMap<>();
     Set<Long> sure = new HashSet<>();
     batch.sure().forEach(sure::add);
-    long grownBytes = 0;
+    Room left = room;
     for (int i = 0; i < batch.items().size(); i++) {
       Item item = batch.items().get(i);
       long number = batch.numbers().get(i);
@@ -71,17 +71,18 @@ record ProxyWriter(FeedParts parts) {
           && (item.value() == null ? item.stamp() < old.stamp() : item.stamp() <= old.stamp())) {
         continue;
       }
-      if (growth > 0 && growth > roomBytes - Math.max(0, grownBytes)) {
+      Room.Part part = feed.scope.partOf(item.key());
+      if (growth > 0 && growth > Math.min(room.bytes(part), left.bytes(part))) {
         delayed.put(number, growth);
       } else {
-        grownBytes += growth;
+        left = left.minus(part, growth);
         changes.put(
             item.key(),
             plausible(item, old == null ? present : Math.max(present, old.stamp() + 1)));
       }
     }
     changes.put(feed.appliedKey, applied.with(batch, delayed.keySet(), present));
-    parts.writes().stage(now, changes.values(), roomBytes > 0);
+    parts.writes().stage(now, changes.values(), !room.equals(Room.NONE));
     return delayed;
   }
 

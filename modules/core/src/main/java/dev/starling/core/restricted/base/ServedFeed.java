@@ -11,6 +11,7 @@ import dev.starling.core.message.Lane;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.LongList;
 import dev.starling.core.message.MessageCheck;
+import dev.starling.core.message.Room;
 import dev.starling.core.port.Now;
 import dev.starling.core.restricted.Batch;
 import dev.starling.core.restricted.EntryHash;
@@ -55,9 +56,6 @@ final class ServedFeed {
   /** The last changes of bases that such an acknowledgement must cover. */
   final Map<Replica, Dot> confirmed;
 
-  /** The size of the writable entries, including the staged ones. */
-  long usedBytes;
-
   /** Whether the leaf has compared or written. One that comes from another swarm does neither. */
   boolean isInUse;
 
@@ -73,6 +71,9 @@ final class ServedFeed {
 
   /** The same for the present turn. */
   private final Map<OverlayKey, Long> due = new LinkedHashMap<>();
+
+  /** What the writable entries leave of the quota, including the staged ones. May be negative. */
+  private Room unused;
 
   private FeedMessage.@Nullable Page page;
   private final Set<Long> unmatched = new LinkedHashSet<>();
@@ -104,6 +105,7 @@ final class ServedFeed {
     this.appliedKey = Notes.APPLIED.key(Grants.canonical(node));
     history.dotsOf(open).forEach(this::relyOn);
     this.turnNanos = now.nanos();
+    this.unused = Room.of(scope.grants.quotaBytes());
     long[] digests = new long[open.digests().size()];
     index.visit(
         scope,
@@ -113,7 +115,9 @@ final class ServedFeed {
           var write = parts.store().write(key);
           if (write != null) {
             digests[EntryHash.bucket(key, digests.length)] += EntryHash.of(write);
-            usedBytes += scope.mayWrite(key) ? Scope.bytes(key, write.value()) : 0;
+            if (scope.mayWrite(key)) {
+              handleGrown(key, Scope.bytes(key, write.value()));
+            }
             comparedKeys++;
           }
           return true;
@@ -135,10 +139,18 @@ final class ServedFeed {
     return LongList.wrap(differing.stream().asLongStream().toArray());
   }
 
-  long roomBytes() {
-    return fullNanos != null
-        ? 0
-        : Math.min(MessageCheck.MAX_COUNT - 1, Math.max(0, scope.grants.quotaBytes() - usedBytes));
+  /** A writable entry has grown, or shrunk by a negative number. */
+  void handleGrown(OverlayKey key, long bytes) {
+    unused = unused.minus(scope.partOf(key), bytes);
+  }
+
+  Room room() {
+    long commonBytes = toRoom(unused.commonBytes());
+    return new Room(scope.hasBothParts() ? toRoom(unused.namedBytes()) : commonBytes, commonBytes);
+  }
+
+  private long toRoom(long unusedBytes) {
+    return fullNanos != null ? 0 : Math.min(MessageCheck.MAX_COUNT - 1, Math.max(0, unusedBytes));
   }
 
   void handleStoreFull(Now now) {
@@ -229,7 +241,7 @@ final class ServedFeed {
     LongList lacked = page == null ? null : compare(now, store, page.last(), compared);
     changes.items.addAll(compared.items);
     return new FeedMessage.Values(
-        open.feed(), round, changes.items, lacked, parts.writes().clockMillis(now), roomBytes());
+        open.feed(), round, changes.items, lacked, parts.writes().clockMillis(now), room());
   }
 
   /** Returns the hashes without a match once the page has ended; otherwise null. */

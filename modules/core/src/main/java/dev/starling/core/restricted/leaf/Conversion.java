@@ -1,18 +1,14 @@
 package dev.starling.core.restricted.leaf;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.overlay.store.GapNotes;
-import dev.starling.core.port.StateJournal;
-import dev.starling.core.problem.Plural;
-import dev.starling.core.problem.Problems;
+import dev.starling.core.port.Home;
 import dev.starling.core.restricted.EntryHash;
 import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.restricted.Notes;
-import dev.starling.core.restricted.Scope;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
@@ -20,6 +16,7 @@ import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns the store of a replica into that of a restricted leaf, and back. */
 public final class Conversion {
-  private static final Problems.Cause LOST =
-      new Problems.Cause(Problem.Kind.STATE, "removals-lost");
-
   /** The names are stored. */
   private enum Phase {
     /** The store is still a whole replica. No base has said which of its own changes it lacks. */
@@ -47,14 +41,29 @@ public final class Conversion {
   private final LeafStore store;
   private final Map<String, String> nodesByHash = new HashMap<>();
 
+  /** The replica's own values, until a base has said which of them it has. */
+  private final Set<OverlayKey> unsure = new HashSet<>();
+
   Conversion(FeedParts parts, LeafStore store) {
     this.parts = parts;
     this.store = store;
+    findUnsure();
   }
 
   /** Returns whether a store is that of a restricted leaf, and so must not be replicated. */
   public static boolean isRestricted(CausalStore<OverlayKey, Value.Dictionary> store) {
     return store.get(Notes.FORMAT.key()) != null;
+  }
+
+  /** Returns whether the replica that is made of a store lacks some of its keys. */
+  static boolean dropsKeys(CausalStore<OverlayKey, Value.Dictionary> store) {
+    return isRestricted(store) && phase(store) != Phase.WHOLE;
+  }
+
+  /** Returns the name under which a restricted leaf has last used a store; else {@code self}. */
+  public static String lastName(CausalStore<OverlayKey, Value.Dictionary> store, String self) {
+    var note = store.write(Notes.FORMAT.key());
+    return note == null ? self : note.dot().replica().node();
   }
 
   /** Returns whether the log of a store cannot continue with the result of {@link #atStart}. */
@@ -66,8 +75,10 @@ public final class Conversion {
 
   /** Returns the store with which a process begins. */
   public static CausalStore<OverlayKey, Value.Dictionary> atStart(
-      StateJournal.Image kept, Replica self, boolean restricted, Problems problems) {
-    var store = kept.store();
+      CausalStore<OverlayKey, Value.Dictionary> store,
+      Home home,
+      Replica self,
+      boolean restricted) {
     if (!isRestricted(store)) {
       if (!restricted) {
         return store;
@@ -78,13 +89,10 @@ public final class Conversion {
     // A move tells old from new by the incarnation, so copies must count as old.
     Replica earlier =
         Replica.of(
-            self.node(),
-            (kept.home().awaySince() == 0 ? self.incarnation() : kept.home().awaySince()) - 1);
+            self.node(), (home.awaySince() == 0 ? self.incarnation() : home.awaySince()) - 1);
     if (!restricted) {
-      return phase(store) == Phase.WHOLE
-          ? withoutNotes(store, self)
-          : toReplica(store, earlier, problems);
-    } else if (phase(store) != Phase.DONE || kept.home().awaySince() != 0) {
+      return phase(store) == Phase.WHOLE ? withoutNotes(store, self) : toReplica(store, earlier);
+    } else if (phase(store) != Phase.DONE || home.awaySince() != 0) {
       return store;
     }
     return (store.vector().byNode().size() > 1 ? copy(store, earlier, key -> true) : store)
@@ -102,17 +110,8 @@ public final class Conversion {
   }
 
   private static CausalStore<OverlayKey, Value.Dictionary> toReplica(
-      CausalStore<OverlayKey, Value.Dictionary> store, Replica writer, Problems problems) {
+      CausalStore<OverlayKey, Value.Dictionary> store, Replica writer) {
     List<OverlayKey> keys = Unconfirmed.allIn(store).stream().map(Unconfirmed::key).toList();
-    List<OverlayKey> removed = keys.stream().filter(key -> store.get(key) == null).toList();
-    if (!removed.isEmpty()) {
-      problems.report(
-          writer.incarnation() / 1_000,
-          LOST,
-          "shared data",
-          "this node is no longer a restricted leaf, and no base had confirmed %s, such as that of %s; repeat them"
-              .formatted(Plural.of(removed.size(), "removal"), Scope.describe(removed.get(0))));
-    }
     return copy(store, writer, Set.copyOf(keys)::contains);
   }
 
@@ -187,14 +186,46 @@ public final class Conversion {
     return past;
   }
 
+  private Predicate<Dot> unsent(VersionVector atBase) {
+    long first = firstIncarnation();
+    return dot ->
+        dot.replica().node().equals(parts.self())
+            && dot.replica().incarnation() < first
+            && !atBase.contains(dot);
+  }
+
+  /** Returns how many values of the replica may be unsent, beside the unconfirmed writes. */
+  int countUnsure() {
+    return unsure.size();
+  }
+
+  /** The program has written or removed keys, which have unconfirmed writes now. */
+  void handleWritten(Set<OverlayKey> keys) {
+    if (!unsure.isEmpty()) {
+      keys.forEach(unsure::remove);
+    }
+  }
+
+  /** Finds those values. Call it whenever the store was loaded. */
+  void findUnsure() {
+    unsure.clear();
+    if (isWhole()) {
+      Predicate<Dot> unsent = unsent(VersionVector.EMPTY);
+      parts
+          .store()
+          .forEach(
+              write -> {
+                if (unsent.test(write.dot()) && !GapNotes.isNote(write.key())) {
+                  unsure.add(write.key());
+                }
+              });
+    }
+  }
+
   /** Makes unconfirmed writes of the replica's own values that the base lacks. */
   void adopt(VersionVector atBase) {
-    long first = firstIncarnation();
-    Predicate<Dot> unsent =
-        dot ->
-            dot.replica().node().equals(parts.self())
-                && dot.replica().incarnation() < first
-                && !atBase.contains(dot);
+    unsure.clear();
+    Predicate<Dot> unsent = unsent(atBase);
     parts
         .store()
         .forEach(
@@ -233,7 +264,7 @@ public final class Conversion {
     }
   }
 
-  /** Writes the note again, because a move drops all that earlier processes have written. */
+  /** Writes the note again, under the name of this process. A move drops those of earlier ones. */
   void renew() {
     enter(phase(parts.store()));
   }

@@ -137,6 +137,10 @@ final class Download {
     return waiting.stream().filter(doubts::includes).findFirst().orElse(null);
   }
 
+  Scope scope() {
+    return scope;
+  }
+
   Doubts doubts() {
     return doubts;
   }

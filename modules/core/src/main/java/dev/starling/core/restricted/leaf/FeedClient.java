@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class FeedClient implements Protocol, Upstream {
   private static final long LOOK_NANOS = Duration.ofSeconds(5).toNanos();
 
-  /** What the client needs of the sessions. */
+  /** What the client needs of later protocols. */
   public interface Host {
     /**
      * Returns whether the stored data may belong to another swarm, and must not change or leave.
@@ -46,6 +46,14 @@ public final class FeedClient implements Protocol, Upstream {
     void decideMove(String base, boolean related);
 
     void handleGrants(Grants grants);
+
+    /** No connected base exchanges data with this leaf. */
+    void seekOtherBases();
+
+    /** Returns the series of earlier processes that have pending messages in the outbox. */
+    List<Long> restoredSeries();
+
+    long countPending(List<Long> series);
   }
 
   private final FeedParts parts;
@@ -53,7 +61,9 @@ public final class FeedClient implements Protocol, Upstream {
   private final BaseClock clock = new BaseClock();
   private final AckWaits acks = new AckWaits();
   private final FeedTimeout timeout = new FeedTimeout();
+  private final BaseSearch search = new BaseSearch();
   private final DifferingGrants differing;
+  private final FormerName formerName;
   private final LeafStore store;
   private final LeafWrites writes;
   private final Conversion conversion;
@@ -74,20 +84,25 @@ public final class FeedClient implements Protocol, Upstream {
 
   private @Nullable Long lookedNanos;
 
+  /** Whether this process has found its store free of what its grants do not allow. */
+  private boolean isWithinGrants;
+
   /**
    * Creates the client of a leaf whose store has come from {@link Conversion#atStart}.
    *
    * @param series a random number
    * @param isAtHome false if the leaf starts under another swarm name, where its old grants mean
    *     nothing
+   * @param lastName see {@link Conversion#lastName}
    */
-  public FeedClient(FeedParts parts, Host host, long series, boolean isAtHome) {
+  public FeedClient(FeedParts parts, Host host, long series, boolean isAtHome, String lastName) {
     this.parts = parts;
     this.host = host;
     this.differing = new DifferingGrants(parts.problems());
     this.store = new LeafStore(parts, series, this::handleReloaded);
     this.writes = new LeafWrites(parts, store, clock, acks);
     this.conversion = new Conversion(parts, store);
+    this.formerName = new FormerName(parts, host, store, conversion, lastName);
     this.problems = new FeedProblems(parts.problems(), store);
     this.bases = new Bases(parts.members()::isUnanswered);
     List<String> stored = writes.storedGrants();
@@ -103,6 +118,8 @@ public final class FeedClient implements Protocol, Upstream {
 
   private void handleReloaded() {
     acks.failAll("the disk of this node has failed");
+    conversion.findUnsure();
+    isWithinGrants = false;
     endFeed();
   }
 
@@ -111,7 +128,9 @@ public final class FeedClient implements Protocol, Upstream {
       Now now,
       Map<OverlayKey, ? extends Value.@Nullable Dictionary> values,
       WriteCallback outcome) {
-    return writes.write(now, scope, phase instanceof Feeding, values, outcome);
+    boolean changes = writes.write(now, scope, phase instanceof Feeding, values, outcome);
+    conversion.handleWritten(values.keySet());
+    return changes;
   }
 
   @Override
@@ -137,6 +156,11 @@ public final class FeedClient implements Protocol, Upstream {
   @Override
   public boolean hasUnconfirmed() {
     return !store.ready.isEmpty() || !store.delayed.isEmpty();
+  }
+
+  /** Returns the number of keys whose last write or removal no base has confirmed. */
+  public long unsentWrites() {
+    return (long) store.ready.size() + store.delayed.size() + conversion.countUnsure();
   }
 
   @Override
@@ -288,7 +312,7 @@ public final class FeedClient implements Protocol, Upstream {
       clock.handleTold(now, values.clockMillis());
       boolean compared = down.isComparing();
       down.handleValues(now, values);
-      up.handleRoom(values.roomBytes());
+      up.handleRoom(values.room());
       if (compared) {
         noteProgress(now, down);
       }
@@ -345,6 +369,7 @@ public final class FeedClient implements Protocol, Upstream {
   private void finishMove(Now now) {
     phase = Paused.CHOOSING;
     store.load();
+    conversion.findUnsure();
     for (Unconfirmed write : store.allUnconfirmed()) {
       if (parts.store().get(write.key()) == null) {
         store.remove(write);
@@ -380,10 +405,16 @@ public final class FeedClient implements Protocol, Upstream {
     if (differs) {
       host.handleGrants(scope.grants);
     }
-    if (!host.isHolding()
-        && !conversion.isWhole()
-        && parts.peers().may(base.peer.node(), Right.WRITE)
-        && (differs || !scope.grants.words().equals(writes.storedGrants()))
+    if (host.isHolding()
+        || conversion.isWhole()
+        || !parts.peers().may(base.peer.node(), Right.WRITE)) {
+      return;
+    }
+    isWithinGrants =
+        !differs
+            && scope.grants.words().equals(writes.storedGrants())
+            && (isWithinGrants || !writes.exceeds(scope));
+    if (!isWithinGrants
         && (store.allUnconfirmed().stream().allMatch(write -> scope.mayWrite(write.key()))
             || !isDiskFailing())) {
       conversion.handleGrantsChanged();
@@ -403,6 +434,10 @@ public final class FeedClient implements Protocol, Upstream {
 
   private void look(Now now) {
     differing.update(now, bases.grantsInReach());
+    formerName.update(now);
+    if (search.takeTurn(now, chosen != null && !chosen.refusal.isEmpty())) {
+      host.seekOtherBases();
+    }
     problems.update(now, scope, chosen, phase instanceof Open open ? open.download() : null);
     if (phase instanceof Feeding feeding) {
       feeding.upload().look();

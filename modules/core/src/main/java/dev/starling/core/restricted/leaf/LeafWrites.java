@@ -5,9 +5,11 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Value;
+import dev.starling.core.grant.Grants;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.WriteCallback;
+import dev.starling.core.overlay.store.GapNotes;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Plural;
 import dev.starling.core.problem.Problems;
@@ -22,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +97,7 @@ final class LeafWrites {
           ? before
           : new Unconfirmed(key, 0, 0, oldStamp, Unconfirmed.NONE, Unconfirmed.NONE, null);
     }
-    long floor = before == null ? oldStamp : before.isDated() ? before.stamp() : before.floor();
+    long floor = before == null ? oldStamp : before.floorOfNext();
     // Expiry tells two values of a key apart by their timestamps.
     long stamp =
         HybridClock.stamp(Math.max(0, now.epochMillis()), (int) (store.lastNumber() & 0xffff));
@@ -162,6 +166,51 @@ final class LeafWrites {
   }
 
   /**
+   * Returns whether the store has what grants do not allow. That happens under the same grants if
+   * the leaf has another name now, or has run as a replica in between.
+   */
+  boolean exceeds(Scope scope) {
+    return !unreadable(scope).isEmpty()
+        || store.allUnconfirmed().stream().anyMatch(write -> !scope.mayWrite(write.key()));
+  }
+
+  private List<OverlayKey> unreadable(Scope scope) {
+    List<OverlayKey> keys = new ArrayList<>();
+    parts
+        .store()
+        .forEachKey(
+            key -> {
+              if (!Notes.isOfLeaf(key) && !scope.mayRead(key)) {
+                keys.add(key);
+              }
+            });
+    return keys;
+  }
+
+  /** The base has these keys, so their loss is no problem, unless a grant is gone by mistake. */
+  private void logErased(List<OverlayKey> keys) {
+    List<String> words = Objects.requireNonNullElse(storedGrants(), List.of());
+    Scope before = new Scope(Grants.readable(parts.self(), words));
+    Map<String, Integer> counts = new TreeMap<>();
+    for (OverlayKey key : keys) {
+      String grant = before.grantOf(key);
+      counts.merge(
+          grant == null ? "from before it had this name or grants" : "under the grant " + grant,
+          1,
+          Integer::sum);
+    }
+    StringJoiner text = new StringJoiner(", ");
+    counts.forEach((where, count) -> text.add(count + " " + where));
+    if (!keys.isEmpty()) {
+      parts
+          .problems()
+          .notice(
+              "this restricted leaf has erased %s that it may no longer read: %s"
+                  .formatted(Plural.of(keys.size(), "key"), text));
+    }
+  }
+
+  /**
    * Stores grants, sets aside the writes that they forbid, and erases what they do not let it read.
    */
   void limitTo(Now now, Scope scope) {
@@ -189,14 +238,9 @@ final class LeafWrites {
                       Scope.describe(erased.iterator().next()),
                       store.describeAside("\"starling recover --restore\" writes them again")));
     }
-    parts
-        .store()
-        .forEachKey(
-            key -> {
-              if (!scope.mayRead(key) && !Notes.isOfLeaf(key)) {
-                erased.add(key);
-              }
-            });
+    List<OverlayKey> unreadable = unreadable(scope);
+    logErased(unreadable.stream().filter(key -> !GapNotes.isNote(key)).toList());
+    erased.addAll(unreadable);
     erased.forEach(key -> store.change(Item.removal(key, 0)));
     Item note =
         Notes.item(Notes.GRANTS.key(), 0, scope.grants.words().stream().map(Value::of).toList());

@@ -88,6 +88,11 @@ record Unconfirmed(
     return floor == 0 || floor == NEW;
   }
 
+  /** Returns the floor of a write that replaces this one. */
+  long floorOfNext() {
+    return isDated() ? stamp : floor;
+  }
+
   Unconfirmed withFloor(long next) {
     return new Unconfirmed(key, series, number, stamp, next, neededBytes, madeNanos);
   }

@@ -4,6 +4,7 @@ import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.FeedMessage.Standing;
 import dev.starling.core.message.LongList;
+import dev.starling.core.message.Room;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.port.Now;
 import dev.starling.core.restricted.Batch;
@@ -32,7 +33,7 @@ final class Upload {
   private long sentNanos;
 
   /** The room that the base has last told; null once delayed writes have been tried against it. */
-  private @Nullable Long roomBytes;
+  private @Nullable Room room;
 
   /** The highest number that a delayed write has got. */
   private long retried;
@@ -57,7 +58,7 @@ final class Upload {
     this.download = download;
     this.base = base;
     this.isBehind = opened.standing() == Standing.BEHIND;
-    this.roomBytes = opened.roomBytes();
+    this.room = opened.room();
     acks.handleOpened(opened.standing());
   }
 
@@ -75,14 +76,14 @@ final class Upload {
     store.handleUnanswered(sent);
   }
 
-  void handleRoom(long bytes) {
-    roomBytes = bytes;
+  void handleRoom(Room told) {
+    room = told;
   }
 
   /** Lets those delayed writes go that have expired, and so need no room any more. */
   void look() {
-    if (roomBytes == null) {
-      roomBytes = 0L;
+    if (room == null) {
+      room = Room.NONE;
     }
   }
 
@@ -91,9 +92,9 @@ final class Upload {
     if (awaitsAnswer() || parts.durability().refusal(now) != null) {
       return;
     }
-    if (roomBytes != null && store.ready.floorKey(retried) == null) {
-      retryDelayed(now, roomBytes);
-      roomBytes = null;
+    if (room != null && store.ready.floorKey(retried) == null) {
+      retryDelayed(now, room);
+      room = null;
     }
     if (store.ready.isEmpty()) {
       return;
@@ -165,16 +166,18 @@ final class Upload {
   }
 
   /** Gives new numbers to as many delayed writes as fit into the room, and into one batch. */
-  private void retryDelayed(Now now, long room) {
+  private void retryDelayed(Now now, Room told) {
     Batch batch = new Batch(BATCH_BYTES);
-    long leftBytes = room;
+    Room left = told;
     for (Unconfirmed write : List.copyOf(store.delayed.values())) {
       boolean removes = parts.store().get(write.key()) == null;
       boolean isEarly =
           write.neededBytes() == 0 && HybridClock.millisOf(write.stamp()) >= clock.millis(now);
       boolean isSure = !isBehind || (removes && download.doubts().isSureRemoval(write.key()));
-      if (!batch.isFull() && ((removes || isEarly) ? isSure : write.neededBytes() <= leftBytes)) {
-        leftBytes -= removes ? 0 : write.neededBytes();
+      Room.Part part = download.scope().partOf(write.key());
+      boolean fits = write.neededBytes() <= left.bytes(part);
+      if (!batch.isFull() && ((removes || isEarly) ? isSure : fits)) {
+        left = left.minus(part, removes ? 0 : write.neededBytes());
         batch.add(toItem(now, write));
         store.put(store.numbered(write));
         retried = store.lastNumber();
@@ -207,7 +210,7 @@ final class Upload {
     // A vehicle that never runs for long would collect more series than a base remembers.
     boolean mayRepeat = store.isOfThisProcess(sent.get(0));
     sent.clear();
-    roomBytes = written.roomBytes();
+    room = written.room();
     if (mayRepeat && written.delayed().isEmpty()) {
       store.flushLater(now);
     } else {

@@ -12,6 +12,7 @@ import dev.starling.swarm.internal.host.OutboxListing;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,8 @@ public record NodeView(
     ProcessInfo process,
     Map<String, String> tags,
     boolean leaf,
-    OutboxSize outbox) {
+    OutboxSize outbox,
+    OptionalLong unsentWrites) {
 
   /** The pending messages of the outbox. {@code oldestTo} is null if there are none. */
   record OutboxSize(
@@ -119,6 +121,7 @@ public record NodeView(
         ProcessInfo.of(swarm),
         PeerView.tagsOf(swarm, self.name()),
         swarm.monitor().isLeaf(self.name()),
-        OutboxSize.of(swarm));
+        OutboxSize.of(swarm),
+        swarm.unsentWrites());
   }
 }

@@ -51,7 +51,8 @@ final class ImageRepair {
             isVoteValid ? image.vote() : Vote.NONE,
             store,
             image.locks(),
-            image.home());
+            image.home(),
+            image.aside());
   }
 
   private CausalStore<OverlayKey, Value.Dictionary> repair(

@@ -149,6 +149,7 @@ public final class JournalRecords {
                           ? List.of(restricted())
                           : List.<byte[]>of(),
                       MoveRecords.encode(image.home()),
+                      AsideRecords.encode(image.aside()),
                       promise(image.vote()),
                       locks(image.locks()))
                   .flatMap(List::stream)
@@ -360,6 +361,7 @@ public final class JournalRecords {
     private VersionVector vector = VersionVector.EMPTY;
     private final List<Delta<OverlayKey, Value.Dictionary>> parts = new ArrayList<>();
     private final LockRecords locks = new LockRecords();
+    private final AsideRecords aside = new AsideRecords();
     private Home home = Home.NONE;
     private long records;
     private int refused;
@@ -374,7 +376,7 @@ public final class JournalRecords {
       TupleTerm tuple = pair(record);
       Term content = tuple.get(1);
       home = MoveRecords.apply(home, tuple);
-      if (locks.add(tuple) || tuple.equals(RESTRICTED)) {
+      if (aside.add(tuple) || locks.add(tuple) || tuple.equals(RESTRICTED)) {
         records++;
         return;
       }
@@ -432,7 +434,7 @@ public final class JournalRecords {
 
     public StateJournal.Image image() {
       return new StateJournal.Image(
-          image.incarnation(), image.vote(), image.store(), locks.table(), home);
+          image.incarnation(), image.vote(), image.store(), locks.table(), home, aside.result());
     }
 
     /** Returns the number of records that were added. */

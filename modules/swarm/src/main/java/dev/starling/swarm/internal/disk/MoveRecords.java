@@ -26,7 +26,7 @@ public final class MoveRecords {
   private static final Atom SWARM = Atom.of("swarm");
   private static final Atom READY = Atom.of("ready");
   private static final Atom UNSENT = Atom.of("unsent");
-  private static final IntegerTerm FORMAT = IntegerTerm.of(1);
+  static final IntegerTerm FORMAT = IntegerTerm.of(1);
 
   private MoveRecords() {}
 
@@ -74,7 +74,7 @@ public final class MoveRecords {
             ValueCodec.toExactTerm(message.body())));
   }
 
-  private static byte[] record(Term content) {
+  static byte[] record(Term content) {
     return OutboxCodec.toBytes(TupleTerm.of(VoteRecords.ALIVE, content));
   }
 
@@ -112,7 +112,7 @@ public final class MoveRecords {
     }
   }
 
-  private static @Nullable TupleTerm content(Term record, Atom kind, int arity) {
+  static @Nullable TupleTerm content(Term record, Atom kind, int arity) {
     if (!(record instanceof TupleTerm pair
         && pair.arity() == 2
         && pair.get(0).equals(VoteRecords.ALIVE)
@@ -127,7 +127,7 @@ public final class MoveRecords {
     return content;
   }
 
-  private static String text(Term term) {
+  static String text(Term term) {
     if (term instanceof BinaryTerm binary) {
       return binary.utf8();
     }

@@ -57,6 +57,11 @@ public final class ProblemLog {
     }
   }
 
+  /** Logs something that is no problem, but may explain one. */
+  public void notice(String text) {
+    LOG.log(Level.WARNING, "{0}: {1}", self, text);
+  }
+
   private static boolean isOfAddress(Problem problem) {
     return problem.kind() == Kind.PEER
         && problem.about().equals(problem.subject())

@@ -27,6 +27,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -205,6 +206,11 @@ public final class CoreLoop implements CoreAccess {
   /** Returns the gauges of the core from the latest snapshot. */
   public Map<String, Long> gauges() {
     return snapshots.metrics.gauges();
+  }
+
+  /** Returns the unsent writes of a restricted leaf after the latest input. */
+  public OptionalLong unsentWrites() {
+    return snapshots.unsentWrites;
   }
 
   /** Returns the current problems from the latest snapshot. */

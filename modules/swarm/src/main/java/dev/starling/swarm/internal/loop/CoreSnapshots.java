@@ -18,6 +18,7 @@ import dev.starling.swarm.internal.events.ProblemLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,7 @@ final class CoreSnapshots {
   volatile List<LinkTraffic> traffic = List.of();
   volatile Map<Priority, MessageCounts> messageCounts = Map.of();
   volatile long incarnation;
+  volatile OptionalLong unsentWrites;
   volatile CoreMetrics metrics;
   volatile List<Problem> problems = List.of();
   volatile Map<String, LeafProblems.Reported> leafProblems = Map.of();
@@ -67,6 +69,8 @@ final class CoreSnapshots {
 
   CoreSnapshots(String self, SwarmCore core, Now now) {
     this.problemLog = new ProblemLog(self, System::nanoTime);
+    core.problems().logNoticesTo(problemLog::notice);
+    this.unsentWrites = core.unsentWrites();
     this.core = core;
     this.self = self;
     this.topology = topologyOf(self, core, now);
@@ -95,6 +99,7 @@ final class CoreSnapshots {
     keepsServing = latest.isReady() || (wasReady && core.lifecycle().lacksAtMostVote());
     strictRefusal = core.topology().mandate(now).strictRefusal();
     readiness = latest;
+    unsentWrites = core.unsentWrites();
     knowsSwarm = core.lifecycle().knowsSwarm();
   }
 

@@ -8,6 +8,7 @@ import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.FeedMessage.Mark;
 import dev.starling.core.message.LongList;
+import dev.starling.core.message.Room;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.VersionVector;
 import dev.starling.erldist.term.Atom;
@@ -95,6 +96,14 @@ final class FeedCodec {
     }
   }
 
+  /** A leaf that knows no parts gets the smaller one, or it would repeat a write without end. */
+  private static void putRoom(FieldWriter out, Room room) {
+    out.put("room", Math.min(room.namedBytes(), room.commonBytes()));
+    if (room.namedBytes() != room.commonBytes()) {
+      out.field("rooms").tuple(2).integer(room.namedBytes()).integer(room.commonBytes());
+    }
+  }
+
   private static void put(FeedMessage.Opened opened, FieldWriter out) {
     putBegan(out, opened.beganMillis());
     out.put("clock", opened.clockMillis());
@@ -104,7 +113,7 @@ final class FeedCodec {
       putLongs(out, "has", opened.has());
     }
     out.put("related", opened.related());
-    out.put("room", opened.roomBytes());
+    putRoom(out, opened.room());
     out.put("round", opened.round());
     out.put("standing", opened.standing());
     if (!opened.own().isEmpty()) {
@@ -126,7 +135,7 @@ final class FeedCodec {
     if (values.lacked() != null) {
       putLongs(out, "lacked", values.lacked());
     }
-    out.put("room", values.roomBytes());
+    putRoom(out, values.room());
     out.put("round", values.round());
   }
 
@@ -151,7 +160,7 @@ final class FeedCodec {
           each -> terms.tuple(2).integer(each.getKey()).integer(each.getValue()));
     }
     out.put("feed", written.feed());
-    out.put("room", written.roomBytes());
+    putRoom(out, written.room());
     out.put("round", written.round());
   }
 
@@ -184,6 +193,16 @@ final class FeedCodec {
     return in.get("began") == null ? 0 : in.integer("began");
   }
 
+  private static Room room(FieldReader in) throws FieldException {
+    Term rooms = in.get("rooms");
+    if (rooms == null) {
+      return Room.of(in.integer("room"));
+    }
+    TupleTerm parts = FieldReader.tuple("rooms", rooms, 2);
+    return new Room(
+        FieldReader.integer("rooms", parts.get(0)), FieldReader.integer("rooms", parts.get(1)));
+  }
+
   private static FeedMessage.Open open(FieldReader in) throws FieldException {
     return new FeedMessage.Open(
         in.integer("feed"),
@@ -204,7 +223,7 @@ final class FeedCodec {
         longs(in, "differing"),
         in.get("vector") == null ? VersionVector.EMPTY : OverlayCodec.readVector(in),
         in.integer("clock"),
-        in.integer("room"),
+        room(in),
         in.get("has") == null ? LongList.EMPTY : longs(in, "has"),
         began(in));
   }
@@ -222,7 +241,7 @@ final class FeedCodec {
         items(in),
         in.get("lacked") == null ? null : longs(in, "lacked"),
         in.integer("clock"),
-        in.integer("room"));
+        room(in));
   }
 
   private static FeedMessage.Writes writes(FieldReader in) throws FieldException {
@@ -244,7 +263,7 @@ final class FeedCodec {
       }
     }
     return new FeedMessage.Written(
-        in.integer("feed"), in.integer("round"), delayed, in.integer("clock"), in.integer("room"));
+        in.integer("feed"), in.integer("round"), delayed, in.integer("clock"), room(in));
   }
 
   private static void putItems(FieldWriter out, List<Item> items) {

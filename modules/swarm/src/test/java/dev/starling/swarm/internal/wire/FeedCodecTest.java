@@ -12,6 +12,7 @@ import dev.starling.core.message.FeedMessage.Mark;
 import dev.starling.core.message.FeedMessage.Standing;
 import dev.starling.core.message.LongList;
 import dev.starling.core.message.Message;
+import dev.starling.core.message.Room;
 import dev.starling.crdt.VersionVector;
 import java.util.Collections;
 import java.util.List;
@@ -50,14 +51,14 @@ class FeedCodecTest {
                     LongList.wrap(0),
                     VersionVector.EMPTY,
                     50,
-                    200,
+                    Room.of(200),
                     LongList.wrap(2, 9),
                     30),
             "feed_page", new FeedMessage.Page(KEY, LongList.wrap(777)),
             "feed_values",
-                new FeedMessage.Values(2, 4, List.of(VALUE), LongList.wrap(777), 50, 200),
+                new FeedMessage.Values(2, 4, List.of(VALUE), LongList.wrap(777), 50, Room.of(200)),
             "feed_writes", new FeedMessage.Writes(6, ONE, List.of(Item.removal(KEY, 9)), true, ONE),
-            "feed_written", new FeedMessage.Written(2, 5, Map.of(1L, 0L), 50, 200),
+            "feed_written", new FeedMessage.Written(2, 5, Map.of(1L, 0L), 50, new Room(250, 200)),
             "feed_keep", new FeedMessage.Keep(Ack.MAJORITY),
             "feed_kept", new FeedMessage.Kept(2, Ack.MAJORITY),
             "feed_close", new FeedMessage.Close()));
@@ -81,10 +82,11 @@ class FeedCodecTest {
                   ONE,
                   VersionVector.EMPTY,
                   0,
-                  0,
+                  Room.NONE,
                   ascending(48 + more),
                   0),
               new FeedMessage.Writes(1, ONE, List.of(VALUE), false, ascending(1 + more)),
+              new FeedMessage.Written(1, 1, Map.of(), 0, new Room(-more, 1)),
               new FeedMessage.Page(null, ascending(1_024 + more)),
               new FeedMessage.Writes(
                   1, ascending(256 + more), Collections.nCopies(256 + more, VALUE), false),
