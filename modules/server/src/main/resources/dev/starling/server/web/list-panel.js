@@ -73,7 +73,9 @@ export class ListPanel {
   async poll(path, needsCommander, describe) {
     const unknown = (/** @type {string} */ note) => this.show({ rows: [], summary: "", note });
     for (;;) {
-      const isWanted = store.topology && !document.hidden && (this.#panel.hidden || this.#isOnScreen);
+      // Only a restricted leaf has unsent writes, and it may not ask the commander.
+      const mayAsk = !needsCommander || !Object.hasOwn(store.self ?? {}, "unsentWrites");
+      const isWanted = mayAsk && store.topology && !document.hidden && (this.#panel.hidden || this.#isOnScreen);
       let rows = 0;
       if (isWanted && needsCommander && !store.commander()) {
         unknown("Unknown, because there is no commander.");
