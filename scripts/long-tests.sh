@@ -110,6 +110,8 @@ part_packages() {
   fi
 }
 
+part_install() { scripts/check-install.sh || status=1; }
+
 part_fuzz() { scripts/fuzz.sh --seconds 20 || status=1; }
 
 part_spring() {

@@ -11,8 +11,7 @@ umask 022
 
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 . "$root/scripts/toolchain.sh"
-
-fail() { say "$*"; exit 1; }
+. "$root/scripts/versioned-build.sh"
 
 trial=false
 if [ "${1:-}" = --trial ]; then trial=true; shift; fi
@@ -49,16 +48,11 @@ if [ $trial = true ]; then
   gpg --batch --quiet --passphrase '' --quick-generate-key 'Starling trial release' ed25519 sign 1d
 fi
 
-# Sets the version outside the branch, which keeps its snapshot version. The time of the last commit becomes the time of
-# all files in the archives.
+# Sets the version outside the branch, which keeps its snapshot version.
 prepare_sources() {
-  local snapshot time
   git worktree add -q --detach "$work/source"
   cd "$work/source"
-  snapshot=$(sed -n 's/^  <version>\(.*\)<.*/\1/p' modules/bom/pom.xml)
-  time=$(TZ=UTC git log -1 --date=format-local:%Y-%m-%dT%H:%M:%SZ --format=%cd)
-  git grep -lF "$snapshot" -- '*.xml' '*.md' | xargs sed -i "s/${snapshot//./\\.}/$version/g"
-  sed -i "s/\(<project.build.outputTimestamp>\)[^<]*/\1$time/" pom.xml
+  set_version "$version"
   [ $trial = true ] || git commit -qam "Release $version"
 }
 
@@ -67,7 +61,7 @@ build() {
   [ "$released" != none ] || options+=(-Djapicmp.skip)
   say "building $version; this takes a few minutes"
   rm -rf "$out"
-  mvn -B -q -Prelease,-errorprone -pl '!tests/beam,!tests/compat,!tests/deployment,!tests/fuzz,!tests/simulator,!lint' "${options[@]}" \
+  mvn -B -q -Prelease,-errorprone -pl "$unpublished" "${options[@]}" \
     verify org.apache.maven.plugins:maven-deploy-plugin:3.1.4:deploy >&2
   # Maven Central writes the metadata itself. Modules share test classes that are not for users.
   find "$staged" \( -name 'maven-metadata.xml*' -o -name '*-tests.jar*' \) -delete
@@ -104,53 +98,13 @@ check_files() {
   done
 }
 
-# Prints the last block of the README in a language.
-readme_block() {
-  awk -v fence="\`\`\`$1" '$0 == "```" { inside = 0 } inside { text = text $0 "\n" } $0 == fence { inside = 1; text = "" }
-    END { printf "%s", text }' README.md
-}
-
-# Builds and runs the first program of the README as a user does: outside the repository, without the artifacts of other
-# builds, and both on the class path and on the module path.
-try_first_program() {
-  local project=$work/project maven
-  say "running the first program of the README with the staged artifacts"
-  mkdir -p "$project/src/main/java" "$project/modules/hello"
-  readme_block xml >"$project/pom.xml"
-  readme_block java >"$project/src/main/java/Hello.java"
-  { echo 'package hello;'; readme_block java; } >"$project/modules/hello/Hello.java"
-  echo 'module hello { requires dev.starling; }' >"$project/modules/module-info.java"
-  cat >"$project/settings.xml" <<EOF
-<settings>
-  <profiles>
-    <profile>
-      <id>staged</id>
-      <repositories>
-        <repository><id>staged</id><url>file://$staged</url></repository>
-      </repositories>
-    </profile>
-  </profiles>
-  <activeProfiles><activeProfile>staged</activeProfile></activeProfiles>
-</settings>
-EOF
-  maven=(mvn -B -q -s "$project/settings.xml" "-Dmaven.repo.local=$work/m2")
-  cd "$project"
-  "${maven[@]}" compile exec:java -Dexec.mainClass=Hello -Dexec.args=release@127.0.0.1 <<<'' >&2 ||
-    fail "the program fails on the class path"
-  "${maven[@]}" dependency:copy-dependencies -DoutputDirectory=lib >&2
-  "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -p lib -d classes modules/module-info.java modules/hello/Hello.java ||
-    fail "the program does not compile on the module path"
-  "${JAVA_HOME:+$JAVA_HOME/bin/}java" -p classes:lib -m hello/hello.Hello release@127.0.0.1 <<<'' >&2 ||
-    fail "the program fails on the module path"
-}
-
 release() {
   prepare_sources
   released=$(sed -n 's/.*<starling.released>\(.*\)<.*/\1/p' pom.xml)
   build
   report_api_changes
   check_files
-  try_first_program
+  try_first_program "$staged" "$work"
   (cd "$staged" && zip -q -r -X "$out/starling-$version.zip" dev)
   [ $trial = true ] || git -C "$work/source" tag -m "Release $version" "v$version"
   say "staged: $staged"

@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [lint, modules, simulator, elections, locks, links, channel, beam, processes, networks, deployments, upgrades, browser, model, benchmarks, packages, fuzz, spring, otp27, platforms]
+        part: [lint, modules, simulator, elections, locks, links, channel, beam, processes, networks, deployments, upgrades, browser, model, benchmarks, packages, install, fuzz, spring, otp27, platforms]
     runs-on: ubuntu-latest
     timeout-minutes: 300
     container:

@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# Tests install.sh: deploys the last commit to a folder, and runs the first program of the README against the version that it prints.
+set -euo pipefail
+# Sort order and messages of other programs must not depend on the machine.
+export LC_ALL=C.UTF-8 LANGUAGE=
+
+root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
+. "$root/scripts/toolchain.sh"
+. "$root/scripts/versioned-build.sh"
+
+need_java && need_maven || exit 1
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+# A clone of its own, since the tree of a developer may have changes.
+git clone -q --shared "$root" "$work/clone"
+cd "$work/clone"
+
+! scripts/install.sh --deploy relative/folder 2>"$work/error" && grep -q '^usage' "$work/error" || fail "a bad URL is not refused"
+echo >>README.md
+! scripts/install.sh --deploy "file://$work/repository" 2>"$work/error" && grep -q 'not committed' "$work/error" ||
+  fail "changes that are not committed are not refused"
+git checkout -q README.md
+
+version=$(scripts/install.sh --deploy "file://$work/repository" | sed -n 's/.*<version>\(.*\)<.*/\1/p')
+[[ $version = *-g$(git rev-parse HEAD | cut -c 1-8) ]] || fail "the version '$version' does not name the commit"
+[ -z "$(git status --porcelain --ignored)" ] || fail "install.sh has changed the clone"
+! grep -rl --include='*.pom' SNAPSHOT "$work/repository" >&2 || fail "these files refer to a snapshot"
+while read -r artifact; do
+  [ -s "$work/repository/dev/starling/$artifact/$version/$artifact-$version.pom" ] || fail "missing: $artifact"
+done < <(sed -n 's/.*<artifactId>\(starling.*\)<.*/\1/p' modules/bom/pom.xml)
+
+set_version "$version"
+try_first_program "$work/repository" "$work"
+say "$version works"

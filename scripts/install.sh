@@ -1,0 +1,66 @@
+#!/usr/bin/env bash
+# Builds the checked-out commit under a fixed version that names it, such as 0.1.0-g0123abcd, and prints the dependency.
+#   scripts/install.sh                installs it in the local Maven repository
+#   scripts/install.sh --deploy URL   uploads it to a team's repository, with the server "starling" of settings.xml as its login
+# Maven reads further options from MAVEN_OPTS, such as -Dmaven.repo.local=FOLDER. docs/operations/upgrades.md has the details.
+set -euo pipefail
+# Sort order and messages of other programs must not depend on the machine.
+export LC_ALL=C.UTF-8 LANGUAGE=
+# Archives contain the permissions of their files.
+umask 022
+
+scripts=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
+. "$scripts/toolchain.sh"
+. "$scripts/versioned-build.sh"
+
+usage='usage: scripts/install.sh [--deploy URL], where URL is such as https://repository.example/releases or file:///srv/maven'
+if [ $# = 0 ]; then
+  goal=(install)
+  place='the local Maven repository'
+elif [[ $# = 2 && $1 = --deploy && $2 =~ ^(https?://.|file:/) ]]; then
+  # Nothing is uploaded unless all modules were built.
+  goal=(package org.apache.maven.plugins:maven-deploy-plugin:3.1.4:deploy -DdeployAtEnd "-DaltDeploymentRepository=starling::$2")
+  place='the repository'
+elif [[ $# = 1 && ($1 = --help || $1 = -h) ]]; then
+  echo "$usage"
+  exit
+else
+  fail "$usage"
+fi
+
+need_java && need_maven || exit 1
+command -v git >/dev/null || install_packages git || exit 1
+root=${scripts%/*}
+[ -e "$root/.git" ] || fail "$root is not a clone, so no commit names these sources; get Starling with git clone"
+[ -z "$(git -C "$root" status --porcelain --untracked-files=no)" ] ||
+  fail "there are changes that are not committed; the version names a commit, so commit or stash them"
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+install() {
+  local commit snapshot version
+  commit=$(git -C "$root" rev-parse HEAD)
+  # A copy, so that the clone keeps its snapshot version and its build.
+  git clone -q --shared --no-checkout "$root" "$work/source"
+  cd "$work/source"
+  git checkout -q --detach "$commit"
+  snapshot=$(snapshot_version HEAD)
+  # Without the letter, Maven and Gradle would take a commit that has only digits for a number.
+  version=${snapshot%-SNAPSHOT}-g${commit:0:8}
+  set_version "$version"
+  say "building $version; this takes a few minutes"
+  mvn -B -q -P-errorprone -pl "$unpublished" -DskipTests -Dspotless.check.skip "${goal[@]}" >&2 ||
+    fail "Maven could not put $version into $place; see above"
+  say "$version is in $place. Depend on it with:"
+  cat <<XML
+<dependency>
+  <groupId>dev.starling</groupId>
+  <artifactId>starling</artifactId>
+  <version>$version</version>
+</dependency>
+XML
+}
+
+# On one line, because the shell reads each line when it gets there, and the file may change during the build.
+install; exit
