@@ -9,8 +9,15 @@ public final class SpawnRefusedException extends CallException {
   private final transient Atom reason;
 
   SpawnRefusedException(Atom reason) {
-    super("the called node refused to spawn: " + reason.name());
+    super("the called node refused to spawn: " + reason.name() + cure(reason));
     this.reason = reason;
+  }
+
+  private static String cure(Atom reason) {
+    return reason.equals(Atoms.SYSTEM_LIMIT)
+        ? "; it is running too many calls or processes, so this call has not run. Make fewer calls"
+            + " at a time and repeat it, or give that node a larger heap or process limit"
+        : "";
   }
 
   /** Returns the peer's reason, such as {@code notsup} or {@code system_limit}. */

@@ -274,6 +274,16 @@ class CallsTest {
   }
 
   @Test
+  void aCallAboveTheLimitOfThePeerNamesTheCure() {
+    CompletableFuture<Term> result = rpc();
+    Reference request = reference(beam.taken(), 0, 1);
+    node.receive(beam, integer(31), request, us, integer(0), atom("system_limit"));
+
+    String message = failure(SpawnRefusedException.class, result).getMessage();
+    assertTrue(message.matches(".*refused to spawn: system_limit; .*fewer calls.*"), message);
+  }
+
+  @Test
   void timedOutRemoteCallRemovesItsMonitor() {
     CompletableFuture<Term> known = rpc();
     Reference request = reference(beam.taken(), 0, 1);

@@ -7,6 +7,7 @@ import dev.starling.erldist.connection.SocketTransport;
 import dev.starling.erldist.epmd.EpmdPolicy;
 import dev.starling.erldist.epmd.EpmdService;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.NativeTransport;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.ErlNodeBuilder;
 import dev.starling.erldist.tls.TlsFiles;
@@ -32,8 +33,8 @@ final class ErlNodeFactory {
   private static final Duration LONGEST_OUTAGE = Duration.ofDays(1);
   private static final AtomicBoolean TOLD_OF_SOCKETS = new AtomicBoolean();
   private static final String NO_NATIVE_TRANSPORT =
-      "Netty's native transport for Linux is not available, so this node cannot get past a path"
-          + " that drops large packets; behind a tunnel, set an MTU that the path carries";
+      "Netty's native transport for Linux is not available, so this node uses the JDK's sockets,"
+          + " which do worse on slow links and on paths that drop large packets";
 
   private ErlNodeFactory() {}
 
@@ -61,7 +62,8 @@ final class ErlNodeFactory {
             .epmd(epmdMode(settings))
             .connections(endpoint -> endpoint.resumeWithin(resumeWithin(settings)));
     if (SocketTransport.best() == SocketTransport.NIO && !TOLD_OF_SOCKETS.getAndSet(true)) {
-      BackgroundLogger.of("dev.starling.swarm").log(System.Logger.Level.INFO, NO_NATIVE_TRANSPORT);
+      BackgroundLogger.of("dev.starling.swarm")
+          .log(System.Logger.Level.INFO, NO_NATIVE_TRANSPORT + NativeTransport.cure());
     }
     if (settings.listen() != null) {
       builder.listenAddress(address("listen", settings.listen()));
