@@ -1,7 +1,7 @@
 package dev.starling.swarm;
 
 import dev.starling.swarm.discovery.DiscoveryProvider;
-import java.util.ServiceLoader;
+import dev.starling.swarm.internal.host.Providers;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -22,7 +22,7 @@ public final class Discovery {
    */
   public static Set<String> strategies() {
     Set<String> names = new TreeSet<>();
-    for (DiscoveryProvider provider : ServiceLoader.load(DiscoveryProvider.class)) {
+    for (DiscoveryProvider provider : Providers.all()) {
       names.add(provider.name());
     }
     return names;

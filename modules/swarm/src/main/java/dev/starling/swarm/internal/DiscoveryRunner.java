@@ -9,6 +9,7 @@ import dev.starling.swarm.discovery.DiscoveryException;
 import dev.starling.swarm.discovery.DiscoveryProvider;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import dev.starling.swarm.internal.host.NetworkDiagnosis;
+import dev.starling.swarm.internal.host.Providers;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -68,7 +68,7 @@ final class DiscoveryRunner implements AutoCloseable {
   private static List<DiscoveryStrategy> named(String name, Map<String, String> options) {
     Set<String> known = new TreeSet<>();
     DiscoveryProvider wanted = null;
-    for (DiscoveryProvider provider : ServiceLoader.load(DiscoveryProvider.class)) {
+    for (DiscoveryProvider provider : Providers.all()) {
       known.addAll(provider.options());
       if (provider.name().equals(name)) {
         wanted = provider;

@@ -4,10 +4,10 @@ import dev.starling.erldist.input.TypedValues;
 import dev.starling.spring.SwarmProperties;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.swarm.discovery.DiscoveryProvider;
+import dev.starling.swarm.internal.host.Providers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import org.springframework.boot.context.properties.bind.BindResult;
@@ -29,7 +29,7 @@ public final class DiscoverySettings {
   private final List<String> strategies;
 
   public DiscoverySettings(SwarmProperties.Discovery properties, Environment environment) {
-    for (DiscoveryProvider provider : ServiceLoader.load(DiscoveryProvider.class)) {
+    for (DiscoveryProvider provider : Providers.all()) {
       optionsByStrategy.put(provider.name(), provider.options());
     }
     for (String option : options()) {
