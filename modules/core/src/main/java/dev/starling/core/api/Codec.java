@@ -25,7 +25,8 @@ public interface Codec<T> {
   /**
    * Converts an object that is to be stored. Checks that it can be read back, and keeps the fields
    * of {@code previous} that this codec does not know: those that are gone after it has decoded and
-   * encoded that value.
+   * encoded that value. A field that would change what is read back, such as the old name of a
+   * renamed property, is not kept.
    *
    * @param previous the value that is replaced; null if there is none
    * @throws ValueException if the result cannot be decoded
@@ -46,6 +47,6 @@ public interface Codec<T> {
     } catch (RuntimeException e) {
       return fresh; // It replaces a value of another type.
     }
-    return UnknownFields.keep(previous, known, fresh);
+    return ReadBack.keep(previous, known, fresh, value -> encode(decode(value)));
   }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Carries the fields that a program does not know from a stored value to its replacement. */
@@ -87,26 +88,37 @@ final class UnknownFields {
    * Returns {@code fresh} with the entries that {@code stored} has and {@code known} lacks.
    *
    * @param known what remains of {@code stored} after a codec has read and written it
+   * @param wanted tells by its path whether to keep an entry. A path is a tuple of the path of the
+   *     enclosing map and the key, so the elements of a list share their paths
    */
-  static Value keep(Value stored, Value known, Value fresh) {
+  static Value keep(Value stored, Value known, Value fresh, Predicate<Value> wanted) {
+    return keep(stored, known, fresh, Value.NULL, wanted);
+  }
+
+  private static Value keep(
+      Value stored, Value known, Value fresh, Value path, Predicate<Value> wanted) {
     if (stored.equals(known)) {
       return fresh;
     } else if (stored instanceof Value.Dictionary all
         && known instanceof Value.Dictionary seen
         && fresh instanceof Value.Dictionary map) {
-      return keepInMap(all, seen.entries(), map.entries());
+      return keepInMap(all, seen.entries(), map.entries(), path, wanted);
     }
     List<Value> all = ValueMapper.elementsOf(stored);
     if (all != null
         && known instanceof Value.Sequence seen
         && fresh instanceof Value.Sequence list) {
-      return keepInList(all, seen.elements(), list.elements());
+      return keepInList(all, seen.elements(), list.elements(), path, wanted);
     }
     return fresh;
   }
 
   private static Value keepInMap(
-      Value.Dictionary stored, Map<Value, Value> known, Map<Value, Value> fresh) {
+      Value.Dictionary stored,
+      Map<Value, Value> known,
+      Map<Value, Value> fresh,
+      Value path,
+      Predicate<Value> wanted) {
     List<Value> keys = new ArrayList<>();
     List<Value> values = new ArrayList<>();
     stored
@@ -115,7 +127,8 @@ final class UnknownFields {
             (key, value) -> {
               Value name = key instanceof Value.Symbol atom ? Value.of(atom.name()) : key;
               if (!(known.containsKey(key) || known.containsKey(name))
-                  && !(fresh.containsKey(key) || fresh.containsKey(name))) {
+                  && !(fresh.containsKey(key) || fresh.containsKey(name))
+                  && wanted.test(Value.tuple(path, key))) {
                 keys.add(key);
                 values.add(value);
               }
@@ -125,7 +138,10 @@ final class UnknownFields {
           Value all = in(stored, key);
           Value seen = known.get(key);
           keys.add(key);
-          values.add(all == null || seen == null ? value : keep(all, seen, value));
+          values.add(
+              all == null || seen == null
+                  ? value
+                  : keep(all, seen, value, Value.tuple(path, key), wanted));
         });
     return Value.map(keys, values);
   }
@@ -136,7 +152,12 @@ final class UnknownFields {
   }
 
   /** A codec may have changed the order, as it does for a hash set. */
-  private static Value keepInList(List<Value> stored, List<Value> known, List<Value> fresh) {
+  private static Value keepInList(
+      List<Value> stored,
+      List<Value> known,
+      List<Value> fresh,
+      Value path,
+      Predicate<Value> wanted) {
     int[] origins = origins(known, fresh, true);
     boolean[] taken = new boolean[stored.size()];
     List<Value> values = new ArrayList<>(fresh);
@@ -149,7 +170,7 @@ final class UnknownFields {
         int at = (origins[i] + step) % taken.length;
         if (!taken[at] && isPartOf(seen, stored.get(at))) {
           taken[at] = true;
-          values.set(i, keep(stored.get(at), seen, fresh.get(i)));
+          values.set(i, keep(stored.get(at), seen, fresh.get(i), path, wanted));
           break;
         }
       }
