@@ -100,6 +100,10 @@ public interface NamedLock {
    * unless one of their functions has begun, or a thread has got the lease. What happens to futures
    * of other origin is not seen, such as a timeout of {@link CompletableFuture#allOf}.
    *
+   * <p>Kotlin's {@code await()} is such a function, and drops the lease if its coroutine is
+   * canceled just then. So cancel the future in {@code finally}, and close its result with {@code
+   * thenAccept(Lease::closeAsync)}.
+   *
    * @return the lease; fails with a {@link LockException}
    */
   CompletableFuture<Lease> acquireAsync(Duration wait);

@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link Lease}. A program sees it only once it is granted. */
+/** Implements {@link Lease}. A program sees it, or its {@link #handle}, only once it is granted. */
 final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclusive {
   private final Locks locks;
   private final LockTerms terms;
@@ -66,6 +66,9 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   private volatile @Nullable LeaseAtStop atStop;
 
   private volatile boolean hasListeners;
+
+  /** Null if this lease ends by itself, or after the warning. */
+  private volatile @Nullable Abandonment abandonment;
 
   HeldLease(Locks locks, LockTerms terms, @Nullable Thread thread) {
     this.locks = locks;
@@ -112,6 +115,27 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     if (!ended) {
       locks.grants.add(locks.open.add(this) ? 1 : 0);
       earlier.forEach(lostLock -> lostLock.handleTaken(this));
+      warnIfAbandoned();
+    }
+  }
+
+  /** Returns the lease for a program that is to close it. */
+  Lease handle() {
+    LeaseHandle handle = new LeaseHandle(this);
+    watch(Abandonment.of(handle));
+    return handle;
+  }
+
+  /** A lease with a maximum ends by itself, so a program need not close it. */
+  private void watch(Abandonment next) {
+    abandonment = terms.maxMillis() == 0 ? next : null;
+  }
+
+  /** Runs at each renewal, and warns once. */
+  private void warnIfAbandoned() {
+    Abandonment watched = abandonment;
+    if (watched != null && watched.warnIfAbandoned(name())) {
+      abandonment = null;
     }
   }
 
@@ -137,6 +161,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   void enterScope() {
     keys = locks.guardedKeys(name());
     scope = LeaseScope.enter(this, keys);
+    watch(Abandonment.of(Thread.currentThread()));
   }
 
   boolean guardsItsThread() {
@@ -332,6 +357,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     long min = LockRequest.millis("atLeast", atLeast, 0);
     long max = LockRequest.millis("atMost", atMost, 1);
     LockRequest.checkOrder(min, max);
+    abandonment = null;
     if (remaining().isZero()) {
       return CompletableFuture.completedFuture(false);
     }

@@ -73,7 +73,7 @@ record LockRequest(Locks locks, LockTerms terms) implements NamedLock {
 
   @Override
   public Optional<Lease> tryAcquire() {
-    return Optional.ofNullable(takeIfFree());
+    return Optional.ofNullable(takeIfFree()).map(HeldLease::handle);
   }
 
   @Nullable HeldLease takeIfFree() {
@@ -101,7 +101,11 @@ record LockRequest(Locks locks, LockTerms terms) implements NamedLock {
   }
 
   @Override
-  public HeldLease acquire(Duration wait) throws InterruptedException {
+  public Lease acquire(Duration wait) throws InterruptedException {
+    return take(wait).handle();
+  }
+
+  HeldLease take(Duration wait) throws InterruptedException {
     long waitMillis = millis("wait", wait, 0);
     if (Thread.interrupted()) {
       throw new InterruptedException();
@@ -127,7 +131,7 @@ record LockRequest(Locks locks, LockTerms terms) implements NamedLock {
   public CompletableFuture<Lease> acquireAsync(Duration wait) {
     HeldLease lease = new HeldLease(locks, terms, null);
     CompletableFuture<Lease> granted = lease.acquire(millis("wait", wait, 0));
-    Grant grant = new Grant(locks.calls.callbacks(), lease, lease::withdraw);
+    Grant grant = new Grant(locks.calls.callbacks(), lease.handle(), lease::withdraw);
     var unused = granted.whenComplete((same, failure) -> grant.answer(failure));
     return grant.future;
   }

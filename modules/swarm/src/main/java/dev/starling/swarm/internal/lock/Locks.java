@@ -184,7 +184,7 @@ public final class Locks {
 
   /** Returns whether a lease was open when its node began to stop. */
   public static boolean wasOpenAtStop(Lease lease) {
-    return lease instanceof HeldLease held && held.wasOpenAtStop();
+    return lease instanceof LeaseHandle handle && handle.origin().wasOpenAtStop();
   }
 
   /** The node has ended. */

@@ -39,7 +39,7 @@ final class ThreadLock implements Lock {
     checkInterrupt();
     if (!reenter()) {
       warnOfOwnLease();
-      enter(request.acquire(LONGEST));
+      enter(request.take(LONGEST));
     }
   }
 
@@ -53,7 +53,7 @@ final class ThreadLock implements Lock {
     checkInterrupt();
     Duration wait = Duration.ofNanos(Math.max(0, Math.min(unit.toNanos(time), LONGEST.toNanos())));
     try {
-      return reenter() || enter(request.acquire(wait));
+      return reenter() || enter(request.take(wait));
     } catch (LockException e) {
       if (e.reason() != LockException.Reason.TAKEN) {
         throw e;
