@@ -9,7 +9,7 @@ export LC_ALL=C.UTF-8 LANGUAGE=
 # Archives contain the permissions of their files.
 umask 022
 
-scripts=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
+scripts=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 . "$scripts/toolchain.sh"
 . "$scripts/versioned-build.sh"
 

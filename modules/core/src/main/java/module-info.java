@@ -44,6 +44,8 @@ module dev.starling.core {
   exports dev.starling.core.lock.table to
       dev.starling.swarm,
       dev.starling.testkit;
+  exports dev.starling.core.mapping to
+      dev.starling.swarm;
   exports dev.starling.core.message to
       dev.starling.swarm,
       dev.starling.testkit;

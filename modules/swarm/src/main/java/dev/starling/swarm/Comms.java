@@ -7,6 +7,7 @@ import dev.starling.core.api.MessageCounts;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
+import dev.starling.swarm.internal.host.Conversions;
 import dev.starling.swarm.internal.notes.RecordNotes;
 import java.time.Duration;
 import java.util.List;
@@ -57,10 +58,15 @@ public interface Comms {
    * Same as {@link #send(String, Value, Priority)} for an object, such as a record or a {@code
    * Map}.
    *
+   * <p>It is converted as by {@link Value#from(Object)}, except that a record gets the key <code>
+   * &#64;type</code> if its sealed interface could not read it back otherwise. A receiver that
+   * lacks a subtype may still take it for another one. To rule that out, send {@code
+   * Codec.of(Order.class).encode(order)}, where {@code Order} is the interface.
+   *
    * @throws dev.starling.core.api.ValueException if {@link Value#from(Object)} cannot convert it
    */
   default Dispatch send(String node, Object message, Priority priority) {
-    return send(node, Value.from(Objects.requireNonNull(message, "message")), priority);
+    return send(node, Conversions.toValue(Objects.requireNonNull(message, "message")), priority);
   }
 
   /**
@@ -70,7 +76,8 @@ public interface Comms {
    * @throws dev.starling.core.api.ValueException if {@link Value#from(Object)} cannot convert it
    */
   default Dispatch send(String node, Object message, Priority priority, Duration lifetime) {
-    return send(node, Value.from(Objects.requireNonNull(message, "message")), priority, lifetime);
+    return send(
+        node, Conversions.toValue(Objects.requireNonNull(message, "message")), priority, lifetime);
   }
 
   /**

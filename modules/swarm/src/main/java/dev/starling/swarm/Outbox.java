@@ -3,6 +3,7 @@ package dev.starling.swarm;
 import dev.starling.core.api.OutboxException;
 import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.Value;
+import dev.starling.swarm.internal.host.Conversions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -62,22 +63,24 @@ public interface Outbox {
 
   /**
    * Same as {@link #send(String, Value, Duration)} for an object, such as a record or a {@code
-   * Map}.
+   * Map}. It is converted as in {@link Comms#send(String, Object, dev.starling.core.api.Priority)}.
    *
    * @throws dev.starling.core.api.ValueException if {@link Value#from(Object)} cannot convert it
    */
   default CompletionStage<String> send(String node, Object message, Duration lifetime) {
-    return send(node, Value.from(Objects.requireNonNull(message, "message")), lifetime);
+    return send(node, Conversions.toValue(Objects.requireNonNull(message, "message")), lifetime);
   }
 
   /**
-   * Same as {@link #send(String, Value, Duration, String)} for an object, such as a record or a
-   * {@code Map}.
+   * Same as {@link #send(String, Value, Duration, String)} for an object, as in {@link
+   * #send(String, Object, Duration)}. A repeat is compared with the first message by {@link
+   * Value#from(Object)}, so subtypes with equal components count as the same body.
    *
    * @throws dev.starling.core.api.ValueException if {@link Value#from(Object)} cannot convert it
    */
   default CompletionStage<String> send(String node, Object message, Duration lifetime, String key) {
-    return send(node, Value.from(Objects.requireNonNull(message, "message")), lifetime, key);
+    return send(
+        node, Conversions.toValue(Objects.requireNonNull(message, "message")), lifetime, key);
   }
 
   /** Returns the messages that have no outcome yet, the oldest first. */

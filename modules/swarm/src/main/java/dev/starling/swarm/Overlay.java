@@ -7,6 +7,7 @@ import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueException;
+import dev.starling.swarm.internal.host.Conversions;
 import dev.starling.swarm.internal.state.Pages;
 import dev.starling.swarm.internal.state.SharedData;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The state that all nodes replicate: entities, waypoints and annotations, each identified by an id
@@ -79,12 +81,13 @@ public interface Overlay {
   CompletionStage<Void> updateEntity(String id, Value.Dictionary entity);
 
   /**
-   * Same as {@link #updateEntity(String, Value.Dictionary)} for a record or a {@code Map}.
+   * Same as {@link #updateEntity(String, Value.Dictionary)} for a record or a {@code Map}. It is
+   * converted as in {@link Comms#send(String, Object, dev.starling.core.api.Priority)}.
    *
    * @throws ValueException if {@link Value#from(Object)} cannot convert it to a map
    */
   default CompletionStage<Void> updateEntity(String id, Object recordOrMap) {
-    return updateEntity(id, dictionary(recordOrMap));
+    return updateEntity(id, dictionary(recordOrMap, Conversions::toValue));
   }
 
   /** Adds or replaces several entities, given by id: either all or none. */
@@ -107,7 +110,7 @@ public interface Overlay {
    * @throws ValueException if {@link Value#from(Object)} cannot convert it to a map
    */
   default CompletionStage<String> addWaypoint(Object recordOrMap) {
-    return addWaypoint(dictionary(recordOrMap));
+    return addWaypoint(dictionary(recordOrMap, Conversions::toWaypoint));
   }
 
   /** Removes a waypoint. Completes with false if there was none. */
@@ -141,8 +144,8 @@ public interface Overlay {
     throw new UnsupportedOperationException("this overlay has no store");
   }
 
-  private static Value.Dictionary dictionary(Object object) {
-    if (Value.from(Objects.requireNonNull(object, "the value is null"))
+  private static Value.Dictionary dictionary(Object object, Function<Object, Value> convert) {
+    if (convert.apply(Objects.requireNonNull(object, "the value is null"))
         instanceof Value.Dictionary map) {
       return map;
     }

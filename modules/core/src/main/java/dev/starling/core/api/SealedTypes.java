@@ -1,5 +1,6 @@
 package dev.starling.core.api;
 
+import dev.starling.core.mapping.Guesses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -13,6 +14,38 @@ final class SealedTypes {
   static final Value TAG = Value.of("@type");
 
   private SealedTypes() {}
+
+  /** Returns the map of a record with its tag as the first entry. */
+  static Value.Dictionary withTag(Value.Dictionary map, Class<?> record) {
+    List<Value> keys = new ArrayList<>(map.entries().keySet());
+    List<Value> values = new ArrayList<>(map.entries().values());
+    keys.add(0, TAG);
+    values.add(0, Value.of(record.getSimpleName()));
+    return Value.map(keys, values);
+  }
+
+  /**
+   * Reports a map that {@link #find} has taken for a record only because that one requires nothing.
+   * It may be a subtype that this program lacks, but also that record with a new component, so it
+   * is not refused.
+   */
+  static void reportGuess(JavaType sealed, JavaType found, Value value) {
+    if (!(value instanceof Value.Dictionary map)
+        || map.entries().isEmpty()
+        || map.entries().containsKey(TAG)) {
+      return;
+    }
+    for (RecordType.Component component : RecordType.of(found.raw).components()) {
+      if (component.in(map) != null) {
+        return;
+      }
+    }
+    if (!isNamedLike(found, map)) {
+      List<String> fields =
+          map.entries().keySet().stream().map(ScalarType::textOf).map(String::valueOf).toList();
+      Guesses.listener().handleGuess(sealed.raw, found.raw, fields);
+    }
+  }
 
   /** Returns the subtypes that are not sealed interfaces themselves. */
   static List<JavaType> leaves(JavaType sealed) {

@@ -1,5 +1,6 @@
 package dev.starling.core.api;
 
+import dev.starling.core.mapping.Tagged;
 import dev.starling.crdt.Sized;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>{@code Map}</td><td>map; keys are types that become text or integers</td></tr>
  * <tr><td>{@code Optional}</td><td>the value, or null</td></tr>
  * <tr><td>{@code byte[]}</td><td>bytes; text is accepted, too</td></tr>
- * <tr><td>sealed interface of records and enums</td><td>the subtype; with its simple name under the key <code>&#64;type</code> if another subtype fits the components, too</td></tr>
+ * <tr><td>sealed interface of records and enums</td><td>the subtype. Where a codec or a component declares the interface, a record has its simple name under the key <code>&#64;type</code> if another subtype fits its components, too</td></tr>
  * <tr><td>{@code OrSet}, {@code OrSet.Delta}, {@code LwwRegister}</td><td>map</td></tr>
  * <tr><td>{@code Object}, and a missing type argument</td><td>read as {@code String}, {@code Boolean}, {@code Double}, {@code List}, {@code Map}, or the first of {@code Integer}, {@code Long} and {@code BigInteger} that fits</td></tr>
  * </table>
@@ -96,11 +97,18 @@ public sealed interface Value extends ValueReader {
   /**
    * Converts an object of one of the types in the table above.
    *
+   * <p>A record gets no <code>&#64;type</code> here unless it is in a component that is declared by
+   * its sealed interface. So subtypes with the same components become equal values, which that
+   * interface cannot read, and a reader that lacks a subtype may take it for another. Convert them
+   * with {@code Codec.of(Order.class)}, where {@code Order} is the interface.
+   *
    * @throws ValueException if the object, or a part of it, has another type, or is nested more than
    *     32 deep
    */
   static Value from(@Nullable Object object) {
-    return ValueWriter.LENIENT.write(object, JavaType.ANY, null, 0);
+    return object instanceof Tagged tagged
+        ? Tagging.write(tagged)
+        : ValueWriter.LENIENT.write(object, JavaType.ANY, null, 0);
   }
 
   /** Same as {@link #from(Object)} for a record, which becomes a map. */

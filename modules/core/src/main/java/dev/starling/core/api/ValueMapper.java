@@ -137,7 +137,9 @@ final class ValueMapper {
     if (subtype == null) {
       throw SealedTypes.notFound(leaves, value);
     }
-    return read(value, subtype, depth);
+    Object object = read(value, subtype, depth);
+    SealedTypes.reportGuess(sealed, subtype, value);
+    return object;
   }
 
   private static Object readArray(Value value, JavaType type, int depth) {

@@ -21,6 +21,9 @@ enum ValueWriter {
   /** Converts every object that has a value. */
   LENIENT,
 
+  /** Same as {@link #LENIENT}, with the tags that undeclared records need to be read back. */
+  TAGGING,
+
   /** Refuses objects that cannot be read back as their declared type. */
   STRICT,
 
@@ -76,9 +79,13 @@ enum ValueWriter {
       if (type.isTuple || type.inTuple(previous) != null) {
         return inElixir().writeTuple(record, declared, depth);
       }
-      return declared.kind == Kind.SEALED
-          ? writeSubtype(record, declared, previous, depth)
-          : writeRecord(record, declared, previous, depth);
+      if (declared.kind == Kind.SEALED) {
+        return writeSubtype(record, declared, previous, depth);
+      }
+      Value.Dictionary map = writeRecord(record, declared, previous, depth);
+      return this == TAGGING && declared.kind != Kind.RECORD && Tagging.needsTag(record)
+          ? SealedTypes.withTag(map, record.getClass())
+          : map;
     } else if (object instanceof Collection<?> elements) {
       return writeElements(elements, declared.argument(0), previous, depth);
     } else if (object.getClass().isArray()) {
@@ -205,7 +212,7 @@ enum ValueWriter {
                 if (!type.has(key, map)
                     && !(type.struct != null && key.equals(ElixirForms.STRUCT))) {
                   keys.add(key);
-                  values.add(value);
+                  values.add(key.equals(SealedTypes.TAG) ? Tagging.retag(value, record) : value);
                 }
               });
     }
@@ -267,11 +274,7 @@ enum ValueWriter {
         && RecordType.of(own.raw).struct == null
         && !map.entries().containsKey(SealedTypes.TAG)
         && SealedTypes.fitting(leaves, map).size() > 1) {
-      List<Value> keys = new ArrayList<>(map.entries().keySet());
-      List<Value> values = new ArrayList<>(map.entries().values());
-      keys.add(0, SealedTypes.TAG);
-      values.add(0, Value.of(own.raw.getSimpleName()));
-      map = Value.map(keys, values);
+      map = SealedTypes.withTag(map, own.raw);
     }
     if (isStrict() && (own.kind != Kind.RECORD || SealedTypes.find(leaves, map) == null)) {
       throw SealedTypes.notFound(leaves, map);

@@ -24,6 +24,7 @@ final class CoreRules {
   private static final List<String> PACKAGES =
       List.of(
           "dev.starling.core.grant",
+          "dev.starling.core.mapping",
           "dev.starling.core.api",
           "dev.starling.core.message",
           "dev.starling.core.port",

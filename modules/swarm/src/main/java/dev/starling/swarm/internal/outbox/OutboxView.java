@@ -13,6 +13,7 @@ import dev.starling.core.outbox.LetterKey;
 import dev.starling.core.outbox.OutboxStore;
 import dev.starling.core.port.Now;
 import dev.starling.swarm.Outbox;
+import dev.starling.swarm.internal.host.Conversions;
 import dev.starling.swarm.internal.host.OutboxListing;
 import dev.starling.swarm.internal.loop.Backlog;
 import dev.starling.swarm.internal.loop.CoreAccess;
@@ -79,10 +80,25 @@ public final class OutboxView implements Outbox, OutboxListing {
 
   @Override
   public CompletionStage<String> send(String node, Value message, Duration lifetime, String key) {
+    return sendOnce(node, message, message, lifetime, key);
+  }
+
+  /**
+   * Compares repeats without the tags. Whether a record needs one depends on the versions of the
+   * program and of this library, and the first call may have come from another version.
+   */
+  @Override
+  public CompletionStage<String> send(String node, Object message, Duration lifetime, String key) {
+    Value body = Conversions.toValue(Objects.requireNonNull(message, "message"));
+    return sendOnce(node, body, Value.from(message), lifetime, key);
+  }
+
+  private CompletionStage<String> sendOnce(
+      String node, Value message, Value compared, Duration lifetime, String key) {
     check(node, message, lifetime);
     try {
       return store(
-          node, message, lifetime, Keys.hash(Objects.requireNonNull(key, "key"), node, message));
+          node, message, lifetime, Keys.hash(Objects.requireNonNull(key, "key"), node, compared));
     } catch (OutboxException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -15,6 +15,7 @@ import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.TaskTerm;
+import dev.starling.swarm.internal.host.Conversions;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -136,7 +137,7 @@ final class MapView<K, V> implements SharedMap<K, V> {
         throw e;
       }
       // Programs write such values for readers with other types, or on BEAM nodes.
-      Value plain = Value.from(value);
+      Value plain = Conversions.toValue(value, (Class<?>) ((TypeRef<V>) codec).type());
       var unused = data.unreadable(key, e);
       return plain;
     }
