@@ -16,10 +16,12 @@ trap 'rm -rf "$work"' EXIT
 git clone -q --shared "$root" "$work/clone"
 cd "$work/clone"
 
-! scripts/install.sh --deploy relative/folder 2>"$work/error" && grep -q '^usage' "$work/error" || fail "a bad URL is not refused"
+# refuses TEXT URL
+refuses() { ! scripts/install.sh --deploy "$2" 2>"$work/error" && grep -q "$1" "$work/error"; }
+
+refuses '^usage' relative/folder || fail "a bad URL is not refused"
 echo >>README.md
-! scripts/install.sh --deploy "file://$work/repository" 2>"$work/error" && grep -q 'not committed' "$work/error" ||
-  fail "changes that are not committed are not refused"
+refuses 'not committed' "file://$work/repository" || fail "changes that are not committed are not refused"
 git checkout -q README.md
 
 version=$(scripts/install.sh --deploy "file://$work/repository" | sed -n 's/.*<version>\(.*\)<.*/\1/p')

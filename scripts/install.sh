@@ -9,9 +9,9 @@ export LC_ALL=C.UTF-8 LANGUAGE=
 # Archives contain the permissions of their files.
 umask 022
 
-scripts=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
-. "$scripts/toolchain.sh"
-. "$scripts/versioned-build.sh"
+root=$(CDPATH='' cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+. "$root/scripts/toolchain.sh"
+. "$root/scripts/versioned-build.sh"
 
 usage='usage: scripts/install.sh [--deploy URL], where URL is such as https://repository.example/releases or file:///srv/maven'
 if [ $# = 0 ]; then
@@ -30,7 +30,6 @@ fi
 
 need_java && need_maven || exit 1
 command -v git >/dev/null || install_packages git || exit 1
-root=${scripts%/*}
 [ -e "$root/.git" ] || fail "$root is not a clone, so no commit names these sources; get Starling with git clone"
 [ -z "$(git -C "$root" status --porcelain --untracked-files=no)" ] ||
   fail "there are changes that are not committed; the version names a commit, so commit or stash them"

@@ -52,7 +52,7 @@ try_first_program() {
 </settings>
 EOF
   maven=(mvn -B -q -s "$project/settings.xml" "-Dmaven.repo.local=$work/m2")
-  cd "$project"
+  cd "$project" || exit
   "${maven[@]}" compile exec:java -Dexec.mainClass=Hello -Dexec.args=release@127.0.0.1 <<<'' >&2 ||
     fail "the program fails on the class path"
   "${maven[@]}" dependency:copy-dependencies -DoutputDirectory=lib >&2
