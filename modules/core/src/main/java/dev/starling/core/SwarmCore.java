@@ -501,7 +501,12 @@ public final class SwarmCore implements Timed {
       protocols.add(new ProblemReporter(problems, links::send));
     }
     if (durability.confirmsOnlyStored()) {
-      protocols.add(new DurableVoters(peers, topology::mandate, problems));
+      protocols.add(
+          new DurableVoters(
+              peers,
+              topology::mandate,
+              (now, has) -> majority.isMajority(now, false, has),
+              problems));
     }
     protocols
         .add(sessions)

@@ -7,10 +7,12 @@ import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.Voters;
 import dev.starling.swarm.SharedMap;
+import dev.starling.swarm.SwarmBuilder;
 import dev.starling.testkit.world.Disks;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Three voters, a spare and a leaf of each kind, all with disks. The leaves lack the setting. */
 final class DurableFleet {
@@ -64,7 +66,12 @@ final class DurableFleet {
 
   /** Adds a node that has neither a disk nor a quorum of its own. */
   void startObserver(String node) {
+    startObserver(node, it -> {});
+  }
+
+  void startObserver(String node, Consumer<SwarmBuilder> settings) {
     swarm.add(node);
+    swarm.configure(node, settings);
     swarm.configure(
         node, it -> it.strict().role(Role.OBSERVER).rights(RIGHTS).discovery("epmd", HOSTS));
     start(node);

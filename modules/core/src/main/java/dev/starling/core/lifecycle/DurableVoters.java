@@ -14,12 +14,15 @@ import dev.starling.core.topology.Mandate;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Reports the voters that lack {@code durableAcks}, on a node that has it. Such a voter confirms
  * from memory, so a majority that includes it is no majority of disks. Without a fixed set of
- * voters, each ordinary member counts for a majority, and is therefore reported.
+ * voters, each ordinary member counts for a majority, and is therefore reported. Observers are the
+ * exception while each majority needs a node with the setting, as beside a single base.
  */
 public final class DurableVoters implements PeerListener, Timed {
   private static final Problems.Cause CAUSE =
@@ -28,6 +31,7 @@ public final class DurableVoters implements PeerListener, Timed {
 
   private final PeerView peers;
   private final Function<Now, Mandate> mandate;
+  private final BiPredicate<Now, Predicate<String>> isMajority;
   private final Problems problems;
 
   /** The ordinary members whose last process lacked the setting. */
@@ -35,7 +39,17 @@ public final class DurableVoters implements PeerListener, Timed {
 
   private long lookedNanos;
 
-  public DurableVoters(PeerView peers, Function<Now, Mandate> mandate, Problems problems) {
+  /**
+   * Knows no member yet.
+   *
+   * @param isMajority whether some members can confirm a write without this node
+   */
+  public DurableVoters(
+      PeerView peers,
+      Function<Now, Mandate> mandate,
+      BiPredicate<Now, Predicate<String>> isMajority,
+      Problems problems) {
+    this.isMajority = isMajority;
     this.peers = peers;
     this.mandate = mandate;
     this.problems = problems;
@@ -70,14 +84,17 @@ public final class DurableVoters implements PeerListener, Timed {
     }
     lookedNanos = now.nanos();
     Mandate election = mandate.apply(now);
+    boolean needNoDisk =
+        isMajority.test(now, node -> lacking.contains(node) && election.hears(node));
     for (String node : lacking) {
-      if (counts(election, node)) {
+      if (counts(election, node, needNoDisk)) {
         problems.report(
             now.epochMillis(),
             CAUSE,
             node,
             "it confirms writes before they are on its disk, so a power cut can lose a write that a"
-                + " majority has confirmed; start it with durableAcks (--durable-acks), too");
+                + " majority has confirmed; start it with durableAcks (--durable-acks), too. If it"
+                + " has no data directory, make it a leaf, or an observer in a swarm with voters");
       } else {
         problems.solved(CAUSE, node);
       }
@@ -85,13 +102,15 @@ public final class DurableVoters implements PeerListener, Timed {
   }
 
   /** A leaf or an observer learns only with the commander whether its swarm has voters. */
-  private boolean counts(Mandate election, String node) {
+  private boolean counts(Mandate election, String node, boolean needNoDisk) {
     List<String> voters =
         election.usesSeats() ? election.voterNames() : election.announcedVoterNames();
     if (election.usesSeats() || !voters.isEmpty()) {
       return voters.contains(node);
     }
-    return election.commander() != null && peers.may(node, Right.WRITE);
+    return election.commander() != null
+        && peers.may(node, Right.WRITE)
+        && (needNoDisk || election.mayCommand(node));
   }
 
   @Override

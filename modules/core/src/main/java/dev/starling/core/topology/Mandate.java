@@ -155,6 +155,12 @@ public final class Mandate {
     return peer != null && peer.connected && election.keepsLocks(peer);
   }
 
+  /** Returns whether a member is known, and no observer. */
+  public boolean mayCommand(String node) {
+    PeerState peer = electorate.peers.get(node);
+    return peer != null && electorate.isVoter(peer);
+  }
+
   /** Returns whether a member answers. */
   public boolean hears(String node) {
     PeerState peer = electorate.peers.get(node);
@@ -236,7 +242,10 @@ public final class Mandate {
     return voters == null ? List.of() : voters.names();
   }
 
-  /** Returns the names in the newest set of voters that a member has announced. */
+  /**
+   * Returns the names in the newest set of voters that a member announces. After all voters have
+   * gone, their last set stays, or the remaining observers would take themselves for a majority.
+   */
   public List<String> announcedVoterNames() {
     VoterSet newest = null;
     for (PeerState peer : electorate.peers.all()) {
@@ -245,6 +254,9 @@ public final class Mandate {
       if (set != null && !set.isProposal() && (newest == null || set.isNewerThan(newest))) {
         newest = set;
       }
+    }
+    if (newest == null || newest.isDissolved()) {
+      newest = electorate.peers.lastVoters();
     }
     return newest == null ? List.of() : newest.names();
   }

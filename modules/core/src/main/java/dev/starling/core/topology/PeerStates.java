@@ -5,8 +5,10 @@ import dev.starling.core.api.Role;
 import dev.starling.core.api.Token;
 import dev.starling.core.message.JoinState;
 import dev.starling.core.message.MemberRecord;
+import dev.starling.core.message.Profile;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.VoteMemory;
+import dev.starling.core.message.VoterSet;
 import dev.starling.core.monitor.MembershipView;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,6 +32,9 @@ final class PeerStates {
   /** The first incarnation of each possible voter that this process has met, up to a bound. */
   private final Map<String, Long> firstMet = new LinkedHashMap<>();
 
+  /** The newest set with any seats that a member has announced. It outlasts that member. */
+  private @Nullable VoterSet lastVoters;
+
   PeerStates(String self, MembershipView members) {
     this.self = self;
     this.members = members;
@@ -49,7 +54,28 @@ final class PeerStates {
     peer.state = state;
     peer.connected = true;
     peer.lapsed &= peer.ownCommand() != null;
+    noteVoters(peer);
     return peer;
+  }
+
+  private void noteVoters(PeerState peer) {
+    Profile profile = peer.state.profile();
+    if (profile == null) {
+      return;
+    }
+    VoterSet set = profile.voters();
+    if (profile.mode() != Profile.Mode.SEATS && peer.ownCommand() != null) {
+      lastVoters = null; // The swarm has been restarted without voters.
+    } else if (set != null
+        && !set.isProposal()
+        && !set.isDissolved()
+        && (lastVoters == null || set.isNewerThan(lastVoters))) {
+      lastVoters = set;
+    }
+  }
+
+  @Nullable VoterSet lastVoters() {
+    return lastVoters;
   }
 
   /** Derives the state of a member from its record. Returns null if that changes nothing. */
