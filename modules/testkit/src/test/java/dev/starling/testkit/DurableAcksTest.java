@@ -189,6 +189,35 @@ class DurableAcksTest {
     }
   }
 
+  @Test
+  void aRestrictedLeafAvoidsABaseWhoseDiskIsFull() {
+    fleet.start(RESTRICTED);
+    for (String bad : VOTERS) {
+      fill(bad.equals(A) ? B : A, bad);
+      String word = word();
+      await(put(RESTRICTED, Ack.MAJORITY, word), QUICK);
+      assertEquals(2, holders(word).size());
+      fleet.disks.heal(bad);
+      swarm.advance(ofSeconds(30));
+    }
+  }
+
+  @Test
+  void aLeafConfirmsARemovalThatFindsNothing() {
+    swarm.configure(LEAF, it -> it.durableAcks(true));
+    fleet.start(LEAF);
+    List.of(B, C).forEach(swarm::kill);
+    swarm.advance(ofSeconds(40));
+    for (int round = 0; round < 2; round++) {
+      String word = word();
+      await(put(A, Ack.ONE, word), QUICK);
+      await(fleet.map(LEAF).remove(word), QUICK);
+      assertTrue(swarm.advanceUntil(() -> fleet.map(A).get(word).isEmpty(), ofSeconds(9)));
+
+      assertFalse(await(fleet.map(A).withAck(Ack.ONE).remove(word), QUICK));
+    }
+  }
+
   /** A holder reads a write for which nobody has waited. */
   private void assertReadIsSecuredQuickly(String writer, String holder) {
     String word = word();

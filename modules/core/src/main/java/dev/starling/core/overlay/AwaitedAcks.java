@@ -9,7 +9,6 @@ import dev.starling.core.overlay.peer.Vectors;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Dot;
-import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,10 +51,12 @@ final class AwaitedAcks {
     final long sinceNanos;
     final long deadlineNanos;
     final AckCallback callback;
+    final List<Dot> changes;
 
-    List<Dot> changes;
+    /** Whether it also waits for all that this node had at the call. */
+    boolean needsAll;
 
-    /** All that this node had at the call, if it waits for that. */
+    /** At least that; null until the calls before it have completed. */
     @Nullable VersionVector all;
 
     Waiter(
@@ -134,23 +135,35 @@ final class AwaitedAcks {
       Waiter waiter = new Waiter(calls++, now, ack, bounded, changes, callback);
       byAck.computeIfAbsent(ack, none -> new LinkedHashSet<>()).add(waiter);
       byDeadline.add(waiter);
-      if (maySkip && (onDisk.isRequired() || peers.isAnyDurable())) {
-        awaitAll(now, waiter);
+      waiter.needsAll =
+          maySkip && ack != Ack.LOCAL && (onDisk.isRequired() || peers.isAnyDurable());
+    }
+  }
+
+  /**
+   * Lets the calls that need all changes wait for those that this node has now. They share one
+   * vector, because a copy for each would take the memory of calls times writers.
+   */
+  private void awaitAll(Set<Waiter> waiters) {
+    VersionVector all = VersionVector.of(replica.vector().toMap()); // Retired writers are safe.
+    for (Waiter waiter : waiters) {
+      if (waiter.needsAll) {
+        waiter.all = all;
       }
     }
   }
 
-  private void awaitAll(Now now, Waiter waiter) {
-    Map<Replica, Long> counters = replica.vector().toMap(); // Retired writers are safe.
-    counters.forEach((writer, counter) -> waiter.changes.add(new Dot(writer, counter)));
-    waiter.all = VersionVector.of(counters);
-    askToKeep(now, waiter.all, true);
-  }
-
-  private void askToKeep(Now now, VersionVector changes, boolean isFirst) {
-    for (SyncPeer peer : List.copyOf(peers.all())) {
-      if (!peer.isLeaf()) {
-        synchronizer.askToKeep(now, peer, changes, isFirst);
+  private void askToKeep(Now now, Ack ack, VersionVector all, boolean isFirst) {
+    List<String> nodes = peers.keepers();
+    if (ack == Ack.MAJORITY) {
+      nodes.removeIf(node -> !majority.counts(node));
+    } else if (ack == Ack.ONE && nodes.stream().noneMatch(this::canKeep)) {
+      nodes = chooseLeaves(now);
+    }
+    for (String node : nodes) {
+      SyncPeer peer = peers.get(node);
+      if (peer != null) {
+        synchronizer.askToKeep(now, peer, all, isFirst);
       }
     }
   }
@@ -176,9 +189,13 @@ final class AwaitedAcks {
     List<Waiter> done = new ArrayList<>(0);
     for (Set<Waiter> waiters : byAck.values()) {
       for (Waiter waiter : waiters) {
+        boolean isFirst = waiter.needsAll && waiter.all == null;
+        if (isFirst) {
+          awaitAll(waiters);
+        }
         if (!isAcknowledged(now, waiter)) {
           if (waiter.all != null) {
-            askToKeep(now, waiter.all, false);
+            askToKeep(now, waiter.ack, waiter.all, isFirst);
           }
           if (waiter.ack != Ack.LOCAL) {
             synchronizer.askToSync(now, waiter.changes, node -> counts(waiter.ack, node));
@@ -212,7 +229,7 @@ final class AwaitedAcks {
   private List<String> confirmers(Waiter waiter) {
     List<String> found = new ArrayList<>();
     for (String node : peers.names()) {
-      if (counts(waiter.ack, node) && peers.keeps(node, waiter.changes)) {
+      if (counts(waiter.ack, node) && isKeptBy(node, waiter)) {
         found.add(node);
       }
     }
@@ -271,7 +288,7 @@ final class AwaitedAcks {
     if (!isStored(waiter)) {
       return false;
     }
-    Predicate<String> has = node -> peers.keeps(node, waiter.changes);
+    Predicate<String> has = node -> isKeptBy(node, waiter);
     // Nobody would accept the write from a member without the right to write.
     Predicate<String> keeps = node -> has.test(node) && members.mayWrite(node);
     return switch (waiter.ack) {
@@ -285,8 +302,16 @@ final class AwaitedAcks {
     };
   }
 
+  private boolean isKeptBy(String node, Waiter waiter) {
+    return peers.keeps(node, waiter.changes)
+        && (waiter.all == null || peers.keeps(node, waiter.all));
+  }
+
   private boolean countsItself(Waiter waiter) {
-    return onDisk.include(vector -> Vectors.containsAll(vector, waiter.changes));
+    return onDisk.include(
+        vector ->
+            Vectors.containsAll(vector, waiter.changes)
+                && (waiter.all == null || vector.covers(waiter.all)));
   }
 
   private void remove(Waiter waiter) {
@@ -296,7 +321,11 @@ final class AwaitedAcks {
 
   /** The awaited writes were repeated under another incarnation, and count only as such. */
   void handleRepeated() {
-    byDeadline.forEach(waiter -> waiter.changes = replica.lastOwnChanges());
+    for (Waiter waiter : byDeadline) {
+      waiter.changes.removeIf(change -> change.replica().node().equals(replica.node()));
+      waiter.changes.addAll(replica.lastOwnChanges());
+      waiter.all = null;
+    }
   }
 
   /** Pending writes were refused. Later calls must not wait behind calls that cannot complete. */

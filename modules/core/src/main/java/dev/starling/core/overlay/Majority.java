@@ -14,6 +14,11 @@ public interface Majority {
     return false;
   }
 
+  /** Returns whether the copy of an ordinary member can be part of a majority. */
+  default boolean counts(String member) {
+    return true;
+  }
+
   /** Returns whether {@code has} accepts every Starling member that is not down. */
   default boolean isEveryMember(Now now, Predicate<String> has) {
     return false;

@@ -116,11 +116,7 @@ public final class WriteMajority implements PeerListener, Majority {
   @Override
   public boolean isMajority(Now now, boolean withSelf, Predicate<String> has) {
     ElectionView elected = election.get();
-    List<String> voters = elected.voterNames();
-    if (hasMetDurable && voters.isEmpty()) {
-      // An observer may have no quorum, and a majority of the members need not have any disk.
-      voters = elected.announcedVoterNames();
-    }
+    List<String> voters = voters(elected);
     if (voters.isEmpty() && peers.isLeaf()) {
       // No holder asks a leaf for its data, and a leaf is never a swarm by itself.
       int least = holdsLease.test(now) ? others / 2 + 1 : 1;
@@ -130,6 +126,18 @@ public final class WriteMajority implements PeerListener, Majority {
     return isReached(voters, withSelf, has)
         && (isReached(voters, withSelf, node -> has.test(node) && !isMissing(states, node))
             || !(elected.commands() || holdsLease.test(now)));
+  }
+
+  private List<String> voters(ElectionView elected) {
+    List<String> voters = elected.voterNames();
+    // An observer may have no quorum, and a majority of the members need not have any disk.
+    return hasMetDurable && voters.isEmpty() ? elected.announcedVoterNames() : voters;
+  }
+
+  @Override
+  public boolean counts(String member) {
+    List<String> voters = voters(election.get());
+    return voters.isEmpty() || voters.contains(member);
   }
 
   @Override

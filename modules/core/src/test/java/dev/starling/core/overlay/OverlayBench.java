@@ -29,6 +29,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Several overlays connected in memory, on one virtual clock. Like a scheduler, it asks for
@@ -50,6 +51,9 @@ public final class OverlayBench {
 
   /** The connections that a node has asked to renew, as "from>to". The bench keeps them. */
   public final Set<String> reconnects = new TreeSet<>();
+
+  /** A majority needs all of these. Without any, there is none. */
+  final Set<String> voters = new TreeSet<>();
 
   /** Writes that nodes have set aside, as "node: id". */
   final Set<String> superseded = new TreeSet<>();
@@ -175,6 +179,17 @@ public final class OverlayBench {
               @Override
               public boolean supports(String other, Feature feature) {
                 return !alone.contains(node) && !alone.contains(other);
+              }
+
+              @Override
+              public boolean isMajority(Now now, boolean withSelf, Predicate<String> has) {
+                return !voters.isEmpty()
+                    && voters.stream().allMatch(it -> it.equals(node) ? withSelf : has.test(it));
+              }
+
+              @Override
+              public boolean counts(String member) {
+                return voters.isEmpty() || voters.contains(member);
               }
 
               @Override

@@ -290,8 +290,8 @@ public final class DeltaSender {
   /** Has members sync changes that they have confirmed while nobody was waiting for them. */
   public void askToSync(Now now, List<Dot> changes, Predicate<String> counts) {
     for (SyncPeer peer : peers.all()) {
-      if (peer.hasConfirmed(changes)
-          && counts.test(peer.node())
+      if (counts.test(peer.node())
+          && peer.hasConfirmed(changes)
           && Vectors.containsAll(peer.expectedVector(), changes)
           && mayBeUnsynced(recipient(peer), changes)) {
         prompt(now, recipient(peer));
@@ -335,10 +335,16 @@ public final class DeltaSender {
         to.hurryAll();
         sendTo(now, to);
       }
-    } else if (!to.sent.confirmedOrPrompted().covers(wanted)
-        || (peers.canAskToSync(peer) && !to.sent.syncedVector().covers(wanted))) {
+    } else if (!isAskedToKeep(to, wanted)) {
       prompt(now, to);
     }
+  }
+
+  /** With {@code durableAcks}, each request to sync is also one to confirm. */
+  private boolean isAskedToKeep(Recipient to, VersionVector wanted) {
+    boolean syncs = peers.canAskToSync(to.peer);
+    return (!syncs || to.sent.syncedVector().covers(wanted))
+        && ((syncs && to.peer.isDurable()) || to.sent.confirmedOrPrompted().covers(wanted));
   }
 
   private void prompt(Now now, Recipient to) {

@@ -24,7 +24,13 @@ final class SentDeltas {
   /** Beyond so many writers, those that it has confirmed are dropped from the prompted ones. */
   private static final int FEW_PROMPTED = 16;
 
-  private record Sent(long number, List<Delta.Span> spans, VersionVector synced) {}
+  /**
+   * Beyond so many unanswered deltas, as many in a row share one {@link #basis}. A failed disk
+   * would otherwise make each writer keep thousands of vectors.
+   */
+  private static final int FEW_UNACKNOWLEDGED = 256;
+
+  private record Sent(long number, List<Delta.Span> spans, boolean atOnce, VersionVector synced) {}
 
   private final SyncPeer peer;
   private final Queue<Sent> unacknowledged = new ArrayDeque<>(2);
@@ -49,6 +55,9 @@ final class SentDeltas {
 
   /** What it had or was sent when it was last asked so. It syncs all that to its disk. */
   private VersionVector syncedVector = VersionVector.EMPTY;
+
+  /** With {@code durableAcks}: what it had confirmed before the last delta, or an earlier one. */
+  private VersionVector basis = VersionVector.EMPTY;
 
   SentDeltas(SyncPeer peer) {
     this.peer = peer;
@@ -103,13 +112,13 @@ final class SentDeltas {
     if (unacknowledged.size() == MAX_UNACKNOWLEDGED) {
       unacknowledged.remove();
     }
-    VersionVector synced = peer.isDurable() ? provenBy(delta, atOnce) : syncedVector;
-    unacknowledged.add(new Sent(++number, delta.spans(), synced));
+    if (peer.isDurable()
+        && (unacknowledged.size() < FEW_UNACKNOWLEDGED || number % FEW_UNACKNOWLEDGED == 0)) {
+      basis = peer.confirmedVector();
+    }
+    VersionVector synced = peer.isDurable() ? basis : syncedVector;
+    unacknowledged.add(new Sent(++number, delta.spans(), atOnce, synced));
     return number;
-  }
-
-  private VersionVector provenBy(Delta<?, ?> delta, boolean atOnce) {
-    return atOnce ? peer.confirmedVector().withAll(delta.spans()) : VersionVector.EMPTY;
   }
 
   /** Returns false if the acknowledgement is outdated, or for nothing that was sent. */
@@ -153,8 +162,8 @@ final class SentDeltas {
       }
       if (applied && sent.number() == answer) {
         peer.confirm(sent.spans());
-        if (peer.isDurable()) {
-          peer.confirmSyncing(sent.synced().join(peer.syncingVector()));
+        if (peer.isDurable() && sent.atOnce()) {
+          peer.confirmSyncing(sent.synced().withAll(sent.spans()).join(peer.syncingVector()));
         }
       }
     }

@@ -19,7 +19,9 @@ import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -153,6 +155,28 @@ class DurableAnswersTest implements OverlayOutput, StateJournal {
 
       sent.handleAck(new Ack(sent.numberFor(new Delta<>(List.of(), List.of()), true), true));
       assertTrue(peer.syncingVector().covers(refused));
+    }
+  }
+
+  /** Each vector that an answer proves has been in memory since its delta was sent. */
+  @Test
+  void deltasForAFailedDiskShareTheirVectors() {
+    for (long first : List.of(0L, 2_000L)) {
+      for (long counter = first + 1; counter <= first + 2_000; counter++) {
+        peer.reported(NOW, VersionVector.EMPTY.with(OTHER, counter), false);
+        sent.numberFor(delta(WRITER, counter), true);
+      }
+      Set<Long> proven = new HashSet<>();
+      for (long number = first + 1; number <= first + 2_000; number++) {
+        sent.handleAck(new Ack(number, true));
+        long other = peer.syncingVector().get(OTHER);
+        assertEquals(number, peer.syncingVector().get(WRITER));
+        assertTrue(other <= number && other > number - 300, other + " at " + number);
+        proven.add(other);
+      }
+
+      assertTrue(proven.size() < 300, proven.size() + " vectors");
+      assertEquals(peer.syncingVector(), sent.syncedVector(), "the rest must be asked for again");
     }
   }
 
