@@ -16,6 +16,20 @@ class DurableFaultsTest {
   private static final long FIRST = Long.getLong("starling.firstSeed", 1);
   private static final int SEEDS =
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 300 : 8);
+  private static final List<String> KINDS =
+      List.of(
+          "map",
+          "set",
+          "counter",
+          "overlay",
+          "all",
+          "leaf",
+          "restricted leaf",
+          "removal",
+          "removal by a restricted leaf",
+          "read under a lock",
+          "write under a lock",
+          "other voters");
 
   @Test
   void noConfirmedWriteIsLost() {
@@ -36,6 +50,11 @@ class DurableFaultsTest {
     System.out.printf("durable acks: %,d seeds, %s%n", SEEDS, counts);
     assertEquals("", String.join("\n", failures));
     assertTrue(counts.values().stream().mapToInt(count -> count).sum() > 30 * SEEDS);
+    for (String kind : KINDS) {
+      assertTrue(SEEDS < 8 || counts.getOrDefault(kind, 0) >= SEEDS / 2, kind + " in " + counts);
+    }
+    // Of two power cuts in each seed. With all disks, the check for losses would show little.
+    assertTrue(SEEDS < 8 || counts.getOrDefault("start without a voter", 0) >= SEEDS);
   }
 
   @Test

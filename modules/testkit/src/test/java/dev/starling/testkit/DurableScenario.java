@@ -8,6 +8,8 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
 import dev.starling.core.api.Ack;
+import dev.starling.core.api.NodeStatus;
+import dev.starling.crdt.Dot;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.Swarm;
 import java.util.ArrayList;
@@ -24,21 +26,24 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Random writes under faults of disks, links and processes, with power cuts of all nodes.
  *
  * <p>Two checks rely on no statement of a node about its copies. When a program is told that a
- * write is confirmed, the synced bytes of a majority of the voters must have it. After a power cut,
- * the swarm starts without one voter, and the first holder of a lock must see all that was
- * confirmed.
+ * write is confirmed, the synced bytes of a majority of the voters must have it, and with {@code
+ * Ack.ALL} those of all members. After a power cut, the swarm starts without one voter, and the
+ * first holder of a lock must see all that was confirmed.
  */
 final class DurableScenario {
   private static final int ROUNDS = 2;
   private static final int STEPS = 60;
 
   /** A confirmed write, and how a program sees it. */
-  private record Fact(String what, Predicate<Swarm> holds) {}
+  private record Fact(String what, Predicate<VirtualNode> holds) {}
+
+  private record Write(String node, Ack ack, String word) {}
 
   /** What was not on a majority of disks when it was confirmed. */
   final List<String> unstored = new ArrayList<>();
@@ -52,6 +57,7 @@ final class DurableScenario {
   private final SplittableRandom random;
   private final DurableFleet fleet;
   private final VirtualSwarm swarm;
+  private final Removals removals;
   private final Map<String, Fact> facts = new LinkedHashMap<>();
   private final List<String> removable = new ArrayList<>();
   private final Map<String, CompletableFuture<Lease>> requests = new HashMap<>();
@@ -64,6 +70,7 @@ final class DurableScenario {
     random = new SplittableRandom(seed);
     fleet = new DurableFleet(seed, durableAcks);
     swarm = fleet.swarm;
+    removals = new Removals(fleet);
   }
 
   void run() {
@@ -120,30 +127,34 @@ final class DurableScenario {
       return;
     }
     String word = "<" + ++words + ">";
+    if (node.equals(RESTRICTED)) {
+      removals.handleWrittenByRestrictedLeaf(word);
+    }
     Ack ack = random.nextInt(8) == 0 ? Ack.ALL : Ack.MAJORITY;
-    switch (node.equals(RESTRICTED) ? 0 : random.nextInt(9)) {
+    Write write = new Write(node, ack, word);
+    switch (node.equals(RESTRICTED) ? pick(List.of(0, 0, 4)) : random.nextInt(9)) {
       case 0 ->
           expect(
               node.equals(RESTRICTED) ? "restricted leaf" : node.equals(LEAF) ? "leaf" : "map",
-              word,
+              write,
               fleet.map(node).withAck(ack).put(word, 1).thenRun(() -> removable.add(word)),
               inMap(word));
       case 1 ->
           expect(
               "set",
-              word,
+              write,
               at.set("s", String.class).withAck(ack).add(word),
               reader -> reader.set("s", String.class).contains(word));
       case 2 ->
           expect(
               "counter",
-              word,
+              write,
               at.counter(word).withAck(ack).add(3),
               reader -> reader.counter(word).value() == 3);
       case 3 ->
           expect(
               "overlay",
-              word,
+              write,
               at.overlay().withAck(ack).updateEntity(word, Map.of("n", 1)),
               reader -> reader.overlay().snapshot().entities().containsKey(word));
       case 4 -> remove(node);
@@ -155,13 +166,47 @@ final class DurableScenario {
     }
   }
 
-  private static Predicate<Swarm> inMap(String word) {
+  private static Predicate<VirtualNode> inMap(String word) {
     return reader -> reader.map("m", String.class, Integer.class).get(word).isPresent();
   }
 
-  private void expect(String kind, String word, CompletionStage<?> write, Predicate<Swarm> holds) {
+  private void expect(
+      String kind, Write write, CompletionStage<?> done, Predicate<VirtualNode> holds) {
     Set<List<String>> earlier = views();
-    var unused = write.thenRun(() -> confirm(kind, word, true, earlier, holds));
+    List<String> members = write.ack() == Ack.ALL ? members(write.node()) : List.of();
+    var unused =
+        done.thenRun(
+            () -> {
+              confirm(kind, write.word(), earlier, holds);
+              if (!members.isEmpty()) {
+                confirmAll(write, members);
+              }
+            });
+  }
+
+  /** Returns the bases that a full node does not take for down. */
+  private List<String> members(String node) {
+    return node.equals(RESTRICTED)
+        ? List.of()
+        : BASES.stream()
+            .filter(
+                base ->
+                    base.equals(node)
+                        || swarm
+                            .world()
+                            .health(node, base)
+                            .filter(it -> it.status() != NodeStatus.DOWN)
+                            .isPresent())
+            .toList();
+  }
+
+  private void confirmAll(Write write, List<String> earlier) {
+    List<String> required = members(write.node()).stream().filter(earlier::contains).toList();
+    List<String> holders = fleet.synced.holders(BASES, write.word());
+    if (!holders.containsAll(required)) {
+      unstored.add(write + " is on the disks of " + holders + ", the members are " + required);
+    }
+    counts.merge("all", 1, Integer::sum);
   }
 
   /** One node removes a key and does not wait. Another one removes it a little later, and waits. */
@@ -172,9 +217,11 @@ final class DurableScenario {
       return;
     }
     facts.remove(word);
+    removals.observe(word);
     if (random.nextBoolean()) {
       var unused = fleet.map(first).remove(word);
       swarm.advance(ofMillis(random.nextInt(300)));
+      removals.observe(word);
     }
     Set<List<String>> earlier = views();
     var unused =
@@ -182,7 +229,7 @@ final class DurableScenario {
             .map(node)
             .withAck(Ack.MAJORITY)
             .remove(word)
-            .thenRun(() -> confirm("removal", word, false, earlier, inMap(word).negate()));
+            .thenRun(() -> confirmRemoval(node, word, earlier));
   }
 
   /** A holder reads what another node has written without waiting, and may write, too. */
@@ -212,10 +259,10 @@ final class DurableScenario {
             .thenAccept(
                 safe -> {
                   if (safe && hasRead) {
-                    confirm("read under a lock", read, true, earlier, inMap(read));
+                    confirm("read under a lock", read, earlier, inMap(read));
                   }
                   if (safe && !word.isEmpty()) {
-                    confirm("write under a lock", word, true, earlier, inMap(word));
+                    confirm("write under a lock", word, earlier, inMap(word));
                   }
                 });
   }
@@ -237,15 +284,37 @@ final class DurableScenario {
     return all;
   }
 
+  /** Returns whether {@code stores} accepts a majority of voters, as a node knows or knew them. */
+  private boolean isMajority(Set<List<String>> earlier, Predicate<String> stores) {
+    return Stream.concat(views().stream(), earlier.stream())
+        .anyMatch(set -> 2 * set.stream().filter(stores).count() > set.size());
+  }
+
   private void confirm(
-      String kind, String word, boolean exists, Set<List<String>> earlier, Predicate<Swarm> holds) {
-    Set<List<String>> views = views();
-    views.addAll(earlier);
-    List<String> holders = fleet.synced.holders(BASES, word);
-    Predicate<String> stores = node -> holders.contains(node) == exists;
+      String kind, String word, Set<List<String>> earlier, Predicate<VirtualNode> holds) {
+    addFact(kind, word, isMajority(earlier, fleet.synced.holders(BASES, word)::contains), holds);
+  }
+
+  private void confirmRemoval(String node, String word, Set<List<String>> earlier) {
+    List<Dot> gone = removals.stored(word, stores -> isMajority(earlier, stores));
+    addFact(
+        node.equals(RESTRICTED) ? "removal by a restricted leaf" : "removal",
+        word,
+        !gone.isEmpty(),
+        reader -> {
+          boolean isShown = inMap(word).test(reader);
+          boolean isGone = removals.areGone(reader.name(), word, gone);
+          counts.merge("copy of a second base", isShown && isGone ? 1 : 0, Integer::sum);
+          return !isShown || isGone;
+        });
+  }
+
+  private void addFact(String kind, String word, boolean isStored, Predicate<VirtualNode> holds) {
     String what = kind + " " + word + " at " + swarm.elapsed();
-    if (views.stream().noneMatch(set -> 2 * set.stream().filter(stores).count() > set.size())) {
-      unstored.add(what + ": the key is on the disks of " + holders + ", the voters are " + views);
+    if (!isStored) {
+      List<String> holders = fleet.synced.holders(BASES, word);
+      unstored.add(
+          what + ": the key is on the disks of " + holders + ", the voters are " + views());
     }
     facts.put(word, new Fact(what, holds));
     counts.merge(kind, 1, Integer::sum);
@@ -268,6 +337,7 @@ final class DurableScenario {
     if (checkAsHolder(pick(present))) {
       counts.merge("start without a voter", 1, Integer::sum);
     } else {
+      counts.merge("start with all voters", 1, Integer::sum);
       swarm.start(absent); // The cut has interrupted a change of the voters.
       if (!checkAsHolder(absent)) {
         throw new AssertionError("no lock after a power cut, at " + swarm.elapsed());
@@ -276,7 +346,7 @@ final class DurableScenario {
   }
 
   private boolean checkAsHolder(String node) {
-    Swarm reader = swarm.node(node);
+    VirtualNode reader = swarm.node(node);
     CompletableFuture<Void> checked =
         reader
             .lock("l")

@@ -1,10 +1,15 @@
 package dev.starling.testkit;
 
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
+import dev.starling.crdt.CausalStore;
+import dev.starling.crdt.Dot;
 import dev.starling.journal.Journal;
 import dev.starling.journal.JournalException;
 import dev.starling.journal.Options;
 import dev.starling.swarm.internal.disk.JournalRecords;
 import dev.starling.testkit.disk.VirtualDisk;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -13,7 +18,7 @@ import java.util.SplittableRandom;
 
 /** Reads what the disks of a swarm would have after a power cut now. It asks no node. */
 final class SyncedKeys {
-  private record Reading(long syncs, String ids) {}
+  private record Reading(long syncs, CausalStore<OverlayKey, Value.Dictionary> store) {}
 
   private final VirtualSwarm swarm;
   private final Map<String, Reading> readings = new HashMap<>();
@@ -24,20 +29,33 @@ final class SyncedKeys {
 
   /** Returns those of the nodes that have synced an entry whose id contains a word. */
   List<String> holders(Collection<String> nodes, String word) {
-    return nodes.stream().filter(node -> ids(node).contains(word)).toList();
+    return nodes.stream().filter(node -> !copies(store(node), word).isEmpty()).toList();
   }
 
-  private String ids(String node) {
+  /** Returns the writes that give such an entry its value. */
+  static List<Dot> copies(CausalStore<OverlayKey, Value.Dictionary> store, String word) {
+    List<Dot> found = new ArrayList<>();
+    store.forEachKey(
+        key -> {
+          if (key.id().contains(word)) {
+            store.writes(key).forEach(write -> found.add(write.dot()));
+          }
+        });
+    return found;
+  }
+
+  /** Returns what a node has synced. */
+  CausalStore<OverlayKey, Value.Dictionary> store(String node) {
     VirtualDisk disk = swarm.world().disks().journalFolder(node);
     Reading last = readings.get(node);
     if (last == null || last.syncs() != disk.syncs()) {
       last = new Reading(disk.syncs(), read(disk));
       readings.put(node, last);
     }
-    return last.ids();
+    return last.store();
   }
 
-  private static String read(VirtualDisk disk) {
+  private static CausalStore<OverlayKey, Value.Dictionary> read(VirtualDisk disk) {
     VirtualDisk copy = new VirtualDisk(new SplittableRandom(0), 512);
     copy.restore(disk.syncedFiles());
     JournalRecords.Replay replay = new JournalRecords().new Replay();
@@ -46,8 +64,6 @@ final class SyncedKeys {
     } catch (JournalException e) {
       throw new AssertionError(e);
     }
-    StringBuilder ids = new StringBuilder();
-    replay.image().store().forEachKey(key -> ids.append(key.id()).append('\n'));
-    return ids.toString();
+    return replay.image().store();
   }
 }
