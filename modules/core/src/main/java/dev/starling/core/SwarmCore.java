@@ -462,8 +462,8 @@ public final class SwarmCore implements Timed {
     }
 
     @Override
-    public void seekOtherBases() {
-      connector.seekOtherBases();
+    public void seekOtherBases(Now now) {
+      connector.seekOtherBases(now);
     }
 
     @Override

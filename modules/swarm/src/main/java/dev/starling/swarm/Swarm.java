@@ -294,7 +294,8 @@ public interface Swarm extends AutoCloseable {
    * Messages in the {@link #outbox} do not count.
    *
    * <p>The number can be too high until a base answers: after a power cut, which can take the last
-   * confirmations, and on a former full leaf, where all values that it has written count.
+   * confirmations, and on a former full leaf, where all values that it has written count. Its
+   * removals together count as one until it has compared its keys with a base.
    *
    * @return empty unless this node is a restricted leaf
    */

@@ -266,6 +266,24 @@ class OutboxPatternTest {
   }
 
   @Test
+  void aBriefFailureMovesNoOldReport() {
+    startWithTwoBases();
+    String base = lastBase;
+    for (int round = 0; round < 2; round++) {
+      handlers.get(base).close();
+      fleet.result(outbox().send(ANY, round, Duration.ofSeconds(50)));
+      fleet.pass(26);
+      broken.add(base);
+      listen(base);
+      fleet.pass(2);
+      broken.clear();
+      drain();
+      assertEquals(base, lastBase);
+      fleet.pass(5);
+    }
+  }
+
+  @Test
   void aReportThatFailsEverywhereChangesItsBaseEverMoreRarely() {
     startWithTwoBases();
     fleet.result(outbox().send(ANY, "bad", Duration.ofMinutes(20)));

@@ -207,6 +207,23 @@ class RestrictedMistakesTest extends RestrictedFleet {
     assertEquals(0, unsent());
   }
 
+  @Test
+  void theRemovalsOfAFormerReplicaCountUntilTheyAreSent() {
+    rights = Rights.ALL;
+    start(A, TRUCK);
+    put(A, "own", "done", "v");
+    settle();
+    swarm.cut(A, TRUCK);
+    join(map(TRUCK, "own").remove("done"));
+    change(restricted(GRANTS));
+    restartWith(rights);
+    assertEquals(1, unsent());
+    swarm.heal(A, TRUCK);
+    settle();
+    assertEquals(0, unsent());
+    assertMap(Map.of(), "own", A);
+  }
+
   /** Moves the card of a vehicle that is off into another one. */
   private void moveCard(String from, String to) {
     swarm.cutPower(from);

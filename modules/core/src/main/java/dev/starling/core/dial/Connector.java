@@ -188,10 +188,14 @@ public final class Connector implements PeerListener, Timed {
   /**
    * Dials each address again that has led to a connected base, because a load balancer may have
    * another one. The present connections stay, so a dial that meets the same base loses nothing.
+   * One for which a crowded channel has no room is left out.
    */
-  public void seekOtherBases() {
+  public void seekOtherBases(Now now) {
     for (Candidate address : addresses.values().stream().flatMap(List::stream).toList()) {
-      if (!left && searched.add(address.node)) {
+      if (!left
+          && !searched.contains(address.node)
+          && budget.admit(now, address.node, DialBudget.Need.PATH) == 0) {
+        searched.add(address.node);
         startedDials++;
         transport.dial(address.node);
       }

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 final class Failures {
   private static final long MOST_PAUSE_SECONDS = 3_600;
 
+  /** A handler that fails for a moment must not make two nodes handle an old backlog. */
+  private static final long FIRST_PAUSE_SECONDS = 10;
+
   /** Grows with each change, so that a message that fails everywhere does not keep moving. */
   private long pauseSeconds;
 
@@ -33,8 +36,12 @@ final class Failures {
       return false;
     }
     long halfMillis = message.letter.lifetimeMillis() / 2;
-    return message.remainingMillis(now) <= halfMillis
-        && failedSeconds >= Math.min(pauseSeconds, halfMillis / 1_000);
+    long leftMillis = message.remainingMillis(now);
+    long leastSeconds =
+        pauseSeconds == 0
+            ? Math.min(FIRST_PAUSE_SECONDS, leftMillis / 2_000)
+            : Math.min(pauseSeconds, halfMillis / 1_000);
+    return leftMillis <= halfMillis && failedSeconds >= leastSeconds;
   }
 
   void handleProgress() {

@@ -196,11 +196,15 @@ final class Dial implements HandshakeHandler.Listener {
             settings.eventLoop());
   }
 
-  /** Whoever dials a {@code host:port} again that has led to a connection wants another node. */
+  /**
+   * An owner that dials a {@code host:port} again that has led to a connection wants another node.
+   * Any other caller may just want to be sure of the connection, and gets the same one.
+   */
   private CompletionStage<List<InetSocketAddress>> findAddresses() {
     String found = HostPort.isAddress(node) ? table.addresses().lastNodeAt(node) : null;
     return found != null
             && table.connection(found) instanceof TcpConnection existing
+            && existing.hasOwner()
             && existing.destinations().contains(node)
         ? table.addresses().lookUpOthers(node)
         : table.addresses().lookUp(targets.destination(), HostPort.isAddress(node));

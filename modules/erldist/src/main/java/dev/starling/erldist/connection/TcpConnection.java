@@ -419,6 +419,11 @@ final class TcpConnection implements Connection, PacedConnection {
     this.notResumed = notResumed;
   }
 
+  /** Returns whether an owner decides when to dial, as a swarm does. */
+  boolean hasOwner() {
+    return notResumed != null;
+  }
+
   /** Asks the owner for another attempt to resume. Returns false if it does not space them. */
   boolean askForRetry() {
     if (notResumed != null) {

@@ -132,6 +132,10 @@ class AddressDialTest {
     for (int i = 0; i < 2 * names.size(); i++) {
       Connection found = Await.result(truck.endpoint.connectAt(DEPOT));
       assertEquals(names.get(i % names.size()), found.peer().node());
+      if (i == 0) {
+        assertEquals(found, Await.result(truck.endpoint.connectAt(DEPOT)), "without an owner");
+      }
+      truck.onLoop(() -> ((PacedConnection) found).leaveRetriesToOwner(() -> {}, () -> {}));
     }
     truck.handler.awaitEvents(names.stream().map("connected "::concat).toArray(String[]::new));
   }

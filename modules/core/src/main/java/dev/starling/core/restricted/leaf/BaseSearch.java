@@ -14,8 +14,24 @@ final class BaseSearch {
 
   private static final long LONGEST_PAUSE_NANOS = Duration.ofMinutes(5).toNanos();
 
+  /** A base refuses all its leaves at the same moment, so each waits for a random part of this. */
+  private static final long SPREAD_NANOS = Duration.ofSeconds(10).toNanos();
+
+  private final long firstPauseNanos;
   private @Nullable Long pausedNanos;
-  private long pauseNanos = FIRST_PAUSE_NANOS;
+  private int dials;
+
+  /** Takes a random number. */
+  BaseSearch(long random) {
+    this.firstPauseNanos = FIRST_PAUSE_NANOS + Math.floorMod(random, SPREAD_NANOS);
+  }
+
+  /**
+   * A base exchanges data. A lost connection does not count, since the dials may have caused it.
+   */
+  void handleFed() {
+    dials = 0;
+  }
 
   /**
    * Returns whether to dial now. Call this periodically.
@@ -25,13 +41,18 @@ final class BaseSearch {
   boolean takeTurn(Now now, boolean isRefused) {
     if (!isRefused || pausedNanos == null) {
       pausedNanos = isRefused ? Long.valueOf(now.nanos()) : null;
-      pauseNanos = FIRST_PAUSE_NANOS;
       return false;
-    } else if (now.nanos() - pausedNanos < pauseNanos) {
+    } else if (now.nanos() - pausedNanos < pauseNanos()) {
       return false;
     }
     pausedNanos = now.nanos();
-    pauseNanos = Math.min(2 * pauseNanos, LONGEST_PAUSE_NANOS);
+    dials++;
     return true;
+  }
+
+  private long pauseNanos() {
+    return dials == 0
+        ? firstPauseNanos
+        : Math.min(FIRST_PAUSE_NANOS << Math.min(dials, 16), LONGEST_PAUSE_NANOS);
   }
 }

@@ -44,6 +44,9 @@ public final class Conversion {
   /** The replica's own values, until a base has said which of them it has. */
   private final Set<OverlayKey> unsure = new HashSet<>();
 
+  /** Whether the replica may have removed keys, which only the comparison with a base finds. */
+  private boolean hidesRemovals;
+
   Conversion(FeedParts parts, LeafStore store) {
     this.parts = parts;
     this.store = store;
@@ -156,6 +159,7 @@ public final class Conversion {
 
   private void enter(Phase next) {
     store.change(note(next, firstIncarnation()));
+    hidesRemovals = next == Phase.REMOVALS;
   }
 
   /** Returns whether nothing may be erased yet, since it may be an unsent write. */
@@ -194,9 +198,9 @@ public final class Conversion {
             && !atBase.contains(dot);
   }
 
-  /** Returns how many values of the replica may be unsent, beside the unconfirmed writes. */
+  /** Returns how many changes of the replica may be unsent, beside the unconfirmed writes. */
   int countUnsure() {
-    return unsure.size();
+    return Math.max(unsure.size(), hidesRemovals ? 1 : 0);
   }
 
   /** The program has written or removed keys, which have unconfirmed writes now. */
@@ -209,8 +213,10 @@ public final class Conversion {
   /** Finds those values. Call it whenever the store was loaded. */
   void findUnsure() {
     unsure.clear();
+    hidesRemovals = phase(parts.store()) == Phase.REMOVALS;
     if (isWhole()) {
       Predicate<Dot> unsent = unsent(VersionVector.EMPTY);
+      hidesRemovals = hasAny(unsent);
       parts
           .store()
           .forEach(
@@ -234,10 +240,12 @@ public final class Conversion {
                 store.send(write.key(), write.stamp());
               }
             });
-    boolean any =
-        parts.store().vector().toMap().entrySet().stream()
-            .anyMatch(last -> unsent.test(new Dot(last.getKey(), last.getValue())));
-    enter(any ? Phase.REMOVALS : Phase.COMPARING);
+    enter(hasAny(unsent) ? Phase.REMOVALS : Phase.COMPARING);
+  }
+
+  private boolean hasAny(Predicate<Dot> unsent) {
+    return parts.store().vector().toMap().entrySet().stream()
+        .anyMatch(last -> unsent.test(new Dot(last.getKey(), last.getValue())));
   }
 
   /**

@@ -48,7 +48,7 @@ public final class FeedClient implements Protocol, Upstream {
     void handleGrants(Grants grants);
 
     /** No connected base exchanges data with this leaf. */
-    void seekOtherBases();
+    void seekOtherBases(Now now);
 
     /** Returns the series of earlier processes that have pending messages in the outbox. */
     List<Long> restoredSeries();
@@ -61,7 +61,7 @@ public final class FeedClient implements Protocol, Upstream {
   private final BaseClock clock = new BaseClock();
   private final AckWaits acks = new AckWaits();
   private final FeedTimeout timeout = new FeedTimeout();
-  private final BaseSearch search = new BaseSearch();
+  private final BaseSearch search;
   private final DifferingGrants differing;
   private final FormerName formerName;
   private final LeafStore store;
@@ -98,6 +98,7 @@ public final class FeedClient implements Protocol, Upstream {
   public FeedClient(FeedParts parts, Host host, long series, boolean isAtHome, String lastName) {
     this.parts = parts;
     this.host = host;
+    this.search = new BaseSearch(series);
     this.differing = new DifferingGrants(parts.problems());
     this.store = new LeafStore(parts, series, this::handleReloaded);
     this.writes = new LeafWrites(parts, store, clock, acks);
@@ -436,10 +437,11 @@ public final class FeedClient implements Protocol, Upstream {
     differing.update(now, bases.grantsInReach());
     formerName.update(now);
     if (search.takeTurn(now, chosen != null && !chosen.refusal.isEmpty())) {
-      host.seekOtherBases();
+      host.seekOtherBases(now);
     }
     problems.update(now, scope, chosen, phase instanceof Open open ? open.download() : null);
     if (phase instanceof Feeding feeding) {
+      search.handleFed();
       feeding.upload().look();
       noteDiskOfOtherBase(now, feeding.download().beganMillis());
     } else {

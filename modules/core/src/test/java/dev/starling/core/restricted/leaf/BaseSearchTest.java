@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BaseSearchTest {
-  private final BaseSearch search = new BaseSearch();
+  private BaseSearch search = new BaseSearch(0);
   private long seconds;
 
   /** Returns the seconds of the dials, from the beginning of that time. */
@@ -27,6 +27,15 @@ class BaseSearchTest {
     for (int i = 0; i < 2; i++) {
       assertEquals(List.of(5, 15, 35, 75, 155, 315, 615, 915), dialsDuring(1_000, true));
       assertEquals(List.of(), dialsDuring(1_000, false));
+      search.handleFed();
     }
+  }
+
+  @Test
+  void leavesBeginAtDifferentTimesAndALostConnectionKeepsThePause() {
+    search = new BaseSearch(7_000_000_000L);
+    assertEquals(List.of(12, 22, 42), dialsDuring(50, true));
+    assertEquals(List.of(), dialsDuring(5, false));
+    assertEquals(List.of(40), dialsDuring(50, true));
   }
 }
