@@ -27,8 +27,6 @@ final class SealedOrders {
 
     record Drive(String to) implements Move {}
 
-    record Park(Optional<String> at) implements Move {}
-
     record Batch(List<Order> orders) implements Order {}
 
     record Later<T extends Order>(T order, int seconds) implements Order {}

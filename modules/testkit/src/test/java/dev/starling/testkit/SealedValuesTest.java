@@ -33,7 +33,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The record that is sent or stored is the one that another node reads. */
 class SealedValuesTest {
-  private static final Pattern ONLY_NEW = Pattern.compile("OFF|Halt|Honk|Tow|Race|Choice|Note");
+  private static final Pattern ONLY_NEW =
+      Pattern.compile("OFF|Park|Halt|Honk|Tow|Race|Choice|Note");
 
   private final OutboxFleet fleet = new OutboxFleet();
   private final List<Value> published = new ArrayList<>();
