@@ -11,10 +11,13 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class RestrictedCostsTest extends RestrictedFleet {
@@ -60,6 +63,36 @@ class RestrictedCostsTest extends RestrictedFleet {
       assertEquals("km " + i, map(A, "own").asMap().get("truck1"));
       assertEquals(i, disk.syncs() - before);
     }
+  }
+
+  /** The bounds are 3 % above the figures of the first release with restricted leaves. */
+  @ParameterizedTest
+  @CsvSource({TRUCK + ", 435", A + ", 328"})
+  void aKeyThatChangesOftenAddsLittleToTheJournalOfTheLeaf(String writer, long maxBytes) {
+    rights = restricted(GRANTS);
+    start(A, TRUCK);
+    List<Long> growths = new ArrayList<>();
+    for (int i = 100; i < 121; i++) {
+      long before = journalBytes();
+      put(writer, "own", "position", "km " + i);
+      swarm.advance(ofSeconds(5));
+      growths.add(journalBytes() - before);
+    }
+    growths.sort(null);
+    assertTrue(growths.get(10) > 0 && growths.get(10) <= maxBytes, growths.toString());
+  }
+
+  /** Leaves out the zeros with which a file is prepared. */
+  private long journalBytes() {
+    long sum = 0;
+    for (byte[] file : swarm.world().disks().journalFolder(TRUCK).files().values()) {
+      int length = file.length;
+      while (length > 0 && file[length - 1] == 0) {
+        length--;
+      }
+      sum += length;
+    }
+    return sum;
   }
 
   @Test

@@ -117,6 +117,25 @@ public final class StampedWrites {
     }
   }
 
+  /** Stages and stores one change. */
+  public void write(Now now, Item item, boolean limited, WriteCallback outcome) {
+    stage(now, List.of(item), limited);
+    store(
+        now,
+        false,
+        new Durability.Callback() {
+          @Override
+          public void stored(Now at) {
+            outcome.done();
+          }
+
+          @Override
+          public void refused(Now at, String why) {
+            outcome.refused(TacticalOverlay.notKept(why));
+          }
+        });
+  }
+
   /** Waits until enough nodes have the writes of this node, and these changes of others. */
   public void awaitAck(Now now, Ack ack, Duration timeout, List<Dot> others, AckCallback outcome) {
     List<Dot> changes = replica.lastOwnChanges();

@@ -7,10 +7,12 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.PeerKind;
+import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.counter.Counters;
@@ -318,6 +320,29 @@ public final class TacticalOverlay implements Protocol {
    */
   public boolean awaitsManyAcks() {
     return acks.needsManyMembers();
+  }
+
+  /**
+   * Writes a value of a backup under an earlier timestamp, unless the key has a later value. A time
+   * to live begins again.
+   *
+   * @throws OverlayException if the value is not accepted; nothing is changed then
+   */
+  public void putSaved(
+      Now now, OverlayKey key, Value.Dictionary value, long stamp, WriteCallback outcome) {
+    checkReplica("restore a backup");
+    checkAdmitted();
+    String refusal = durability.refusal(now);
+    if (refusal != null) {
+      throw notKept(refusal);
+    }
+    var present = replica.staged().write(key);
+    if (present != null && present.stamp() > stamp) {
+      outcome.done();
+    } else {
+      long lifeMillis = SharedKey.isShared(key) ? SharedEntry.ttlMillis(value) : 0;
+      stamped.write(now, new Item(key, stamp, value, lifeMillis, null), true, outcome);
+    }
   }
 
   /**

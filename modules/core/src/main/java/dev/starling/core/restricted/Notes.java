@@ -24,6 +24,8 @@ public enum Notes {
   APPLIED('a'),
   /** On bases: when the shared data began. */
   BEGAN('b'),
+  /** On bases: when a base has started empty, while that matters. */
+  EMPTY('e'),
   /** On the leaf: says that the store is no replica. */
   FORMAT('F'),
   GRANTS('G'),

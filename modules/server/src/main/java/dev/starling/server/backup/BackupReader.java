@@ -65,6 +65,7 @@ public final class BackupReader {
 
   private int format;
   private String node = "";
+  private long atMillis;
   private long entries;
 
   /** Receives the content of a backup. */
@@ -120,6 +121,7 @@ public final class BackupReader {
       Line heading = required(next(), "backup");
       version = required(heading.backup, "backup");
       node = Objects.requireNonNullElse(heading.node, "");
+      atMillis = heading.atMillis;
     } catch (JacksonIOException e) {
       throw e.getCause() instanceof BackupException ? noBackup() : e.getCause();
     } catch (JacksonException | IllegalArgumentException e) {
@@ -140,6 +142,11 @@ public final class BackupReader {
   /** Returns the format: 1 has only values, 2 also their causal history. */
   public int format() {
     return format;
+  }
+
+  /** Returns when the backup was made; 0 if it does not tell. */
+  long atMillis() {
+    return atMillis;
   }
 
   /** Returns the name of the node that wrote the backup. */
@@ -341,6 +348,7 @@ public final class BackupReader {
   private static final class Line {
     @Nullable Long backup;
     @Nullable String node;
+    long atMillis;
     @Nullable String retired;
     @Nullable String writer;
     @Nullable Long incarnation;
@@ -380,6 +388,7 @@ public final class BackupReader {
         case "hidden" -> line.hidden = json.getBooleanValue();
         case "backup" -> line.backup = integer();
         case "node" -> line.node = text();
+        case "at" -> line.atMillis = optionalInteger();
         case "retired" -> line.retired = text();
         case "writer" -> line.writer = text();
         case "incarnation" -> line.incarnation = integer();
@@ -395,6 +404,15 @@ public final class BackupReader {
   private String text() {
     expect(JsonToken.VALUE_STRING, "a string");
     return json.getString();
+  }
+
+  /** Returns 0 for anything else, because an edited file must not fail on a mere hint. */
+  private long optionalInteger() {
+    json.skipChildren();
+    return json.currentToken() == JsonToken.VALUE_NUMBER_INT
+            && json.getNumberType() != JsonParser.NumberType.BIG_INTEGER
+        ? json.getLongValue()
+        : 0;
   }
 
   private long integer() {

@@ -18,6 +18,7 @@ import dev.starling.swarm.RawStore;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.host.HostedNode;
+import dev.starling.swarm.internal.host.RestoredStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
@@ -125,6 +126,9 @@ public final class Restore {
   /** The keys whose saved value the swarm has lost, while it still has what that has replaced. */
   private final Set<OverlayKey> lost = new HashSet<>();
 
+  /** Whether restricted leaves may be keeping newer values until the restore has ended. */
+  private boolean awaitsHistory;
+
   private Progress progress = (done, total) -> {};
   private long reportedNanos = System.nanoTime();
 
@@ -147,7 +151,7 @@ public final class Restore {
   }
 
   static Restore read(Swarm swarm, BackupReader reader) throws IOException {
-    SavedData saved = new SavedData(swarm, reader.format());
+    SavedData saved = new SavedData(swarm, reader.format(), reader.atMillis());
     reader.read(saved, false);
     return new Restore(swarm, saved, reader.whyHistoryIsSkipped());
   }
@@ -168,6 +172,9 @@ public final class Restore {
     progress = listener;
     Map<String, Long> counted = counterValues();
     CausalStore<OverlayKey, Value.Dictionary> before = current();
+    if (isBase(before) && store instanceof RestoredStore base) {
+      await(base.mayAwaitHistory().thenAccept(waits -> awaitsHistory = waits));
+    }
     String noHistory = mode == Mode.VALUES ? "that was requested" : mergeHistory(before);
     if (noHistory != null && mode == Mode.MERGE) {
       throw new BackupException("does not tell what was removed since, because " + noHistory);
@@ -187,12 +194,15 @@ public final class Restore {
 
   /** A base that has begun empty waits for a backup. Other swarms get no entry for that. */
   private void endWaitOfBases() throws IOException, InterruptedException {
-    Value.Dictionary note = current().get(HistoryWait.KEY);
-    boolean mayWait = note != null || (swarm instanceof HostedNode node && node.restrictsAny());
-    if (mayWait && !HistoryWait.ENDED.equals(note)) {
+    if (isBase(current())) {
       // If the store is too full even for this, the bases go on reporting that they wait.
       await(store.put(HistoryWait.KEY, HistoryWait.ENDED));
     }
+  }
+
+  private boolean isBase(CausalStore<OverlayKey, Value.Dictionary> data) {
+    return data.get(HistoryWait.KEY) != null
+        || (swarm instanceof HostedNode node && node.restrictsAny());
   }
 
   /** Returns why the history is not merged; null if it is. */
@@ -282,7 +292,9 @@ public final class Restore {
       put(key, entry.value(), values);
     } else if (has == null && !isNew && mode == Mode.MERGE) {
       values.leftOut++;
-    } else if (has == null || (mode == Mode.OVERWRITE && !has.value().equals(entry.value()))) {
+    } else if (has == null) {
+      putSaved(entry, before);
+    } else if (mode == Mode.OVERWRITE && !has.value().equals(entry.value())) {
       put(key, entry.value(), values);
     } else if (!isMerged || (had != null && had.value().equals(entry.value()))) {
       values.present++;
@@ -291,7 +303,7 @@ public final class Restore {
       values.present++;
       put(key, had.value(), new Tally());
     } else if (SharedKey.isShared(key) && SharedEntry.ttlMillis(entry.value()) > 0) {
-      put(key, entry.value(), values); // Its life begins again.
+      putSaved(entry, before); // Its life begins again.
     } else {
       values.restored++;
     }
@@ -315,6 +327,22 @@ public final class Restore {
         counters.restored++;
       }
       report();
+    }
+  }
+
+  /**
+   * A restricted leaf sends what it has done since the backup only after the restore. A lost value
+   * would win against that if it got the present timestamp.
+   */
+  private void putSaved(SavedData.Entry entry, CausalStore<OverlayKey, Value.Dictionary> before)
+      throws IOException, InterruptedException {
+    OverlayKey key = entry.key();
+    Dot dot = entry.dot();
+    boolean wasLost = awaitsHistory || (dot != null && !before.vector().contains(dot));
+    if (wasLost && isBase(before) && store instanceof RestoredStore base) {
+      submit(() -> base.putSaved(key, entry.value(), entry.stamp()), () -> describe(key), values);
+    } else {
+      put(key, entry.value(), values);
     }
   }
 

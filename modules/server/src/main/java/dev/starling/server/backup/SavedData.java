@@ -3,9 +3,12 @@ package dev.starling.server.backup;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayMemory;
+import dev.starling.core.api.SharedEntry;
+import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Dot;
+import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import dev.starling.swarm.Swarm;
@@ -23,14 +26,19 @@ final class SavedData implements BackupReader.Content {
   /** The memory of an entry whose key and value are shared. */
   private static final int SHARED_ENTRY_BYTES = 32;
 
-  /** A visible value. The dot is null in format 1. */
-  record Entry(OverlayKey key, Value.Dictionary value, @Nullable Dot dot) {}
+  /**
+   * A visible value. The dot is null in format 1.
+   *
+   * @param stamp the timestamp of its write, or what stands for that in format 1
+   */
+  record Entry(OverlayKey key, Value.Dictionary value, @Nullable Dot dot, long stamp) {}
 
   final int format;
   final List<Entry> values = new ArrayList<>();
   final Map<String, Long> counters = new TreeMap<>();
 
   private final Swarm swarm;
+  private final long atMillis;
   private final long limitBytes;
   private final long maxBytes;
   private VersionVector vector = VersionVector.EMPTY;
@@ -38,7 +46,8 @@ final class SavedData implements BackupReader.Content {
       new CausalStore.SnapshotBuilder<>(vector);
   private long bytes;
 
-  SavedData(Swarm swarm, int format) {
+  SavedData(Swarm swarm, int format, long atMillis) {
+    this.atMillis = Math.max(0, Math.min(atMillis, System.currentTimeMillis()));
     this.swarm = swarm;
     this.format = format;
     this.limitBytes = swarm.gauges().getOrDefault("store_limit_bytes", Long.MAX_VALUE / 2);
@@ -63,7 +72,7 @@ final class SavedData implements BackupReader.Content {
 
   @Override
   public void write(Write<OverlayKey, Value.Dictionary> write, boolean hidden) {
-    Entry entry = hold(write.key(), write.value(), write.dot());
+    Entry entry = hold(write.key(), write.value(), write.dot(), write.stamp());
     writes.add(new Write<>(write.dot(), write.stamp(), entry.key(), entry.value()));
     if (!hidden) {
       values.add(entry);
@@ -72,7 +81,9 @@ final class SavedData implements BackupReader.Content {
 
   @Override
   public void value(OverlayKey key, Value.Dictionary value) {
-    values.add(hold(key, value, null));
+    // After a restart, a node computes the remaining life of an entry from its timestamp.
+    boolean expires = SharedKey.isShared(key) && SharedEntry.ttlMillis(value) > 0;
+    values.add(hold(key, value, null, HybridClock.stamp(expires ? atMillis : 0, 1)));
   }
 
   @Override
@@ -81,15 +92,15 @@ final class SavedData implements BackupReader.Content {
     counters.put(name, value);
   }
 
-  private Entry hold(OverlayKey key, Value.Dictionary value, @Nullable Dot dot) {
+  private Entry hold(OverlayKey key, Value.Dictionary value, @Nullable Dot dot, long stamp) {
     CausalStore<OverlayKey, Value.Dictionary> store = swarm.overlay().snapshot().store();
     Write<OverlayKey, Value.Dictionary> known = store.write(key);
     if (known != null && known.value().equals(value)) {
       reserve(SHARED_ENTRY_BYTES, store);
-      return new Entry(known.key(), known.value(), dot);
+      return new Entry(known.key(), known.value(), dot, stamp);
     }
     reserve(key.heapBytes() + value.heapBytes(), store);
-    return new Entry(key, value, dot);
+    return new Entry(key, value, dot, stamp);
   }
 
   private void reserve(long more, CausalStore<?, ?> store) {

@@ -42,6 +42,7 @@ final class BaseHistory {
   private final OverlayKey ownKey;
   private final long startNanos;
   private final HistoryWait historyWait = new HistoryWait();
+  private final EmptyStart emptyStart;
 
   /** The other writers whose changes were lately fed, the latest last. */
   private final Map<Replica, Seen> seen = new LinkedHashMap<>();
@@ -53,7 +54,14 @@ final class BaseHistory {
   private long lackedNanos;
   private long round;
 
-  BaseHistory(Now now, FeedParts parts, long creation) {
+  /** When the data began, as last seen, and when older ones were last on their way. */
+  private long lastBeganMillis;
+
+  private long arrivingNanos;
+
+  BaseHistory(Now now, FeedParts parts, long creation, EmptyStart emptyStart) {
+    this.emptyStart = emptyStart;
+    this.arrivingNanos = now.nanos();
     this.parts = parts;
     this.creation = creation;
     this.ownKey = keyOf(new Mark(parts.self(), creation, 0));
@@ -72,7 +80,7 @@ final class BaseHistory {
    */
   long stageRound(Now now, boolean feeds) {
     long stamp = HybridClock.stamp(parts.writes().clockMillis(now), 0);
-    List<Item> notes = round == 0 ? oldNotes() : new ArrayList<>();
+    List<Item> notes = round == 0 ? oldNotes(now) : new ArrayList<>();
     Item began =
         historyWait.update(parts.store(), parts.writes().clockMillis(now), stamp, round == 0);
     if (began != null) {
@@ -90,18 +98,23 @@ final class BaseHistory {
   }
 
   /** Returns the removals that make room for the notes of this process. */
-  private List<Item> oldNotes() {
+  private List<Item> oldNotes(Now now) {
     List<Write<OverlayKey, Value.Dictionary>> all = new ArrayList<>();
+    List<Item> removals = new ArrayList<>();
     parts
         .store()
         .forEach(
             write -> {
               if (Notes.ROUND.includes(write.key()) && !write.key().equals(ownKey)) {
                 all.add(write);
+              } else if (Notes.EMPTY.includes(write.key())
+                  && !HistoryWait.isYoung(
+                      EmptyStart.noted(parts.store(), write.key()),
+                      parts.writes().clockMillis(now))) {
+                removals.add(Item.removal(write.key(), 0));
               }
             });
     all.sort(Comparator.comparingLong(Write::stamp));
-    List<Item> removals = new ArrayList<>();
     for (var old : all.subList(0, Math.max(0, all.size() + 1 - MAX_PROCESSES))) {
       removals.add(Item.removal(old.key(), 0));
       removals.add(Item.removal(Notes.SEEN.beside(old.key()), 0));
@@ -138,6 +151,7 @@ final class BaseHistory {
 
   /** Looks whether a member may have data that this node lacks. Call this periodically. */
   void look(Now now) {
+    List<String> partners = new ArrayList<>();
     for (NodeHealth member : parts.members().snapshot(now)) {
       String node = member.node();
       if (member.kind() == PeerKind.STARLING
@@ -147,10 +161,33 @@ final class BaseHistory {
         if (member.status() != NodeStatus.HEALTHY
             || (member.connected() && !parts.overlay().hasDataOf(node))) {
           lackedNanos = now.nanos();
+        } else if (member.connected() && !node.equals(parts.self())) {
+          partners.add(node);
         }
       }
     }
     listedNanos.values().removeIf(nanos -> now.nanos() - nanos > RECENT_NANOS);
+    boolean isCalm = now.nanos() - lackedNanos >= CALM_NANOS;
+    partners.forEach(node -> emptyStart.handlePartner(node, isCalm));
+    followArrival(now);
+  }
+
+  /**
+   * The note that ends the wait is small, and can overtake a restored history on its way from
+   * another base. So the wait goes on for a while, and for as long as that transfer advances.
+   */
+  private void followArrival(Now now) {
+    long began =
+        Math.min(
+            parts.writes().self().incarnation() / 1_000,
+            Math.max(beganMillis(now), emptyStart.awaitsBeforeMillis(now)));
+    long progressNanos = parts.overlay().catchUpProgressNanos();
+    if (began < lastBeganMillis) {
+      arrivingNanos = now.nanos();
+    } else if (progressNanos - arrivingNanos > 0 && progressNanos - arrivingNanos < CALM_NANOS) {
+      arrivingNanos = progressNanos;
+    }
+    lastBeganMillis = began;
   }
 
   private boolean isOrdinary(String node) {
@@ -183,7 +220,9 @@ final class BaseHistory {
     if (!lacks) {
       return Standing.COVERS;
     }
+    followArrival(now);
     return expects
+            || now.nanos() - arrivingNanos < CALM_NANOS
             || awaitsHistory(now, leaf)
             || leaf.asked().stream().anyMatch(mark -> isRunning(mark) && !covers(mark))
         ? Standing.BEHIND
@@ -195,8 +234,13 @@ final class BaseHistory {
    * of a leaf. If no base had that history on disk, it has ended with their processes.
    */
   boolean awaitsHistory(Now now, FeedMessage.Open leaf) {
-    return (parts.durability().hasJournal() || leaf.beganMillis() != 0)
-        && historyWait.awaits(parts.store(), parts.writes().clockMillis(now), leaf.beganMillis())
+    if (!parts.durability().hasJournal() && leaf.beganMillis() == 0) {
+      return false;
+    } else if (leaf.beganMillis() < emptyStart.awaitsBeforeMillis(now)) {
+      return !leaf.marks().stream().allMatch(this::covers)
+          || !past(leaf).stream().allMatch(parts.store().vector()::contains);
+    }
+    return historyWait.awaits(parts.store(), parts.writes().clockMillis(now), leaf.beganMillis())
         && (leaf.marks().stream()
                 .anyMatch(mark -> !covers(mark) && parts.store().get(keyOf(mark)) == null)
             || past(leaf).stream()
@@ -223,14 +267,24 @@ final class BaseHistory {
     return mark.creation() == creation && mark.node().equals(parts.self());
   }
 
-  /** Returns how many marks of a leaf this node covers. */
-  long coveredMarks(FeedMessage.Open leaf) {
-    return leaf.marks().stream().filter(this::covers).count();
-  }
-
   /** Returns {@link FeedMessage.Opened#has}. */
   LongList lastRounds(FeedMessage.Open leaf) {
     return LongList.copyOf(leaf.named().stream().map(this::lastRound).toList());
+  }
+
+  /**
+   * Returns whether this node has got rounds that a leaf depends on, since it has told the leaf its
+   * {@link #lastRounds}.
+   */
+  boolean hasGained(FeedMessage.Open leaf, LongList told) {
+    List<Mark> named = leaf.named();
+    for (int i = 0; i < told.size(); i++) {
+      Mark mark = named.get(i);
+      if (told.get(i) < mark.round() && lastRound(mark) > told.get(i)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the last round of a process whose data this node has; 0 if there is none. */

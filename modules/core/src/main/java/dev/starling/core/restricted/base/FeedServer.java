@@ -61,6 +61,7 @@ public final class FeedServer implements PeerListener, Timed {
   private final FeedParts parts;
   private final long creation;
   private final BooleanSupplier serves;
+  private final EmptyStart emptyStart;
   private final Map<String, Offered> leaves = new LinkedHashMap<>();
 
   /** The leaves whose grants have changed since their last offer. */
@@ -83,16 +84,21 @@ public final class FeedServer implements PeerListener, Timed {
     this.parts = parts;
     this.creation = creation;
     this.serves = serves;
+    this.emptyStart = new EmptyStart(parts);
   }
 
   @Override
   public void handleGreeted(Now now, Greeting greeting) {
-    if (!greeting.introduces(Feature.RESTRICTED)
-        || parts.peers().grantsOf(greeting.node()) == null) {
+    if (parts.peers().grantsOf(greeting.node()) == null) {
+      if (parts.peers().isLeaf(greeting.node())) {
+        emptyStart.handleFullLeaf();
+      }
+      return;
+    } else if (!greeting.introduces(Feature.RESTRICTED)) {
       return;
     }
     if (rounds == null) {
-      history = new BaseHistory(now, parts, creation);
+      history = new BaseHistory(now, parts, creation, emptyStart);
       rounds = new FeedRounds(now, parts, history, this::mayWrite, this::offerAll);
       lookedNanos = now.nanos();
     }
@@ -251,13 +257,15 @@ public final class FeedServer implements PeerListener, Timed {
 
   private void look(Now now, BaseHistory known) {
     known.look(now);
-    mayWrite(now);
+    if (mayWrite(now)) {
+      emptyStart.store(now);
+    }
     leaves.forEach((node, leaf) -> openIfDue(now, node, leaf));
     for (ServedFeed feed : rounds().feeds()) {
       if (feed.needsComparison()
           || (feed.standing == Standing.BEHIND
               && (known.standing(now, feed.open) != Standing.BEHIND
-                  || known.coveredMarks(feed.open) > feed.coveredMarks))) {
+                  || known.hasGained(feed.open, feed.lastRounds)))) {
         offer(now, feed.node);
       } else {
         feed.look(now);

@@ -8,9 +8,11 @@ import dev.starling.core.time.SwarmTime;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
+import dev.starling.crdt.Write;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -87,8 +89,15 @@ public final class HistoryWait {
         .reduce(Math.max(LONG_AGO + 1, nowMillis), Math::min);
   }
 
-  private static boolean isYoung(long beganMillis, long nowMillis) {
+  static boolean isYoung(long beganMillis, long nowMillis) {
     return beganMillis != LONG_AGO && nowMillis - beganMillis < WAIT_MILLIS;
+  }
+
+  /** Returns whether a base would wait for a leaf with older data. */
+  public static boolean mayWait(
+      CausalStore<OverlayKey, Value.Dictionary> store, String base, long nowMillis) {
+    return isYoung(new HistoryWait().beganMillis(store, nowMillis), nowMillis)
+        || EmptyStart.lasts(store, EmptyStart.noted(store, Notes.EMPTY.key(base)), nowMillis);
   }
 
   /**
@@ -98,10 +107,15 @@ public final class HistoryWait {
    */
   @Nullable Item update(
       CausalStore<OverlayKey, Value.Dictionary> store, long nowMillis, long stamp, boolean joins) {
-    Item note = note(beganMillis(store, nowMillis), stamp);
+    long began = beganMillis(store, nowMillis);
+    Value.Dictionary value = note(began, stamp).value();
     var writes = store.writes(KEY);
-    boolean isNoted = writes.stream().anyMatch(write -> write.value().equals(note.value()));
-    return isNoted && (writes.size() == 1 || !joins) ? null : note;
+    // The timestamp of an end tells which empty starts it has followed, so a join keeps it.
+    OptionalLong noted =
+        writes.stream().filter(write -> write.value().equals(value)).mapToLong(Write::stamp).max();
+    return noted.isPresent() && (writes.size() == 1 || !joins)
+        ? null
+        : note(began, noted.orElse(stamp));
   }
 
   /**

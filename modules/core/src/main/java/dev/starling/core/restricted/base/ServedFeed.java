@@ -48,8 +48,6 @@ final class ServedFeed {
   /** What the base had of the leaf's history when the feed opened. */
   final LongList lastRounds;
 
-  final long coveredMarks;
-
   /** The acknowledgements for which the leaf waits, and whether the base waits for them now. */
   final Map<Ack, Boolean> keeps = new EnumMap<>(Ack.class);
 
@@ -99,8 +97,6 @@ final class ServedFeed {
     this.open = open;
     this.standing = history.standing(now, open);
     this.lastRounds = standing == Standing.COVERS ? LongList.EMPTY : history.lastRounds(open);
-    this.coveredMarks =
-        standing == Standing.COVERS ? open.marks().size() : history.coveredMarks(open);
     this.confirmed = new HashMap<>();
     this.appliedKey = Notes.APPLIED.key(Grants.canonical(node));
     history.dotsOf(open).forEach(this::relyOn);

@@ -65,7 +65,13 @@ final class Doubts {
     store.rounds().put(key, round, isBehind && mayHaveValueElsewhere(key) ? KeyRounds.HIDES : 0);
   }
 
-  /** A round of the base has removed a value with that timestamp. */
+  /**
+   * A round of the base has removed a value.
+   *
+   * @param stamp the timestamp of that value if this leaf has removed it, so that it can repeat the
+   *     removal; otherwise 0. To repeat the removals of others would undo the restore of a backup
+   *     after a mistaken deletion
+   */
   void handleRemoved(OverlayKey key, Mark round, long stamp) {
     store.rounds().put(key, round, stamp);
   }

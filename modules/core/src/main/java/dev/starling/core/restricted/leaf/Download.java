@@ -245,7 +245,6 @@ final class Download {
     }
     store.setAside(aside);
     setAside += aside.size();
-    var before = parts.store();
     try {
       parts.writes().stage(now, taken.values(), true);
     } catch (OverlayException full) {
@@ -261,9 +260,8 @@ final class Download {
     }
     Mark round = markOf(values.round());
     for (Item item : taken.values()) {
-      var old = before.write(item.key());
-      if (item.value() == null && old != null) {
-        doubts.handleRemoved(item.key(), round, Math.max(item.stamp(), old.stamp()));
+      if (item.value() == null) {
+        doubts.handleRemoved(item.key(), round, 0);
       } else {
         doubts.handleWritten(item.key(), round);
       }
@@ -285,7 +283,7 @@ final class Download {
   private void reportLoss(Now now) {
     if (standing == Standing.GONE && !scope.prefixes.isEmpty()) {
       String text =
-          "%s lacks data that this leaf had, as after the loss or restore of a disk, so some removed keys may return. This leaf sends its writable values again if they depend on that data"
+          "%s lacks data that this leaf had, as after the loss or restore of a disk, so some removed keys may return. This leaf repeats its own removals and sends its writable values again if they depend on that data"
               .formatted(base.node());
       String others =
           setAside == 0
@@ -337,7 +335,7 @@ final class Download {
     if (scope.mayWrite(item.key()) && (own != null || stamp > 0)) {
       store.send(item.key(), stamp);
       return false;
-    } else if (own != null) {
+    } else if (own != null && !own.value().equals(item.value())) {
       aside.add(item.key());
     }
     return true;

@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A note takes far more memory than an entry, so each note holds {@value #PER_NOTE} entries, as
  * text. An entry names its key by a hash.
+ *
+ * <p>A key such as a position changes in nearly each round, and its note would add half to what the
+ * leaf writes to its card. So its entry is stored as <b>open</b>, which stands for the leaf's mark
+ * of the process. After a restart, that is a few rounds too late at worst.
  */
 final class KeyRounds {
   static final int PER_NOTE = 16;
@@ -47,6 +51,15 @@ final class KeyRounds {
    */
   static final long HIDES = -1;
 
+  /** An entry is open from this many changes in a streak on. */
+  private static final int OPEN_CHANGES = 3;
+
+  /** A streak ends after this many changes of other keys. */
+  private static final int STREAK_GAP = 16;
+
+  /** The round of an open entry in its note. */
+  private static final long OPEN = 0;
+
   private static final int RADIX = Character.MAX_RADIX;
   private static final OverlayKey FLOOR = Notes.MARKS.part("floor");
 
@@ -56,22 +69,31 @@ final class KeyRounds {
   /**
    * What is known of one key.
    *
-   * @param removedStamp the timestamp of the removed value; 0 or {@link #HIDES} if the round has
-   *     left a value
+   * @param removedStamp the timestamp of the value that this leaf has removed; otherwise 0 or
+   *     {@link #HIDES}
    */
   private record Entry(long hash, Mark mark, long removedStamp) {}
 
+  /** How often a key has changed lately, and the value of {@link #puts} at its last change. */
+  private record Streak(int changes, long lastPut) {
+    boolean isOpen() {
+      return changes >= OPEN_CHANGES;
+    }
+  }
+
+  private final Map<Long, Streak> streaks = new HashMap<>();
   private final List<Entry> entries = new ArrayList<>();
   private final Map<Long, Integer> indexByHash = new HashMap<>();
   private final List<Mark> floor = new ArrayList<>();
   private final BitSet changedNotes = new BitSet();
   private boolean floorChanged;
+  private long puts;
 
-  /** Reads the notes of a store. */
-  KeyRounds(CausalStore<OverlayKey, Value.Dictionary> store) {
+  /** Reads the notes of a store that has these marks. */
+  KeyRounds(CausalStore<OverlayKey, Value.Dictionary> store, List<Mark> marks) {
     Notes.fields(store.get(FLOOR)).forEach(row -> floor.add(markOf(Notes.elements(row))));
     for (int note = 0; store.get(noteKey(note)) != null; note++) {
-      Notes.fields(store.get(noteKey(note))).forEach(row -> read(Notes.elements(row)));
+      Notes.fields(store.get(noteKey(note))).forEach(row -> read(Notes.elements(row), marks));
     }
     changedNotes.clear();
   }
@@ -92,15 +114,17 @@ final class KeyRounds {
     return new Mark(process.node(), process.creation(), round);
   }
 
-  private void read(List<Value> row) {
+  private void read(List<Value> row, List<Mark> marks) {
     Mark process = markOf(row);
     for (String entry : Notes.text(row, 2).split(" ", -1)) {
       String[] numbers = entry.split(",", -1);
-      put(
-          new Entry(
-              Long.parseUnsignedLong(numbers[0], RADIX),
-              withRound(process, Long.parseLong(numbers[1], RADIX)),
-              numbers.length > 2 ? Long.parseLong(numbers[2], RADIX) : 0));
+      long hash = Long.parseUnsignedLong(numbers[0], RADIX);
+      Mark mark = withRound(process, Long.parseLong(numbers[1], RADIX));
+      if (mark.round() == OPEN) {
+        mark = marks.stream().filter(process::isOfSameProcess).findFirst().orElse(UNKNOWN);
+        streaks.put(hash, new Streak(OPEN_CHANGES, 0));
+      }
+      put(new Entry(hash, mark, numbers.length > 2 ? Long.parseLong(numbers[2], RADIX) : 0));
     }
   }
 
@@ -120,7 +144,7 @@ final class KeyRounds {
   }
 
   /**
-   * Returns the timestamp of the value that a key had when it was removed; otherwise 0 or {@link
+   * Returns the timestamp of the value that this leaf has removed from a key; otherwise 0 or {@link
    * #HIDES}.
    */
   long removedStamp(OverlayKey key) {
@@ -131,11 +155,27 @@ final class KeyRounds {
   /**
    * Notes that a round has changed a key.
    *
-   * @param removedStamp the timestamp of the value that it has removed; otherwise 0 or {@link
-   *     #HIDES}
+   * @param removedStamp the timestamp of the value that this leaf has removed; otherwise 0 or
+   *     {@link #HIDES}
    */
   void put(OverlayKey key, Mark mark, long removedStamp) {
-    put(new Entry(hash(key), mark, removedStamp));
+    Entry entry = new Entry(hash(key), mark, removedStamp);
+    Integer index = indexByHash.get(entry.hash());
+    Streak streak = streaks.get(entry.hash());
+    int changes =
+        index != null && streak != null && differsOnlyInRound(entries.get(index), entry)
+            ? streak.changes() + 1
+            : 1;
+    streaks.put(entry.hash(), new Streak(Math.min(OPEN_CHANGES, changes), ++puts));
+    if (index != null && changes > OPEN_CHANGES) {
+      entries.set(index, entry);
+    } else {
+      put(entry);
+    }
+  }
+
+  private static boolean differsOnlyInRound(Entry a, Entry b) {
+    return a.mark().isOfSameProcess(b.mark()) && a.removedStamp() == b.removedStamp();
   }
 
   private void put(Entry entry) {
@@ -150,7 +190,7 @@ final class KeyRounds {
 
   /** Lets the keys without an entry depend on a round, too. */
   void raiseFloor(Mark mark) {
-    if (floor.stream().noneMatch(old -> old.isOfSameProcess(mark) && old.round() >= mark.round())) {
+    if (!isCovered(mark, floor)) {
       floor.removeIf(mark::isOfSameProcess);
       floor.add(mark);
       floorChanged = true;
@@ -229,8 +269,34 @@ final class KeyRounds {
     reset(List.copyOf(floor), entries.stream().filter(it -> !forgotten.contains(it)).toList());
   }
 
-  /** Hands over the notes that have changed since the last call. */
-  void takeChanges(Consumer<Item> change) {
+  /** Ends the streaks of keys that have come to rest, or whose round no mark stands for. */
+  private void endStreaks(List<Mark> marks) {
+    for (var each = streaks.entrySet().iterator(); each.hasNext(); ) {
+      Map.Entry<Long, Streak> streak = each.next();
+      Integer index = indexByHash.get(streak.getKey());
+      if (index == null) {
+        each.remove();
+      } else if (puts - streak.getValue().lastPut() > STREAK_GAP
+          || (streak.getValue().isOpen() && !isCovered(entries.get(index).mark(), marks))) {
+        if (streak.getValue().isOpen()) {
+          changedNotes.set(index / PER_NOTE);
+        }
+        each.remove();
+      }
+    }
+  }
+
+  private static boolean isCovered(Mark mark, List<Mark> marks) {
+    return marks.stream().anyMatch(it -> it.isOfSameProcess(mark) && it.round() >= mark.round());
+  }
+
+  /**
+   * Hands over the notes that have changed since the last call.
+   *
+   * @param marks the marks that are stored with them
+   */
+  void takeChanges(List<Mark> marks, Consumer<Item> change) {
+    endStreaks(marks);
     if (floorChanged) {
       change.accept(note(FLOOR, floor.stream().map(it -> row(it, Value.of(it.round()))).toList()));
     }
@@ -248,12 +314,14 @@ final class KeyRounds {
     Map<Mark, StringJoiner> texts = new LinkedHashMap<>();
     for (int i = note * PER_NOTE; i < Math.min(entries.size(), (note + 1) * PER_NOTE); i++) {
       Entry entry = entries.get(i);
+      Streak streak = streaks.get(entry.hash());
+      long round = streak != null && streak.isOpen() ? OPEN : entry.mark().round();
       texts
           .computeIfAbsent(withRound(entry.mark(), 0), none -> new StringJoiner(" "))
           .add(
               Long.toUnsignedString(entry.hash(), RADIX)
                   + ","
-                  + Long.toString(entry.mark().round(), RADIX)
+                  + Long.toString(round, RADIX)
                   + (entry.removedStamp() == 0
                       ? ""
                       : "," + Long.toString(entry.removedStamp(), RADIX)));

@@ -98,7 +98,7 @@ final class LeafStore implements Timed {
     handleUnanswered(allUnconfirmed().stream().filter(write -> !write.isNew()).toList());
     List<Value> first = Notes.elements(fields.size() > 1 ? fields.get(1) : null);
     beganMillis = Notes.number(first, BEGAN_FIELD);
-    rounds = new KeyRounds(parts.store());
+    rounds = new KeyRounds(parts.store(), marks());
     if (first.size() <= BEGAN_FIELD) {
       // A release without these notes has fed the store last, so any that are left are outdated.
       rounds.reset(marks());
@@ -307,7 +307,7 @@ final class LeafStore implements Timed {
   void flush(Now now, boolean quiet, WriteCallback outcome) {
     long limitBytes = parts.writes().limitBytes();
     rounds.trim(parts.store(), parts.store().heapBytes() > limitBytes - limitBytes / 8);
-    rounds.takeChanges(this::change);
+    rounds.takeChanges(marks(), this::change);
     parts.writes().stage(now, changes.values(), false);
     changes.clear();
     lazyNanos = null;

@@ -21,7 +21,8 @@ class KeyRoundsTest {
   private static final Replica SELF = Replica.of("truck@fleet", 1);
 
   private CausalStore<OverlayKey, Value.Dictionary> store = CausalStore.empty();
-  private KeyRounds rounds = new KeyRounds(store);
+  private List<Mark> marks = List.of();
+  private KeyRounds rounds = new KeyRounds(store, marks);
 
   private static OverlayKey key(int number) {
     return new OverlayKey(OverlayKind.ENTITY, "k" + number);
@@ -46,9 +47,9 @@ class KeyRoundsTest {
   /** Stores the changes, reads them again, and returns their number. */
   private int reload() {
     List<Item> changes = new ArrayList<>();
-    rounds.takeChanges(changes::add);
+    rounds.takeChanges(marks, changes::add);
     changes.forEach(this::apply);
-    rounds = new KeyRounds(store);
+    rounds = new KeyRounds(store, marks);
     return changes.size();
   }
 
@@ -67,6 +68,45 @@ class KeyRoundsTest {
     assertEquals(99, rounds.removedStamp(key(7)));
     assertFalse(rounds.isKnown(key(7), upTo(a(10_000))));
     assertEquals(List.of(a(10_000), new Mark("b@h", 2, 1)), rounds.processes());
+  }
+
+  /** Changes a key in a round that becomes the mark, and returns how many notes that writes. */
+  private int change(int key, long round) {
+    marks = List.of(a(round));
+    rounds.put(key(key), a(round), 0);
+    List<Item> changes = new ArrayList<>();
+    rounds.takeChanges(marks, changes::add);
+    changes.forEach(this::apply);
+    return changes.size();
+  }
+
+  @Test
+  void aKeyThatChangesOftenFollowsTheMarkUntilItRests() {
+    for (long first : new long[] {100, 200}) {
+      for (int i = 0; i < 10; i++) {
+        assertEquals(i < 3 ? 1 : 0, change(0, first + i));
+      }
+      reload();
+      assertFalse(rounds.isKnown(key(0), upTo(a(first + 8))));
+      assertTrue(rounds.isKnown(key(0), upTo(a(first + 9))));
+      for (int i = 10; i < 30; i++) {
+        change(i, first + i);
+      }
+      reload();
+      assertTrue(rounds.isKnown(key(0), upTo(a(first + 9))));
+    }
+  }
+
+  @Test
+  void suchAKeyKeepsItsRoundWhenAnotherProcessHasTheMark() {
+    for (long first : new long[] {100, 200}) {
+      for (int i = 0; i < 10; i++) {
+        change(0, first + i);
+      }
+      marks = List.of(new Mark("b@h", 2, 1));
+      assertEquals(1, reload());
+      assertEquals(List.of(a(first + 9)), rounds.processes());
+    }
   }
 
   @Test

@@ -5,18 +5,42 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.counter.CounterShare;
+import dev.starling.core.restricted.base.HistoryWait;
 import dev.starling.core.restricted.leaf.Conversion;
 import dev.starling.swarm.RawStore;
+import dev.starling.swarm.internal.host.RestoredStore;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
 /** Implements {@link RawStore}. */
-record RawStoreView(OverlayWrites writes) implements RawStore {
+record RawStoreView(OverlayWrites writes) implements RestoredStore {
 
   @Override
   public CompletionStage<Void> put(OverlayKey key, Value.Dictionary value) {
     return writes.put(key, value);
+  }
+
+  @Override
+  public CompletionStage<Boolean> mayAwaitHistory() {
+    return writes.write(
+        0,
+        (overlay, now, outcome) -> {
+          var stamped = overlay.stamped();
+          outcome.done();
+          return HistoryWait.mayWait(
+              overlay.staged(), stamped.self().node(), stamped.clockMillis(now));
+        });
+  }
+
+  @Override
+  public CompletionStage<Void> putSaved(OverlayKey key, Value.Dictionary value, long stamp) {
+    return writes.write(
+        value.heapBytes(),
+        (overlay, now, outcome) -> {
+          overlay.putSaved(now, key, value, stamp, outcome);
+          return null;
+        });
   }
 
   @Override
