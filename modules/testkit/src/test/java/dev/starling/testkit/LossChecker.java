@@ -10,11 +10,13 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Judges a {@link LossScenario}: no removed key returns while its removal survives, and no vehicle
@@ -25,7 +27,7 @@ import java.util.stream.Collectors;
  *
  * <ul>
  *   <li>A vehicle has got a value from a base, or has delivered it there, in a time whose data the
- *       scenario has then destroyed.
+ *       scenario has then destroyed. That vehicle may write the key, and has not seen its removal.
  *   <li>A fault has taken the confirmation of a write, and the vehicle has repeated it at a base
  *       that could not know the first delivery.
  * </ul>
@@ -38,14 +40,24 @@ final class LossChecker {
 
   private record Crossing(FleetKey key, String base, String truck, long millis, boolean up) {}
 
+  private record Copy(FleetKey key, String truck) {}
+
   private final LongSupplier clock;
   private final Consumer<String> seen;
   private final Map<String, FleetKey> byId = new LinkedHashMap<>();
   private final Set<Crossing> crossings = new HashSet<>();
   private final Map<String, Set<String>> shown = new HashMap<>();
   private final Set<FleetKey> removed = new HashSet<>();
-  private final Set<FleetKey> removedByTruck = new HashSet<>();
-  private final Set<FleetKey> inLostHistory = new HashSet<>();
+
+  /** The keys that a vehicle has removed, or that were absent when the fleet was at rest. */
+  private final Set<FleetKey> surelyRemoved = new HashSet<>();
+
+  // These describe the time since the fleet was last at rest.
+  private final Map<String, FleetKey> byRecord = new HashMap<>();
+  private final Set<Copy> inLostHistory = new HashSet<>();
+  private final Set<Copy> seenRemoved = new HashSet<>();
+  private final Set<Copy> shownAgain = new HashSet<>();
+  private final Set<FleetKey> delayed = new HashSet<>();
   private final Set<FleetKey> unconfirmed = new HashSet<>();
   private final Set<FleetKey> repeated = new HashSet<>();
 
@@ -72,11 +84,16 @@ final class LossChecker {
     return byId.values().stream().filter(key -> ids.contains(key.id())).toList();
   }
 
-  void handleRemoved(FleetKey key, boolean byTruck) {
+  /** Returns the name under which the office records this removal. */
+  String handleRemoved(FleetKey key, boolean byTruck) {
     removed.add(key);
     if (byTruck) {
-      removedByTruck.add(key);
+      surelyRemoved.add(key);
     }
+    shownAgain.removeIf(copy -> copy.key().equals(key));
+    String name = key.id() + clock.getAsLong();
+    byRecord.put(name, key);
+    return name;
   }
 
   /** A message with the value of a key has left a node. */
@@ -108,13 +125,33 @@ final class LossChecker {
 
   /** No disk and no backup has what a base has done since some time. */
   void handleDestroyed(String base, long sinceMillis) {
-    crossings.stream()
-        .filter(it -> it.base().equals(base) && it.millis() >= sinceMillis - IN_FLIGHT_MILLIS)
-        .forEach(it -> inLostHistory.add(it.key()));
+    crossedSince(base, sinceMillis)
+        .forEach(it -> inLostHistory.add(new Copy(it.key(), it.truck())));
+  }
+
+  /** Only a base that is off has what it has done since some time. That excuses only a delay. */
+  void handleAbsent(String base, long sinceMillis) {
+    crossedSince(base, sinceMillis).forEach(it -> delayed.add(it.key()));
+  }
+
+  private Stream<Crossing> crossedSince(String base, long sinceMillis) {
+    return crossings.stream()
+        .filter(it -> it.base().equals(base) && it.millis() >= sinceMillis - IN_FLIGHT_MILLIS);
   }
 
   boolean isInDoubt(FleetKey key) {
-    return inLostHistory.contains(key) || unconfirmed.contains(key);
+    return inLostHistory.stream().anyMatch(copy -> copy.key().equals(key))
+        || delayed.contains(key)
+        || unconfirmed.contains(key);
+  }
+
+  private boolean mayBeSentAgain(FleetKey key) {
+    return inLostHistory.stream()
+        .anyMatch(
+            copy ->
+                copy.key().equals(key)
+                    && key.isWritableBy(copy.truck())
+                    && !seenRemoved.contains(copy));
   }
 
   /** A replica begins without the values of its bases, and loads them. */
@@ -128,14 +165,18 @@ final class LossChecker {
    * @param isSetAside whether the vehicle has a file with the value of a key
    */
   void checkShown(String truck, Set<String> ids, Predicate<FleetKey> isSetAside) {
+    seenRemoved.stream()
+        .filter(copy -> copy.truck().equals(truck) && ids.contains(copy.key().id()))
+        .forEach(shownAgain::add);
     for (FleetKey key : among(shown.getOrDefault(truck, Set.of()))) {
-      if (!ids.contains(key.id())
-          && key.isReadableBy(truck)
-          && !removed.contains(key)
-          && !hasExpired(key, -IN_FLIGHT_MILLIS)) {
+      if (ids.contains(key.id()) || !key.isReadableBy(truck)) {
+        continue;
+      } else if (removed.contains(key)) {
+        seenRemoved.add(new Copy(key, truck));
+      } else if (!hasExpired(key, -IN_FLIGHT_MILLIS)) {
         assertTrue(
             !historyMayReturn
-                && inLostHistory.contains(key)
+                && inLostHistory.contains(new Copy(key, truck))
                 && !key.isWritableBy(truck)
                 && isSetAside.test(key),
             () -> truck + " has lost " + key + ", which nobody has removed");
@@ -153,19 +194,22 @@ final class LossChecker {
   /**
    * Checks a fleet that has come to rest.
    *
-   * @param processed the ids that the office has recorded after their removal, on the same base. So
+   * @param processed the records that the office has made after its removals, on the same base. So
    *     if the record has survived, the removal has
    */
   void checkRest(
       Set<String> onBases, Collection<String> processed, Map<String, Set<String>> trucks) {
+    Set<FleetKey> gone = new HashSet<>(surelyRemoved);
+    processed.stream().map(byRecord::get).filter(Objects::nonNull).forEach(gone::add);
     for (FleetKey key : byId.values()) {
-      boolean isGone = processed.contains(key.id()) || removedByTruck.contains(key);
-      if (isGone && onBases.contains(key.id())) {
+      boolean hasReturned =
+          onBases.contains(key.id()) || shownAgain.stream().anyMatch(it -> it.key().equals(key));
+      if (gone.contains(key) && hasReturned) {
         assertTrue(
-            inLostHistory.contains(key) || repeated.contains(key),
+            mayBeSentAgain(key) || repeated.contains(key),
             () -> key + " has returned, although its removal has survived");
-        seen.accept(inLostHistory.contains(key) ? "returned from lost history" : "repeated");
-      } else if (isGone) {
+        seen.accept(repeated.contains(key) ? "repeated" : "returned from lost history");
+      } else if (gone.contains(key)) {
         seen.accept("stayed removed");
       }
       assertFalse(onBases.contains(key.id()) && hasExpired(key, 60_000), key + " has not expired");
@@ -176,6 +220,17 @@ final class LossChecker {
                 lasting(onBases, key -> key.isReadableBy(truck)),
                 lasting(ids, key -> true),
                 truck));
+    forgetExcuses(onBases);
+  }
+
+  /** The faults of one episode excuse nothing in the next. */
+  private void forgetExcuses(Set<String> onBases) {
+    removed.removeIf(key -> onBases.contains(key.id()));
+    surelyRemoved.clear();
+    surelyRemoved.addAll(removed);
+    byRecord.clear();
+    List.of(inLostHistory, seenRemoved, shownAgain, delayed, unconfirmed, repeated)
+        .forEach(Set::clear);
   }
 
   /** Leaves out the keys that expire about now, which they do not do on all nodes at once. */

@@ -81,10 +81,18 @@ final class LossScenario extends RestrictedFleet {
     checker.basesDiffer = true;
     swarm.cut(A, B);
     work(1 + random.nextInt(4));
-    destroy(base, sinceMillis);
+    boolean keepsDisk = random.nextInt(4) == 0;
+    if (keepsDisk) {
+      seen.accept("dead base with its disk");
+      TRUCKS.forEach(truck -> checker.handleCut(base, truck));
+      checker.handleAbsent(base, sinceMillis);
+      swarm.cutPower(base);
+    } else {
+      destroy(base, sinceMillis);
+    }
     work(3);
     checkFlow(other);
-    if (random.nextInt(20) == 0) {
+    if (!keepsDisk && random.nextInt(20) == 0) {
       swarm.healAll();
       advance(75 * 60_000);
     }
@@ -151,6 +159,10 @@ final class LossScenario extends RestrictedFleet {
     advance(30_000);
     work(4);
     advance(3_000);
+    // A replica has got its values from the bases, too, although in no feed.
+    for (String base : BASES) {
+      ids(truck).forEach(id -> checker.handleSent(id, base, truck, false, false));
+    }
     swarm.kill(truck);
     change(restricted(FleetKey.GRANTS));
     replica = "";
@@ -244,10 +256,10 @@ final class LossScenario extends RestrictedFleet {
 
   private void remove(String node, FleetKey key) {
     log(node + " removes " + key);
-    checker.handleRemoved(key, TRUCKS.contains(node));
+    String record = checker.handleRemoved(key, TRUCKS.contains(node));
     join(key.remove(swarm.node(node)));
     if (BASES.contains(node)) {
-      put(node, "processed", key.id(), "yes");
+      put(node, "processed", record, "yes");
     }
   }
 

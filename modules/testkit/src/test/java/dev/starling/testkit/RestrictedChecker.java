@@ -35,6 +35,7 @@ final class RestrictedChecker {
     APART,
     /** The bases have been apart for so long that each may give up the other's history. */
     LONG_APART,
+    TOLD_HISTORY_LOST,
     TOLD_FORBIDDEN
   }
 
@@ -139,8 +140,10 @@ final class RestrictedChecker {
     return times(event, node).ceiling(millis) != null;
   }
 
-  private boolean hasLostHistory(long sinceMillis) {
-    return since(sinceMillis, Event.DISK_LOST, "") || since(sinceMillis, Event.LONG_APART, "");
+  /** A loss counts only if a fault explains it, and the leaf has reported it. */
+  private boolean hasLostHistory(long sinceMillis, String leaf) {
+    return (since(sinceMillis, Event.DISK_LOST, "") || since(sinceMillis, Event.LONG_APART, ""))
+        && since(sinceMillis, Event.TOLD_HISTORY_LOST, leaf);
   }
 
   /** The node may go back to older data. */
@@ -237,7 +240,7 @@ final class RestrictedChecker {
     if (!isLeaf(node)) {
       return since(put.millis, Event.DISK_LOST, node);
     }
-    return (put.setAside && hasLostHistory(put.millis))
+    return (put.setAside && hasLostHistory(put.millis, node))
         || (put.ttlMillis > 0 && since(0, Event.CLOCK_SET, node)) // Hidden until the next contact.
         || grantsSince(put.millis - slackMillis).anyMatch(it -> !it.allow(node, "read:" + put.path))
         || callsOf(put)
@@ -321,7 +324,7 @@ final class RestrictedChecker {
       return "removal done";
     } else if (since(removal.millis, Event.TOLD_FORBIDDEN, removal.node)) {
       return "removal forbidden";
-    } else if (hasLostHistory(last.millis)) {
+    } else if (swarm.nodes().stream().anyMatch(leaf -> hasLostHistory(last.millis, leaf))) {
       return "removal undone by a lost history";
     }
     boolean atOtherBase =
@@ -338,6 +341,7 @@ final class RestrictedChecker {
     }
     // The leaf sends its write again, unless that was forbidden.
     return atBase
+        && since(call.millis, Event.TOLD_HISTORY_LOST, call.node)
         && grantsSince(call.millis).anyMatch(it -> !it.allow(call.node, "write:" + call.path));
   }
 

@@ -348,9 +348,7 @@ final class RestrictedScenario extends RestrictedFleet {
         assertTrue(
             !lost || checker.since(0, Event.DISK_LOST, A) || checker.since(0, Event.APART, A),
             problem::toString);
-        if (!lost) {
-          checker.note(Event.TOLD_FORBIDDEN, leaf);
-        }
+        checker.note(lost ? Event.TOLD_HISTORY_LOST : Event.TOLD_FORBIDDEN, leaf);
         checker.setAside(files(leaf, name -> name.contains("superseded")));
       }
     }
