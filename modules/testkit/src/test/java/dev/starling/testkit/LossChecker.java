@@ -171,7 +171,8 @@ final class LossChecker {
     for (FleetKey key : among(shown.getOrDefault(truck, Set.of()))) {
       if (ids.contains(key.id()) || !key.isReadableBy(truck)) {
         continue;
-      } else if (removed.contains(key)) {
+      }
+      if (removed.contains(key)) {
         seenRemoved.add(new Copy(key, truck));
       } else if (!hasExpired(key, -IN_FLIGHT_MILLIS)) {
         assertTrue(

@@ -2,6 +2,7 @@ package dev.starling.server.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -96,7 +97,7 @@ class FleetRestoreTest {
     swarm.kill(base);
     base = BASES.get(BASES.indexOf(base) + 1);
     swarm.start(base);
-    swarm.advance(ofSeconds(720));
+    swarm.advance(ofMinutes(12));
   }
 
   private void assertJobs(Map<String, String> expected) {
