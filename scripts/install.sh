@@ -2,7 +2,7 @@
 # Builds the checked-out commit under a fixed version that names it, such as 0.1.0-g0123abcd, and prints the dependency.
 #   scripts/install.sh                installs it in the local Maven repository
 #   scripts/install.sh --deploy URL   uploads it to a team's repository, with the server "starling" of settings.xml as its login
-# Maven reads further options from MAVEN_OPTS, such as -Dmaven.repo.local=FOLDER. docs/operations/upgrades.md has the details.
+# Maven reads further options from MAVEN_OPTS, such as -Dmaven.repo.local=/FOLDER. docs/operations/upgrades.md has the details.
 set -euo pipefail
 # Sort order and messages of other programs must not depend on the machine.
 export LC_ALL=C.UTF-8 LANGUAGE=
@@ -28,6 +28,8 @@ else
   fail "$usage"
 fi
 
+# The build runs in a temporary folder, and a relative repository would vanish with it.
+[[ ! ${MAVEN_OPTS:-} =~ -Dmaven\.repo\.local=[^/] ]] || fail "maven.repo.local in MAVEN_OPTS must be an absolute path"
 need_java && need_maven || exit 1
 command -v git >/dev/null || install_packages git || exit 1
 [ -e "$root/.git" ] || fail "$root is not a clone, so no commit names these sources; get Starling with git clone"

@@ -60,8 +60,9 @@ public interface Comms {
    *
    * <p>It is converted as by {@link Value#from(Object)}, except that a record gets the key <code>
    * &#64;type</code> if its sealed interface could not read it back otherwise. A receiver that
-   * lacks a subtype may still take it for another one. To rule that out, send {@code
-   * Codec.of(Order.class).encode(order)}, where {@code Order} is the interface.
+   * lacks a subtype may still take it for another one. To prevent that, send {@code
+   * Codec.of(Order.class).encode(order)}, where {@code Order} is the interface, and keep its older
+   * subtypes as they are.
    *
    * @throws dev.starling.core.api.ValueException if {@link Value#from(Object)} cannot convert it
    */

@@ -26,7 +26,8 @@ public interface Codec<T> {
    * Converts an object that is to be stored. Checks that it can be read back, and keeps the fields
    * of {@code previous} that this codec does not know: those that are gone after it has decoded and
    * encoded that value. A field that would change what is read back, such as the old name of a
-   * renamed property, is not kept.
+   * renamed property, is not kept. To find that out, it decodes and encodes several times if there
+   * are unknown fields.
    *
    * @param previous the value that is replaced; null if there is none
    * @throws ValueException if the result cannot be decoded

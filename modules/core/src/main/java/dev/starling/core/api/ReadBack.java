@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * would bring back a value that the writer has cleared.
  */
 final class ReadBack {
+  /** So many results of the codec show where they vary. A set of two hides it once in millions. */
+  private static final int SAMPLES = 24;
+
   private final Value stored;
   private final Value known;
   private final Value fresh;
@@ -25,6 +29,11 @@ final class ReadBack {
 
   /** The paths of the fields that are kept so far. */
   private final Set<Value> harmless = new TreeSet<>(ValueOrder::compare);
+
+  /** What the codec has read back from the fresh value, with its keys as written and sorted. */
+  private final List<Value> samples = new ArrayList<>();
+
+  private final List<Value> sortedSamples = new ArrayList<>();
 
   private ReadBack(Value stored, Value known, Value fresh, UnaryOperator<Value> reread) {
     this.stored = stored;
@@ -74,13 +83,33 @@ final class ReadBack {
    * they were written, but other nodes, and this one after a restart, read them sorted.
    */
   private boolean readsLikeFresh(Value kept) {
-    return readsAlike(fresh, kept) && readsAlike(sortKeys(fresh), sortKeys(kept));
+    return readsAlike(fresh, kept, samples)
+        && readsAlike(sortKeys(fresh), sortKeys(kept), sortedSamples);
   }
 
-  private boolean readsAlike(Value plain, Value kept) {
-    Value before = tryReread(plain);
+  /** Takes further samples while they disagree. They lie on both sides of {@code found} in time. */
+  private boolean readsAlike(Value plain, Value kept, List<Value> expected) {
+    if (expected.isEmpty()) {
+      Optional.ofNullable(tryReread(plain)).ifPresent(expected::add);
+    }
     Value found = tryReread(kept);
-    return before == null || before.equals(found) || agrees(before, found, tryReread(plain));
+    if (!expected.isEmpty() && agrees(found, expected)) {
+      return true;
+    }
+    do {
+      Value sample = tryReread(plain);
+      if (sample == null) {
+        return true;
+      }
+      if (expected.size() == SAMPLES) {
+        expected.remove(1);
+      }
+      expected.add(sample);
+      if (agrees(found, expected)) {
+        return true;
+      }
+    } while (found != null && expected.size() < SAMPLES);
+    return false;
   }
 
   private @Nullable Value tryReread(Value value) {
@@ -94,29 +123,26 @@ final class ReadBack {
   /**
    * Returns whether {@code found} differs only where the codec's own results do, as for the time of
    * writing or the order of a hash set.
-   *
-   * @param before the expected result
-   * @param after the same, computed again after {@code found}
    */
-  private static boolean agrees(
-      @Nullable Value before, @Nullable Value found, @Nullable Value after) {
-    if (before == null || found == null) {
-      return before == null && found == null;
-    } else if (before instanceof Value.Dictionary one
-        && found instanceof Value.Dictionary two
-        && after instanceof Value.Dictionary three) {
-      return Stream.concat(one.entries().keySet().stream(), two.entries().keySet().stream())
-          .allMatch(
-              key ->
-                  agrees(one.entries().get(key), two.entries().get(key), three.entries().get(key)));
+  private static boolean agrees(@Nullable Value found, List<? extends @Nullable Value> expected) {
+    Value first = expected.get(0);
+    if (first == null || found == null) {
+      return first == null && found == null;
+    } else if (found.equals(first)) {
+      return true;
+    } else if (found instanceof Value.Dictionary map && first instanceof Value.Dictionary other) {
+      return Stream.concat(map.entries().keySet().stream(), other.entries().keySet().stream())
+          .allMatch(key -> agrees(map.entries().get(key), valuesAt(key, expected)));
     }
-    return !before.equals(after) || sorted(before).equals(sorted(found));
+    return !expected.stream().allMatch(first::equals);
   }
 
-  private static Value sorted(Value value) {
-    return value instanceof Value.Sequence list
-        ? new Value.Sequence(list.elements().stream().sorted(ValueOrder::compare).toList())
-        : value;
+  private static List<@Nullable Value> valuesAt(Value key, List<? extends @Nullable Value> maps) {
+    List<@Nullable Value> values = new ArrayList<>();
+    for (Value each : maps) {
+      values.add(each instanceof Value.Dictionary map ? map.entries().get(key) : null);
+    }
+    return values;
   }
 
   private static Value sortKeys(Value value) {

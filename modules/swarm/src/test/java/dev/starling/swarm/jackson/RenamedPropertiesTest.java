@@ -9,6 +9,7 @@ import dev.starling.core.api.Value;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,43 @@ class RenamedPropertiesTest {
     @Override
     public int hashCode() {
       return id.hashCode();
+    }
+  }
+
+  public static final class Route {
+    @JsonAlias("waypoints")
+    public List<String> stops = List.of();
+  }
+
+  /** Without {@code hashCode}, so each decoding orders a set of them anew. */
+  public static final class Mark {
+    public String text = "";
+  }
+
+  public record Line(Set<Mark> marks) {}
+
+  public record Order(List<Line> lines) {}
+
+  @Test
+  void anOldNameDoesNotUndoANewOrderOfAList() {
+    Codec<Route> codec = JacksonCodec.of(MAPPER, Route.class);
+    Route route = new Route();
+    route.stops = List.of("b", "a");
+
+    Value written = codec.encodeOver(Value.from(Map.of("waypoints", List.of("a", "b"))), route);
+
+    assertEquals(Value.from(Map.of("stops", route.stops)), written);
+  }
+
+  @Test
+  void theOrderOfANestedSetCostsNoUnknownField() {
+    Codec<Order> codec = JacksonCodec.of(MAPPER, Order.class);
+    var marks =
+        Map.of("marks", List.of(Map.of("text", "a"), Map.of("text", "b"), Map.of("text", "c")));
+    Value stored = Value.from(Map.of("lines", List.of(marks), "level", 3));
+
+    for (int i = 0; i < 100; i++) {
+      assertEquals(3, codec.encodeOver(stored, codec.decode(stored)).integer("level"));
     }
   }
 
