@@ -98,6 +98,21 @@ class RestrictedLateHistoryTest extends RestrictedFleet {
   }
 
   @Test
+  void aSecondEmptyBaseThatComesLaterAndHasNoLeafDoesNotEndTheWait() {
+    start(A, B, TRUCK, FULL);
+    swarm.cut(B, TRUCK);
+    leaveAnOldCopy("north");
+    Stream.of(A, B).forEach(this::destroy);
+    Stream.of(A, FULL, TRUCK).forEach(swarm::start);
+    for (int i = 0; i < 2; i++) {
+      assertWaits("north");
+      destroy(B);
+      swarm.start(B);
+    }
+    assertWaits("north");
+  }
+
+  @Test
   void aReplacedBaseBesideItsPartnerDoesNotWaitBecauseOfAFullLeaf() {
     start(A, B, TRUCK, FULL);
     for (String value : List.of("first", "second")) {

@@ -23,10 +23,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /** Writes the notes of this base's rounds, and judges the marks of leaves by those of all bases. */
 final class BaseHistory {
@@ -151,7 +153,7 @@ final class BaseHistory {
 
   /** Looks whether a member may have data that this node lacks. Call this periodically. */
   void look(Now now) {
-    List<String> partners = new ArrayList<>();
+    Set<String> partners = new HashSet<>();
     for (NodeHealth member : parts.members().snapshot(now)) {
       String node = member.node();
       if (member.kind() == PeerKind.STARLING
@@ -167,8 +169,7 @@ final class BaseHistory {
       }
     }
     listedNanos.values().removeIf(nanos -> now.nanos() - nanos > RECENT_NANOS);
-    boolean isCalm = now.nanos() - lackedNanos >= CALM_NANOS;
-    partners.forEach(node -> emptyStart.handlePartner(node, isCalm));
+    emptyStart.handlePartners(now, partners);
     followArrival(now);
   }
 

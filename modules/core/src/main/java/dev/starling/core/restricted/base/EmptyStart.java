@@ -11,7 +11,11 @@ import dev.starling.core.time.SwarmTime;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.VersionVector;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * Keeps a base that has started empty waiting, although a full leaf has brought older data.
@@ -23,22 +27,35 @@ import java.util.List;
 final class EmptyStart {
   private static final long NONE = 0;
 
+  /** A partner that has started empty has this long to write its note. */
+  private static final long NOTE_NANOS = Duration.ofSeconds(15).toNanos();
+
   private final FeedParts parts;
   private final OverlayKey key;
+
+  /** Since when this base has the data of each partner. */
+  private final Map<String, Long> partnerNanos = new HashMap<>();
 
   /** When this base and its partners started empty; {@link #NONE} if nothing is awaited. */
   private long sinceMillis;
 
   private boolean hasMetFullLeaf;
 
+  /** Whether partners must be told of this start, even if no restricted leaf connects. */
+  private boolean owesNote;
+
   /** Call this before the node has any data of others. */
   EmptyStart(FeedParts parts) {
     this.parts = parts;
     this.key = Notes.EMPTY.key(parts.self());
+    boolean isEmpty = parts.store().vector().equals(VersionVector.EMPTY);
+    this.owesNote =
+        isEmpty
+            && parts.durability().hasJournal()
+            && !parts.peers().isLeaf()
+            && parts.peers().hasRestricted();
     this.sinceMillis =
-        parts.store().vector().equals(VersionVector.EMPTY)
-            ? parts.writes().self().incarnation() / 1_000
-            : noted(parts.store(), key);
+        isEmpty ? parts.writes().self().incarnation() / 1_000 : noted(parts.store(), key);
     this.hasMetFullLeaf = hasMetFullLeaf(key);
   }
 
@@ -64,20 +81,24 @@ final class EmptyStart {
                         && HybridClock.millisOf(note.stamp()) >= sinceMillis);
   }
 
+  boolean owesNote() {
+    return owesNote;
+  }
+
   void handleFullLeaf() {
     hasMetFullLeaf = true;
   }
 
-  /**
-   * This base has the data of an ordinary member.
-   *
-   * @param isSettled whether the member has had time to write its own note
-   */
-  void handlePartner(String node, boolean isSettled) {
-    if (sinceMillis != NONE) {
+  /** This base has the data of these ordinary members. Call this periodically. */
+  void handlePartners(Now now, Set<String> nodes) {
+    partnerNanos.keySet().retainAll(nodes);
+    if (sinceMillis == NONE) {
+      return;
+    }
+    for (String node : nodes) {
       OverlayKey note = Notes.EMPTY.key(node);
       hasMetFullLeaf |= hasMetFullLeaf(note);
-      if (isSettled) {
+      if (now.nanos() - partnerNanos.computeIfAbsent(node, none -> now.nanos()) >= NOTE_NANOS) {
         sinceMillis = Math.min(sinceMillis, noted(parts.store(), note));
       }
     }
@@ -92,6 +113,7 @@ final class EmptyStart {
 
   /** Brings the note up to date. Call this periodically, while the node may write. */
   void store(Now now) {
+    owesNote = false;
     long nowMillis = parts.writes().clockMillis(now);
     if (!lasts(parts.store(), sinceMillis, nowMillis)) {
       sinceMillis = NONE;

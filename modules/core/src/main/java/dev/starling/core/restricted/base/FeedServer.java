@@ -28,8 +28,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the restricted leaves of a base their grants, and answers their requests. It does nothing
- * until the first of them connects. Not thread-safe.
+ * Tells the restricted leaves of a base their grants, and answers their requests. Until the first
+ * of them connects, it only notes an empty start. Not thread-safe.
  */
 public final class FeedServer implements PeerListener, Timed {
   private static final long LOOK_NANOS = 1_000_000_000;
@@ -243,6 +243,9 @@ public final class FeedServer implements PeerListener, Timed {
 
   @Override
   public void advance(Now now) {
+    if (isNoteDue(now)) {
+      emptyStart.store(now);
+    }
     if (rounds == null) {
       return;
     }
@@ -253,6 +256,10 @@ public final class FeedServer implements PeerListener, Timed {
       look(now, Objects.requireNonNull(history));
     }
     rounds().advance(now);
+  }
+
+  private boolean isNoteDue(Now now) {
+    return emptyStart.owesNote() && findRefusal(now).isEmpty();
   }
 
   private void look(Now now, BaseHistory known) {
@@ -301,7 +308,9 @@ public final class FeedServer implements PeerListener, Timed {
 
   @Override
   public long untilNextNanos(Now now) {
-    if (rounds == null) {
+    if (isNoteDue(now)) {
+      return 0;
+    } else if (rounds == null) {
       return Long.MAX_VALUE;
     }
     return outdated.isEmpty()
