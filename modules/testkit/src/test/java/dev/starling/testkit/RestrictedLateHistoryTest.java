@@ -113,6 +113,23 @@ class RestrictedLateHistoryTest extends RestrictedFleet {
   }
 
   @Test
+  void aFullLeafThatComesAfterTheHistoryBeginsNoWait() {
+    start(A, TRUCK);
+    for (String value : List.of("first", "second")) {
+      var backup = swarm.node(A).overlay().snapshot();
+      put(TRUCK, "own", "job", value);
+      settle();
+      destroy(A);
+      swarm.start(A);
+      settle();
+      join(swarm.node(A).overlay().raw().merge(backup));
+      start(FULL);
+      assertMap(Map.of("job", value), "own", A, TRUCK);
+      swarm.leave(FULL);
+    }
+  }
+
+  @Test
   void aReplacedBaseBesideItsPartnerDoesNotWaitBecauseOfAFullLeaf() {
     start(A, B, TRUCK, FULL);
     for (String value : List.of("first", "second")) {

@@ -41,6 +41,9 @@ final class EmptyStart {
 
   private boolean hasMetFullLeaf;
 
+  /** Whether data from before all empty starts were there when the first full leaf came. */
+  private boolean hasOlderData;
+
   /** Whether partners must be told of this start, even if no restricted leaf connects. */
   private boolean owesNote;
 
@@ -85,8 +88,23 @@ final class EmptyStart {
     return owesNote;
   }
 
-  void handleFullLeaf() {
-    hasMetFullLeaf = true;
+  /** A full leaf has connected. That matters only if no older data have come before it. */
+  void handleFullLeaf(Now now) {
+    if (sinceMillis == NONE || hasMetFullLeaf || hasOlderData || !parts.peers().hasRestricted()) {
+      return;
+    }
+    var store = parts.store();
+    long[] earliestMillis = {sinceMillis};
+    store.forEachKey(
+        note -> {
+          if (Notes.EMPTY.includes(note)) {
+            earliestMillis[0] = Math.min(earliestMillis[0], noted(store, note));
+          }
+        });
+    hasOlderData =
+        new HistoryWait().beganMillis(store, parts.writes().clockMillis(now)) < earliestMillis[0];
+    hasMetFullLeaf = !hasOlderData;
+    owesNote |= hasMetFullLeaf && parts.durability().hasJournal();
   }
 
   /** This base has the data of these ordinary members. Call this periodically. */

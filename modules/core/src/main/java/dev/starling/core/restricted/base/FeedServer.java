@@ -91,7 +91,7 @@ public final class FeedServer implements PeerListener, Timed {
   public void handleGreeted(Now now, Greeting greeting) {
     if (parts.peers().grantsOf(greeting.node()) == null) {
       if (parts.peers().isLeaf(greeting.node())) {
-        emptyStart.handleFullLeaf();
+        emptyStart.handleFullLeaf(now);
       }
       return;
     } else if (!greeting.introduces(Feature.RESTRICTED)) {
