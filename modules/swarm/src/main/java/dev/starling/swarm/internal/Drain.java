@@ -38,7 +38,7 @@ final class Drain {
   private final AtomicLong spentNanos = new AtomicLong();
   private @Nullable Unfinished listed;
   private @Nullable OpenLeases leases;
-  private volatile boolean closing;
+  private volatile boolean leavesNext;
 
   Drain(NodeParts parts, ExposedFunctions functions, Duration leaveTimeout) {
     this.parts = parts;
@@ -59,9 +59,11 @@ final class Drain {
     return leases;
   }
 
-  /** The node is being closed, so the thread that waits here releases no lock any more. */
-  void handleClosing() {
-    closing = true;
+  /**
+   * The handover follows the drain, so a lock that a handler waits for may be taken from others.
+   */
+  void expectLeaving() {
+    leavesNext = true;
   }
 
   /** Attracts no further work, and waits for what has come. The node still serves afterwards. */
@@ -155,8 +157,11 @@ final class Drain {
     long startNanos = System.nanoTime();
     Unfinished unblocked =
         () -> {
-          if (closing) {
+          if (leavesNext) {
             parts.views.locks.giveUpOwnInTheWay();
+            if (beforeNanos + (System.nanoTime() - startNanos) >= budgetNanos / 2) {
+              parts.views.locks.askHoldersInTheWay();
+            }
           }
           return work.remains();
         };

@@ -10,8 +10,8 @@ import java.util.List;
  * Thread-safe.
  *
  * <p>Two kinds of holders have their whole time after the drain: one that watches its lease, and a
- * handler or function that may be using it. No holder is asked to finish during the drain, because
- * the messages that wait may need its lease.
+ * handler or function that may be using it. The drain asks no holder to finish unless it blocks a
+ * handler, because the messages that wait may need its lease.
  */
 final class OpenLeases {
   private final NodeParts parts;

@@ -383,6 +383,7 @@ public final class SwarmNode implements Swarm, HostedNode {
   /** Comes before the handover, in which handlers get no locks. Returns the time spent. */
   private long beginLeaving() {
     leaving = true;
+    drain.expectLeaving();
     drain.begin(topic -> false);
     parts.inbox.beginLeaving();
     return drain.spentNanos();
@@ -766,7 +767,6 @@ public final class SwarmNode implements Swarm, HostedNode {
   private void handOverAndStop() {
     Handover handover = new Handover(List.of("anything, because closing the node has failed"));
     try {
-      drain.handleClosing();
       long drainedNanos = beginLeaving();
       views.locks.giveUpOwn();
       handover =

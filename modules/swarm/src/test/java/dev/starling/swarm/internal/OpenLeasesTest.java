@@ -11,10 +11,12 @@ import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Handover;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,16 +27,7 @@ class OpenLeasesTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(40);
   private static final long BUDGET = TIMEOUT.toNanos() / 4;
 
-  private final SwarmNode node =
-      (SwarmNode)
-          Swarm.builder()
-              .name(SELF)
-              .cookie("leases")
-              .epmdPort(Ports.free())
-              .discoveryGrace(Duration.ofMillis(1))
-              .leaveTimeout(TIMEOUT)
-              .handOverOnShutdown(false)
-              .start();
+  private final SwarmNode node = (SwarmNode) settings(SELF).leaveTimeout(TIMEOUT).start();
   private final CompletableFuture<Void> release = new CompletableFuture<>();
 
   @AfterEach
@@ -140,6 +133,7 @@ class OpenLeasesTest {
   @Test
   void theLeaseOfTheClosingThreadLastsForTheBacklog() throws InterruptedException {
     Lease lease = node.lock("own").acquire(TIMEOUT);
+    assertTrue(lease.isCurrent());
     CompletableFuture<Boolean> wasCurrent = new CompletableFuture<>();
     CompletableFuture<Void> begun = new CompletableFuture<>();
     runIn(
@@ -156,7 +150,7 @@ class OpenLeasesTest {
 
   @Test
   void aHandlerThatWaitsForThatLeaseGetsIt() throws InterruptedException {
-    var unused = node.lock("own").acquire(TIMEOUT);
+    node.lock("own").acquire(TIMEOUT).onLost(why -> {});
     CompletableFuture<Void> begun = new CompletableFuture<>();
     CompletableFuture<Void> done = new CompletableFuture<>();
     runIn(
@@ -170,6 +164,37 @@ class OpenLeasesTest {
     begun.join();
     node.close();
     assertTrue(done.isDone());
+  }
+
+  @Test
+  @Tag("slow")
+  void aHolderThatBlocksAHandlerIsAskedToFinishDuringTheDrain() {
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    try (Swarm other = settings("b@127.0.0.1").leaveTimeout(Duration.ofSeconds(16)).start()) {
+      Lease batch = other.lock("stock").acquireAsync(TIMEOUT).join();
+      batch.onLost(why -> batch.close());
+      other
+          .comms()
+          .onMessage(
+              message -> {
+                begun.complete(null);
+                other.lock("stock").acquireAsync(TIMEOUT).join().close();
+                done.complete(null);
+              });
+      other.comms().send(other.self().name(), Value.NULL, Priority.CRITICAL);
+      begun.join();
+    }
+    assertTrue(done.isDone());
+  }
+
+  private static SwarmBuilder settings(String name) {
+    return Swarm.builder()
+        .name(name)
+        .cookie("leases")
+        .epmdPort(Ports.free())
+        .discoveryGrace(Duration.ofMillis(1))
+        .handOverOnShutdown(false);
   }
 
   private void assertLeftAlone(Lease lease) {

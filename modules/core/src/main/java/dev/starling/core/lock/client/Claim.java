@@ -586,7 +586,7 @@ public final class Claim {
   }
 
   /** Tells the holder that this node leaves, unless the lease has a maximum time. */
-  void askToFinish() {
+  public void askToFinish() {
     if (isGranted() && terms.maxMillis() == 0) {
       lose(LockClient.LEAVING);
     }

@@ -67,6 +67,9 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
 
   private volatile boolean hasListeners;
 
+  /** Whether the program has ever checked this lease, or guarded writes by it. */
+  private volatile boolean wasConsulted;
+
   /** Null if this lease ends by itself, or after the warning. */
   private volatile @Nullable Abandonment abandonment;
 
@@ -164,8 +167,9 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     watch(Abandonment.of(Thread.currentThread()));
   }
 
-  boolean guardsItsThread() {
-    return scope != null;
+  /** Returns whether other threads may rely on this lease. */
+  boolean mayBeShared() {
+    return scope == null && (hasListeners || wasConsulted);
   }
 
   void leaveScope() {
@@ -191,6 +195,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
 
   @Override
   public @Nullable Guard origin() {
+    wasConsulted = true;
     return guard;
   }
 
@@ -266,6 +271,13 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     return hasListeners;
   }
 
+  void askToFinishIfWatched() {
+    LeaseAtStop stopping = atStop;
+    if (stopping != null && stopping.isWatched()) {
+      locks.input((client, now) -> Objects.requireNonNull(claim).askToFinish());
+    }
+  }
+
   @Override
   public boolean delaysLeaving() {
     return atStop == null || !atStop.isOverdue();
@@ -310,6 +322,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   }
 
   private Duration exclusiveFor() {
+    wasConsulted = true;
     if (atStop != null) {
       atStop.handlePolled();
     }

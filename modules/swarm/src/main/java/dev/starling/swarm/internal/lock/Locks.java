@@ -169,12 +169,19 @@ public final class Locks {
 
   /**
    * The same during the drain. The messages that wait may need a lease of this thread, so only
-   * those go now that handlers cannot use, or for which one of them may be waiting.
+   * those go now that handlers do not rely on, or for which one of them may be waiting.
    */
   public void giveUpOwnInTheWay() {
     List.copyOf(open).stream()
-        .filter(lease -> lease.guardsItsThread() || waits.hasRequestFor(lease.name()))
+        .filter(lease -> !lease.mayBeShared() || waits.hasRequestFor(lease.name()))
         .forEach(HeldLease::giveUpIfOwn);
+  }
+
+  /** Asks the holders to finish whose locks another thread of this node waits for. */
+  public void askHoldersInTheWay() {
+    List.copyOf(open).stream()
+        .filter(lease -> waits.hasRequestFor(lease.name()))
+        .forEach(HeldLease::askToFinishIfWatched);
   }
 
   /** The node begins to stop. Returns the leases that are open. */
