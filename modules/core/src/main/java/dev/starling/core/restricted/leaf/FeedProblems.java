@@ -63,7 +63,7 @@ final class FeedProblems {
     }
     OverlayKey waiting = chosen.standing == Standing.BEHIND ? findWaiting(download) : null;
     if (waiting != null) {
-      return ("%s lacks data that this leaf has got from a base, so removals wait for keys such as %s. After the restore of a disk, this ends by itself. If it lasts, see the problems"
+      return ("%s lacks data that this leaf has got from a base, so removals wait for keys such as %s. If it has lost its disk, \"starling restore\" on that base ends this. If it lasts, see the problems"
               + " of that base, connect the ordinary nodes with each other, or forget one that is gone for good")
           .formatted(chosen.peer.node(), Scope.describe(waiting));
     }
