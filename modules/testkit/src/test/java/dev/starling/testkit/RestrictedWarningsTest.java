@@ -37,7 +37,7 @@ class RestrictedWarningsTest extends RestrictedFleet {
       swarm.kill(A);
       swarm.world().startFromSavedDisk(A);
       assertTrue(swarm.advanceUntil(() -> told().contains("removals wait"), ofMinutes(1)));
-      assertTrue(told().contains("ends by itself"), told());
+      assertTrue(told().contains("starling restore"), told());
       settle();
       assertFalse(reports("feed-stalled"));
     }
