@@ -96,7 +96,7 @@ class AdviceTest {
     // These are about other programs, or commands that need no running node.
     Pattern foreign =
         Pattern.compile(
-            "starling (recover|restore)|--restore|--json|--sname|--tun|not distributed");
+            "starling (recover|restore)|--restore|--json|--sname|--tun|--add-modules|not distributed");
     List<String> left = new ArrayList<>();
     for (String module : List.of("core", "swarm", "discovery", "erldist")) {
       try (Stream<Path> files = Files.walk(Path.of("..", module, "src", "main", "java"))) {
