@@ -31,6 +31,9 @@ import java.util.stream.Stream;
  *   <li>A fault has taken the confirmation of a write, and the vehicle has repeated it at a base
  *       that could not know the first delivery.
  * </ul>
+ *
+ * <p>If the scenario destroys the removal of a vehicle, other vehicles may show the key again until
+ * that one has repeated it. It must be gone when the fleet is at rest.
  */
 final class LossChecker {
   /** A vehicle stores a confirmation within a minute. */
@@ -54,6 +57,8 @@ final class LossChecker {
 
   // These describe the time since the fleet was last at rest.
   private final Map<String, FleetKey> byRecord = new HashMap<>();
+  private final Set<Crossing> removals = new HashSet<>();
+  private final Set<Copy> lostRemovals = new HashSet<>();
   private final Set<Copy> inLostHistory = new HashSet<>();
   private final Set<Copy> seenRemoved = new HashSet<>();
   private final Set<Copy> shownAgain = new HashSet<>();
@@ -109,6 +114,14 @@ final class LossChecker {
     }
   }
 
+  /** A vehicle has sent the removal of a key. */
+  void handleRemovalSent(String id, String base, String truck) {
+    FleetKey key = byId.get(id);
+    if (key != null) {
+      removals.add(new Crossing(key, base, truck, clock.getAsLong(), true));
+    }
+  }
+
   void handlePowerCut(String truck) {
     loseConfirmations(it -> it.truck().equals(truck), UNSTORED_MILLIS);
   }
@@ -125,17 +138,19 @@ final class LossChecker {
 
   /** No disk and no backup has what a base has done since some time. */
   void handleDestroyed(String base, long sinceMillis) {
-    crossedSince(base, sinceMillis)
+    crossedSince(crossings, base, sinceMillis)
         .forEach(it -> inLostHistory.add(new Copy(it.key(), it.truck())));
+    crossedSince(removals, base, sinceMillis)
+        .forEach(it -> lostRemovals.add(new Copy(it.key(), it.truck())));
   }
 
   /** Only a base that is off has what it has done since some time. That excuses only a delay. */
   void handleAbsent(String base, long sinceMillis) {
-    crossedSince(base, sinceMillis).forEach(it -> delayed.add(it.key()));
+    crossedSince(crossings, base, sinceMillis).forEach(it -> delayed.add(it.key()));
   }
 
-  private Stream<Crossing> crossedSince(String base, long sinceMillis) {
-    return crossings.stream()
+  private static Stream<Crossing> crossedSince(Set<Crossing> all, String base, long sinceMillis) {
+    return all.stream()
         .filter(it -> it.base().equals(base) && it.millis() >= sinceMillis - IN_FLIGHT_MILLIS);
   }
 
@@ -167,6 +182,7 @@ final class LossChecker {
   void checkShown(String truck, Set<String> ids, Predicate<FleetKey> isSetAside) {
     seenRemoved.stream()
         .filter(copy -> copy.truck().equals(truck) && ids.contains(copy.key().id()))
+        .filter(copy -> !awaitsRepeatOfAnother(copy))
         .forEach(shownAgain::add);
     for (FleetKey key : among(shown.getOrDefault(truck, Set.of()))) {
       if (ids.contains(key.id()) || !key.isReadableBy(truck)) {
@@ -185,6 +201,11 @@ final class LossChecker {
       }
     }
     shown.put(truck, ids);
+  }
+
+  private boolean awaitsRepeatOfAnother(Copy copy) {
+    return !lostRemovals.contains(copy)
+        && lostRemovals.stream().anyMatch(lost -> lost.key().equals(copy.key()));
   }
 
   private boolean hasExpired(FleetKey key, long slackMillis) {
@@ -230,7 +251,15 @@ final class LossChecker {
     surelyRemoved.clear();
     surelyRemoved.addAll(removed);
     byRecord.clear();
-    List.of(inLostHistory, seenRemoved, shownAgain, delayed, unconfirmed, repeated)
+    List.of(
+            removals,
+            lostRemovals,
+            inLostHistory,
+            seenRemoved,
+            shownAgain,
+            delayed,
+            unconfirmed,
+            repeated)
         .forEach(Set::clear);
   }
 

@@ -311,10 +311,14 @@ final class LossScenario extends RestrictedFleet {
             ? values.items()
             : message instanceof FeedMessage.Writes writes ? writes.items() : List.of();
     boolean up = BASES.contains(to);
-    for (Item item : items.stream().filter(item -> item.value() != null).toList()) {
+    for (Item item : items) {
       SharedKey shared = SharedKey.of(item.key());
       String id = shared == null ? item.key().id() : shared.key();
-      checker.handleSent(id, up ? to : from, up ? from : to, up, swarm.world().isCut(from, to));
+      if (item.value() != null) {
+        checker.handleSent(id, up ? to : from, up ? from : to, up, swarm.world().isCut(from, to));
+      } else if (up) {
+        checker.handleRemovalSent(id, to, from);
+      }
     }
     if (message instanceof FeedMessage && Integer.getInteger("starling.seeds", 0) == 1) {
       log(from + " to " + to + ": " + message);
