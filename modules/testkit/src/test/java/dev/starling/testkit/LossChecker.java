@@ -95,6 +95,8 @@ final class LossChecker {
     if (byTruck) {
       surelyRemoved.add(key);
     }
+    // A vehicle that shows a restored key has yet to see this further removal.
+    seenRemoved.removeIf(copy -> copy.key().equals(key) && shownAgain.contains(copy));
     shownAgain.removeIf(copy -> copy.key().equals(key));
     String name = key.id() + clock.getAsLong();
     byRecord.put(name, key);
