@@ -2,6 +2,7 @@ package dev.starling.spring;
 
 import static dev.starling.spring.Contexts.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Priority;
@@ -113,7 +114,7 @@ class MessagesTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   @Tag("full")
-  void aLongDrainAsksHoldersToFinishUnlessTheNodeStays(boolean stays) {
+  void aLongDrainAsksNoHolderToFinish(boolean stays) {
     var context =
         contexts.start(
             "a",
@@ -140,7 +141,7 @@ class MessagesTest {
     swarm.comms().send(SELF, Value.NULL, Priority.HIGH);
     begun.join();
     context.close();
-    assertEquals(!stays, askedInDrain.join());
+    assertFalse(askedInDrain.join());
   }
 
   @Test
