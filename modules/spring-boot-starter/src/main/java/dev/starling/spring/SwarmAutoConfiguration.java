@@ -121,8 +121,9 @@ public class SwarmAutoConfiguration {
       Swarm swarm,
       MessageLifecycle.Gate gate,
       ConfigurableApplicationContext context,
-      WorkProperties work) {
-    return new MessageLifecycle(swarm, gate, context, work.shutdown());
+      WorkProperties work,
+      NodeShutdown shutdown) {
+    return new MessageLifecycle(swarm, gate, context, work.shutdown(), shutdown);
   }
 
   @Bean

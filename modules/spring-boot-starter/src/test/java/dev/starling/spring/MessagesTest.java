@@ -145,6 +145,29 @@ class MessagesTest {
   }
 
   @Test
+  @Tag("full")
+  void aHolderThatBlocksAHandlerIsAskedToFinish() {
+    var context = contexts.start("a", "starling.leave-timeout=20s");
+    Swarm swarm = context.getBean(Swarm.class);
+    Lease lease = swarm.lock("stock").acquireAsync(Duration.ofMinutes(1)).join();
+    lease.onLost(why -> lease.close());
+    CompletableFuture<Void> begun = new CompletableFuture<>();
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    swarm
+        .comms()
+        .onMessage(
+            message -> {
+              begun.complete(null);
+              swarm.lock("stock").acquireAsync(Duration.ofMinutes(1)).join().close();
+              done.complete(null);
+            });
+    swarm.comms().send(SELF, Value.NULL, Priority.HIGH);
+    begun.join();
+    context.close();
+    assertTrue(done.isDone());
+  }
+
+  @Test
   void aBacklogWaitsForAllBeans(@TempDir Path data) {
     var context =
         contexts.start(

@@ -718,6 +718,11 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   @Override
+  public void expectLeaving() {
+    drain.expectLeaving();
+  }
+
+  @Override
   public void drain(Predicate<String> keptTopics) {
     despiteInterrupt(() -> drain.begin(keptTopics));
   }

@@ -115,6 +115,7 @@ public final class NodeHandle {
   public void drain() {
     draining = true;
     if (!leaving && running.isDone() && running.join().swarm() instanceof HostedNode node) {
+      node.expectLeaving();
       node.drain(topic -> false);
     }
   }

@@ -50,6 +50,7 @@ public final class MessageLifecycle implements SmartLifecycle, SmartApplicationL
   private final Gate gate;
   private final ConfigurableApplicationContext context;
   private final @Nullable Shutdown moment;
+  private final NodeShutdown shutdown;
   private volatile boolean running;
 
   /** Holds the stored messages back before any bean gets the node. */
@@ -93,11 +94,16 @@ public final class MessageLifecycle implements SmartLifecycle, SmartApplicationL
   }
 
   public MessageLifecycle(
-      Swarm swarm, Gate gate, ConfigurableApplicationContext context, @Nullable Shutdown moment) {
+      Swarm swarm,
+      Gate gate,
+      ConfigurableApplicationContext context,
+      @Nullable Shutdown moment,
+      NodeShutdown shutdown) {
     this.node = swarm instanceof HostedNode hosted ? hosted : null;
     this.gate = gate;
     this.context = context;
     this.moment = moment;
+    this.shutdown = shutdown;
   }
 
   @Override
@@ -194,6 +200,9 @@ public final class MessageLifecycle implements SmartLifecycle, SmartApplicationL
   public void stop() {
     running = false;
     if (node != null && context.isClosed()) {
+      if (shutdown.leavesAfterDrain()) {
+        node.expectLeaving();
+      }
       node.drain(topic -> moment == Shutdown.AFTER_BEANS || topic.startsWith(EvictionTopic.PREFIX));
     }
   }

@@ -98,6 +98,14 @@ public final class NodeShutdown implements ApplicationListener<ContextClosedEven
     }
   }
 
+  /** Returns whether it is already certain that {@link #handleStopped} lets the node leave. */
+  boolean leavesAfterDrain() {
+    return moment == Shutdown.BEFORE_TASKS
+        || (moment != Shutdown.AFTER_BEANS
+            && !isLeftToParent()
+            && !new ShutdownOrder(context.getBeanFactory()).needsNode());
+  }
+
   private boolean stays(ShutdownOrder order) {
     if (!order.needsNode() && !isLeftToParent()) {
       return false;

@@ -57,6 +57,12 @@ public interface HostedNode {
   void beginStop();
 
   /**
+   * The node is closed right after its {@link #drain}, which may thus ask a lock holder to finish
+   * that blocks a handler.
+   */
+  void expectLeaving();
+
+  /**
    * Takes no further messages for subscriptions of topics, and waits for the messages in their
    * queues.
    */
