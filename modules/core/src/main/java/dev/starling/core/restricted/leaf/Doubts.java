@@ -38,9 +38,7 @@ final class Doubts {
   }
 
   boolean baseHas(Mark mark) {
-    return mark.isOfSameProcess(base)
-        || lastRounds.stream()
-            .anyMatch(it -> it.isOfSameProcess(mark) && it.round() >= mark.round());
+    return mark.isOfSameProcess(base) || KeyRounds.isCovered(mark, lastRounds);
   }
 
   /** The keys of a former replica have no rounds before its first comparison has ended. */

@@ -286,7 +286,8 @@ final class KeyRounds {
     }
   }
 
-  private static boolean isCovered(Mark mark, List<Mark> marks) {
+  /** Returns whether some marks include that round of its process, or a later one. */
+  static boolean isCovered(Mark mark, List<Mark> marks) {
     return marks.stream().anyMatch(it -> it.isOfSameProcess(mark) && it.round() >= mark.round());
   }
 

@@ -33,7 +33,7 @@ public final class LeaseAtStop {
     asked = true;
   }
 
-  /** Returns whether the handover has asked the holder to finish. */
+  /** Returns whether the stopping node has asked the holder to finish. */
   public boolean isAsked() {
     return asked;
   }
