@@ -31,7 +31,7 @@ public record HealthConfig(
           Duration.ofSeconds(5),
           Duration.ofSeconds(30),
           Duration.ofHours(1),
-          4_096);
+          16_384);
 
   public HealthConfig {
     if (pingInterval.isNegative() || pingInterval.isZero()) {

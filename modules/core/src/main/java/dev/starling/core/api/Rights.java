@@ -1,6 +1,7 @@
 package dev.starling.core.api;
 
 import dev.starling.core.grant.Grants;
+import dev.starling.core.grant.NodePatterns;
 import dev.starling.core.grant.RightsAccess;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,14 +29,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Rights {
   /** No node has any right. */
-  public static final Rights NONE = new Rights(List.of(), Unlisted.UNSAID);
+  public static final Rights NONE = new Rights(null, Unlisted.UNSAID);
 
   /** All nodes have all rights. */
   public static final Rights ALL = NONE.grant("*@*", Right.values());
 
   private static final String ALL_RIGHTS = "all";
   private static final String SEND_OWN = "send-own";
-  private static final int MAX_GRANTS = 10_000;
+  private static final int MAX_GRANTS = 100_000;
   private static final int MAX_LINE_CHARACTERS = 1_000;
   private static final Pattern COMMENT = Pattern.compile("(?s)(^|\\h)#.*");
 
@@ -57,9 +58,33 @@ public final class Rights {
   }
 
   private final Access access = new Access();
-  private final List<Grant> grants;
-  private final List<Grant> restrictions;
+  private final @Nullable Line last;
   private final Unlisted unlisted;
+
+  /** Made at the first use, because a program may add thousands of lines one by one. */
+  private volatile @Nullable Index index;
+
+  /** Rights share their lines with those from which they were made. */
+  private record Line(Grant grant, @Nullable Line previous) {}
+
+  private static final class Index {
+    final List<Grant> grants = new ArrayList<>();
+    final NodePatterns<Grant> patterns;
+    boolean restricts;
+    boolean givesRights;
+    int linesOfBases;
+
+    Index(@Nullable Line last) {
+      for (Line line = last; line != null; line = line.previous) {
+        grants.add(line.grant);
+        restricts |= line.grant.words != null;
+        givesRights |= !line.grant.rights.isEmpty();
+        linesOfBases += line.grant.isOfBase() ? 1 : 0;
+      }
+      Collections.reverse(grants);
+      patterns = new NodePatterns<>(grants, Grant::nodes);
+    }
+  }
 
   /** What a file says about the nodes that no pattern matches. */
   private enum Unlisted {
@@ -80,10 +105,22 @@ public final class Rights {
     }
   }
 
-  private Rights(List<Grant> grants, Unlisted unlisted) {
-    this.grants = grants;
-    this.restrictions = grants.stream().filter(grant -> grant.words != null).toList();
+  private Rights(@Nullable Line last, Unlisted unlisted) {
+    this.last = last;
     this.unlisted = unlisted;
+  }
+
+  private Index index() {
+    Index made = index;
+    if (made == null) {
+      made = new Index(last);
+      index = made;
+    }
+    return made;
+  }
+
+  private List<Grant> matching(String node) {
+    return index().patterns.matching(node);
   }
 
   /**
@@ -126,13 +163,11 @@ public final class Rights {
    * is the line {@code unlisted refuse}.
    */
   public Rights refuseUnlisted() {
-    return new Rights(grants, Unlisted.REFUSE);
+    return new Rights(last, Unlisted.REFUSE);
   }
 
   private Rights with(Grant grant) {
-    List<Grant> more = new ArrayList<>(grants);
-    more.add(grant);
-    return new Rights(List.copyOf(more), unlisted);
+    return new Rights(new Line(grant, last), unlisted);
   }
 
   /**
@@ -143,10 +178,11 @@ public final class Rights {
    * allow} states the default. Ignores empty lines, and what follows a {@code #}.
    *
    * @throws IllegalArgumentException if a line has another form or more than 1,000 characters
-   *     before its comment, or if there are more than 10,000 grants; the message names the line
+   *     before its comment, or if there are more than 100,000 grants; the message names the line
    */
   public static Rights parse(String text) {
-    List<Grant> grants = new ArrayList<>();
+    Line last = null;
+    int grants = 0;
     Unlisted said = Unlisted.UNSAID;
     int number = 0;
     for (String line : text.replace("\uFEFF", "").lines().toList()) {
@@ -157,7 +193,7 @@ public final class Rights {
         continue;
       }
       try {
-        if (content.length() > MAX_LINE_CHARACTERS || grants.size() == MAX_GRANTS) {
+        if (content.length() > MAX_LINE_CHARACTERS || grants == MAX_GRANTS) {
           throw new IllegalArgumentException(
               "too much text; accepted: %s grants of %s characters"
                   .formatted(MAX_GRANTS, MAX_LINE_CHARACTERS));
@@ -165,7 +201,8 @@ public final class Rights {
         String rest = content.substring(nodes.end());
         Matcher unlisted = UNLISTED.matcher(content);
         if (!unlisted.matches()) {
-          grants.add(read(pattern(nodes.group()), rest));
+          last = new Line(read(pattern(nodes.group()), rest), last);
+          grants++;
         } else {
           said = said.and(String.join(" ", words(WORD, unlisted.group(1))));
         }
@@ -173,9 +210,9 @@ public final class Rights {
         throw new IllegalArgumentException("line " + number + ": " + e.getMessage(), e);
       }
     }
-    return grants.isEmpty() && said == Unlisted.UNSAID
-        ? NONE
-        : new Rights(List.copyOf(grants), said);
+    Rights rights = last == null && said == Unlisted.UNSAID ? NONE : new Rights(last, said);
+    rights.index = new Index(last); // Otherwise the event loop might have to make it.
+    return rights;
   }
 
   private static List<String> words(Pattern word, String text) {
@@ -229,15 +266,14 @@ public final class Rights {
   /** Returns the rights of a node. A restricted leaf has none. */
   public Set<Right> of(String node) {
     if (this == ALL) {
-      return grants.get(0).rights;
-    } else if (access.isRestricted(node)) {
-      return Set.of();
+      return Objects.requireNonNull(last).grant.rights;
     }
     Set<Right> rights = EnumSet.noneOf(Right.class);
-    for (Grant grant : grants) {
-      if (grant.matches(node)) {
-        rights.addAll(grant.rights);
+    for (Grant grant : matching(node)) {
+      if (grant.words != null) {
+        return Set.of();
       }
+      rights.addAll(grant.rights);
     }
     return Collections.unmodifiableSet(rights);
   }
@@ -249,50 +285,51 @@ public final class Rights {
 
   /** Returns whether a node may pass on the messages, links and tags of other nodes. */
   public boolean mayRelay(String node) {
-    return this == ALL
-        || (!access.isRestricted(node)
-            && grants.stream().anyMatch(grant -> grant.relays && grant.matches(node)));
+    if (this == ALL) {
+      return true;
+    }
+    boolean relays = false;
+    for (Grant grant : matching(node)) {
+      if (grant.words != null) {
+        return false;
+      }
+      relays |= grant.relays;
+    }
+    return relays;
   }
 
   private final class Access extends RightsAccess<Rights> {
     @Override
     public boolean mayBeBaseOf(String node, String leaf) {
-      List<Grant> ofBases =
-          grants.stream()
-              .filter(
-                  it ->
-                      it.relays
-                          || it.rights.contains(Right.WRITE)
-                          || it.rights.contains(Right.LEAD))
-              .toList();
       return mayRelay(node)
           || allows(node, Right.WRITE)
           || allows(node, Right.LEAD)
-          || ofBases.stream().allMatch(grant -> grant.matches(leaf))
+          || matching(leaf).stream().filter(Grant::isOfBase).count() == index().linesOfBases
           || (allows(node, Right.SEND) && !isRestricted(leaf) && isNamedApart(node, leaf));
     }
 
     /** Whether only literal names match a node, such as a gateway, and only wildcards the leaf. */
     private boolean isNamedApart(String node, String leaf) {
-      return grants.stream().anyMatch(grant -> grant.matches(leaf))
-          && grants.stream()
-              .noneMatch(grant -> grant.matches(grant.hasLiteralName() ? leaf : node));
+      List<Grant> ofLeaf = matching(leaf);
+      return !ofLeaf.isEmpty()
+          && ofLeaf.stream().noneMatch(Grant::hasLiteralName)
+          && matching(node).stream().allMatch(Grant::hasLiteralName);
     }
 
     @Override
     public boolean isRestricted(String node) {
-      return hasRestricted() && restrictions.stream().anyMatch(grant -> grant.matches(node));
+      return hasRestricted() && matching(node).stream().anyMatch(grant -> grant.words != null);
     }
 
     @Override
     public boolean hasRestricted() {
-      return !restrictions.isEmpty();
+      return Rights.this != ALL && index().restricts;
     }
 
     @Override
     public List<String> grantsOf(String node) {
-      return restrictions.stream()
-          .filter(grant -> grant.matches(node))
+      return matching(node).stream()
+          .filter(grant -> grant.words != null)
           .flatMap(grant -> Objects.requireNonNull(grant.words).stream())
           .distinct()
           .toList();
@@ -307,7 +344,7 @@ public final class Rights {
 
     @Override
     public boolean onlyRestricts() {
-      return hasRestricted() && grants.stream().allMatch(grant -> grant.rights.isEmpty());
+      return hasRestricted() && !index().givesRights;
     }
 
     @Override
@@ -322,25 +359,26 @@ public final class Rights {
 
     @Override
     public boolean hasRules() {
-      return !grants.isEmpty();
+      return last != null;
     }
 
     @Override
     public List<String> allGrants() {
-      return restrictions.stream()
+      return index().grants.stream()
+          .filter(grant -> grant.words != null)
           .flatMap(grant -> Objects.requireNonNull(grant.words).stream())
           .toList();
     }
 
     @Override
     public boolean refuses(String node) {
-      return refusesUnlisted() && grants.stream().noneMatch(grant -> grant.matches(node));
+      return refusesUnlisted() && matching(node).isEmpty();
     }
   }
 
   /** The rights of the nodes with matching names. Only a restricting one has words. */
   private record Grant(
-      Pattern name, Pattern host, Set<Right> rights, boolean relays, @Nullable List<String> words) {
+      String nodes, Set<Right> rights, boolean relays, @Nullable List<String> words) {
     static Grant restricting(String nodes, List<String> words) {
       Grant names = of(nodes, Set.of(), false);
       if (nodes.lastIndexOf('*') > nodes.indexOf('@')
@@ -350,7 +388,7 @@ public final class Rights {
                 + nodes
                 + "\", nodes on different hosts would share a name");
       }
-      return new Grant(names.name, names.host, Set.of(), false, Grants.of("", words).words());
+      return new Grant(names.nodes, Set.of(), false, Grants.of("", words).words());
     }
 
     static Grant of(String nodes, Set<Right> rights, boolean relays) {
@@ -362,30 +400,15 @@ public final class Rights {
                 + "\" matches no node name; accepted: name@host, with * for any characters, such as"
                 + " sensor-*@*");
       }
-      // Certificates are valid for a host in upper and lower case, too.
-      return new Grant(
-          Pattern.compile(regex(nodes.substring(0, at))),
-          Pattern.compile(regex(nodes.substring(at + 1)), Pattern.CASE_INSENSITIVE),
-          Collections.unmodifiableSet(rights),
-          relays,
-          null);
-    }
-
-    private static String regex(String pattern) {
-      return Arrays.stream(pattern.split("\\*", -1))
-          .map(Pattern::quote)
-          .collect(Collectors.joining(".*"));
+      return new Grant(nodes, Collections.unmodifiableSet(rights), relays, null);
     }
 
     boolean hasLiteralName() {
-      return !name.pattern().contains("*");
+      return nodes.lastIndexOf('*', nodes.indexOf('@')) < 0;
     }
 
-    /** Simulated nodes have names without a host. */
-    boolean matches(String node) {
-      String[] parts = node.split("@", 2);
-      return name.matcher(parts[0]).matches()
-          && host.matcher(parts.length < 2 ? "" : parts[1]).matches();
+    boolean isOfBase() {
+      return relays || rights.contains(Right.WRITE) || rights.contains(Right.LEAD);
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.starling.core.comms;
 
 import dev.starling.core.port.PeerView;
+import dev.starling.core.port.SwarmSize;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -11,7 +12,7 @@ import java.util.function.Predicate;
  */
 final class AwaitedNames {
   /** Beyond this, the name is dropped whose node came or went longest ago. */
-  static final int MAX = 5_120;
+  static final int MAX = SwarmSize.NODES;
 
   private final PeerView peers;
   private final Set<String> met = new LinkedHashSet<>();

@@ -9,6 +9,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueMemory;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.SwarmSize;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 final class Inbound {
-  static final int MAX_SENDERS = 5_120;
+  static final int MAX_SENDERS = SwarmSize.NODES;
 
   private final CommsConfig config;
   private final Consumer<SwarmEvent> events;

@@ -10,6 +10,7 @@ import dev.starling.core.port.MemberGap;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.port.SwarmSize;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -75,7 +76,7 @@ final class Relays {
    */
   private static final long ASK_AFTER_LOSS_NANOS = 2 * ANNOUNCE_AFTER_LOSS_NANOS;
 
-  private static final int MAX_LAST_HOPS = 5_120;
+  private static final int MAX_LAST_HOPS = SwarmSize.NODES;
 
   /** After many new links, more are expected for this time, in which gossip finds each node. */
   private static final long GROWTH_NANOS = 5_000_000_000L;

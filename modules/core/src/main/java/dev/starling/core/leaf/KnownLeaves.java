@@ -1,5 +1,6 @@
 package dev.starling.core.leaf;
 
+import dev.starling.core.port.SwarmSize;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KnownLeaves {
   /** Beyond this, the leaf that has not been heard of for longest is forgotten. */
-  static final int MAX = 8_192;
+  static final int MAX = SwarmSize.LEAVES * 2;
 
   private final Map<String, Long> creations = new LinkedHashMap<>();
   private final @Nullable String self;

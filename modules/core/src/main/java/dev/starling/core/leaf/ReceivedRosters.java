@@ -3,6 +3,7 @@ package dev.starling.core.leaf;
 import dev.starling.core.comms.Route;
 import dev.starling.core.message.RosterEntry;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.SwarmSize;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** The rosters of the neighbors, and which of their entries to believe. */
 final class ReceivedRosters {
   /** Further entries of one neighbor are ignored. */
-  static final int MAX_ENTRIES = 16_384;
+  static final int MAX_ENTRIES = SwarmSize.LEAVES * 4;
 
   private record Received(RosterEntry entry, long nanos, long listedNanos) {
     Received followedBy(Received next) {

@@ -17,6 +17,7 @@ import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerListener;
 import dev.starling.core.port.PeerView;
+import dev.starling.core.port.SwarmSize;
 import dev.starling.core.port.Timed;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.time.SwarmTime;
@@ -36,7 +37,7 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
   public static final Problems.Cause EXPIRED =
       new Problems.Cause(Problem.Kind.PEER, "outbox-expired");
 
-  static final int MAX_RECEIVERS = 4_096;
+  static final int MAX_RECEIVERS = SwarmSize.NODES;
   private static final long TICK_NANOS = 1_000_000_000;
 
   private final String self;

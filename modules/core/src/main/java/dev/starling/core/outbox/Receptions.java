@@ -7,6 +7,7 @@ import dev.starling.core.comms.OutboxChannel;
 import dev.starling.core.message.StoredMessage;
 import dev.starling.core.message.StoredMessage.Verdict;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.SwarmSize;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** Receives from the outboxes of all nodes, and gives handlers what they have not had yet. */
 @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 final class Receptions {
-  static final int MAX_SENDERS = 5_120;
+  static final int MAX_SENDERS = SwarmSize.NODES;
 
   /** The memory of a waiting message beside its body. */
   private static final long MESSAGE_BYTES = 400;

@@ -9,6 +9,7 @@ import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.port.Pace;
 import dev.starling.core.port.PeerView;
+import dev.starling.core.port.SwarmSize;
 import dev.starling.core.port.Transport;
 import java.util.Collection;
 import java.util.HashMap;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * BEAM nodes are tools such as remote shells.
  */
 public final class Sessions implements PeerView {
-  private static final int MAX_CACHED_GRANTS = 16_384;
+  private static final int MAX_CACHED_GRANTS = SwarmSize.NODES * 2;
 
   private final Map<String, Session> sessions = new LinkedHashMap<>();
 

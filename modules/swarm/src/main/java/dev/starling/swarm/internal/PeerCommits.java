@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal;
 
 import dev.starling.core.message.SessionMessage;
+import dev.starling.core.port.SwarmSize;
 import dev.starling.swarm.internal.host.Build;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -8,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The commits that other nodes have named in their hellos. Thread-safe. */
 final class PeerCommits {
-  static final int MAX_NODES = 4_096;
+  static final int MAX_NODES = SwarmSize.NODES;
 
   private record Announced(long incarnation, @Nullable String commit) {}
 

@@ -5,6 +5,7 @@ import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueMemory;
+import dev.starling.core.port.SwarmSize;
 import dev.starling.erldist.connection.DistEndpointBuilder;
 import dev.starling.erldist.node.NodeLimits;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,7 @@ public record BufferMemory(long bytes) {
   public void applyTo(DistEndpointBuilder connections) {
     int largest = largestMessageBytes();
     connections
+        .maxConnections(SwarmSize.NODES)
         .maxFrameBytes(largest)
         .maxUnfinishedBytes(2L * largest)
         .maxPendingBytes(2 * largest)

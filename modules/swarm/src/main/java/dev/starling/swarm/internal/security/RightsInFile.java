@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -20,8 +21,16 @@ import org.jspecify.annotations.Nullable;
 public final class RightsInFile {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.swarm");
 
+  /** A large fleet has a line for each vehicle, but a wrong file must not exhaust a small heap. */
+  static final int MAX_BYTES =
+      (int)
+          Math.max(TextFile.MAX_BYTES, Math.min(16, Runtime.getRuntime().maxMemory() >> 26) << 20);
+
   private final Path file;
-  private String text;
+
+  /** The content that is in use. Decoding thousands of lines takes too long for each check. */
+  private byte[] bytes;
+
   private Rights rights;
   private static final Pattern BARE_NAME = Pattern.compile("[^\\s#]+");
 
@@ -34,14 +43,22 @@ public final class RightsInFile {
    */
   public RightsInFile(Path file) {
     this.file = file;
-    this.text = read(file);
-    this.rights = parse(file, text);
+    this.bytes = read(file);
+    this.rights = parse(file, text(bytes));
     warnings().forEach(ForeignSyntax::warn);
   }
 
-  private static String read(Path file) {
+  private static byte[] read(Path file) {
     try {
-      return TextFile.read(file, TextFile.MAX_BYTES).lines().stream()
+      return TextFile.bytes(file, MAX_BYTES);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  private String text(byte[] content) {
+    try {
+      return TextFile.of(file.toString(), content).lines().stream()
           .map(TextFile.Line::text)
           .collect(Collectors.joining("\n"));
     } catch (IOException e) {
@@ -59,7 +76,7 @@ public final class RightsInFile {
 
   /** Names the lines whose patterns have a syntax that does not exist. */
   synchronized List<String> warnings() {
-    return ForeignSyntax.warnings(file.toString(), text);
+    return ForeignSyntax.warnings(file.toString(), text(bytes));
   }
 
   /** Returns the rights in the file. */
@@ -78,16 +95,18 @@ public final class RightsInFile {
       return;
     }
     try {
-      String now = read(file);
-      if (!now.equals(text)) {
+      byte[] content = read(file);
+      String now = Arrays.equals(content, bytes) ? null : text(content);
+      if (now != null && !now.equals(text(bytes))) {
         Rights next = parse(file, now);
         requireWhole(RightsAccess.of(rights), RightsAccess.of(next), now);
-        text = now;
+        bytes = content;
         rights = next;
         warnings().forEach(ForeignSyntax::warn);
         LOG.log(Level.INFO, "the rights in {0} have changed and are in use", file);
         changed.accept(next);
       }
+      bytes = content;
       problems.succeeded();
     } catch (IllegalArgumentException e) {
       problems.failed(String.valueOf(e.getMessage()));

@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.security;
 
+import dev.starling.core.port.SwarmSize;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.TlsIdentity;
 import dev.starling.erldist.internal.CertifiedNames;
@@ -18,7 +19,7 @@ import javax.net.ssl.SSLSession;
  * The TLS of a node, which notes the certificates of its peers for the {@link CertificateWatch}.
  */
 public final class WatchedIdentity implements TlsIdentity {
-  private static final int MAX_PEERS = 5_120;
+  private static final int MAX_PEERS = SwarmSize.NODES;
 
   final TlsFiles files;
 
