@@ -13,7 +13,7 @@ import java.time.Duration;
  *     suspectAfter}, at most a century
  * @param forgetAfter how long a node that is down stays in the list of members; at most a century
  * @param maxMembers maximum number of nodes in the list of members, including those that are down;
- *     at least 1
+ *     at least 1. Leaves do not count: they have four times as many places of their own
  */
 public record HealthConfig(
     Duration pingInterval,
@@ -31,7 +31,7 @@ public record HealthConfig(
           Duration.ofSeconds(5),
           Duration.ofSeconds(30),
           Duration.ofHours(1),
-          16_384);
+          4_096);
 
   public HealthConfig {
     if (pingInterval.isNegative() || pingInterval.isZero()) {

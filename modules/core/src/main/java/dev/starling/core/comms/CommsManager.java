@@ -354,8 +354,11 @@ public final class CommsManager implements Protocol {
 
   @Override
   public void handleRightsChanged() {
+    if (connected.ownGrants() == null) {
+      return;
+    }
     for (CommsPeer peer : outbound.busy()) {
-      if (connected.ownGrants() != null && !connected.maySendTo(peer.node)) {
+      if (!connected.maySendTo(peer.node)) {
         peer.dropForbidden();
         peers.changed();
       }

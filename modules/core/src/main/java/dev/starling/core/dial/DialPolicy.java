@@ -196,6 +196,8 @@ final class DialPolicy {
     return (!peers.joinsMesh() || candidate.sighting.isConfigured())
         && peers.expectsDials(candidate.node)
         && candidate.attempts.failure() != DialFailure.REJECTED
+        // Thousands of leaves may wait for a place, and each try costs the base a handshake.
+        && (candidate.attempts.failure() != null || !peers.hasFoundBaseFull())
         && (candidate.attempts.wasConnected() || isAlone() || !members.isLive(candidate.node))
         && lacksBase();
   }

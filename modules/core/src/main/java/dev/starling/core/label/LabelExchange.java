@@ -58,6 +58,7 @@ public final class LabelExchange implements Protocol {
   /** Receivers still copy the labels that a change leaves out, so a part of them counts. */
   private static final int PARTS_OF_UNCHANGED = 16;
 
+  private static final long RIGHTS_PAUSE_NANOS = 1_000_000;
   private static final int MAX_MISSING = 1_024;
 
   private static final class Peer {
@@ -142,6 +143,11 @@ public final class LabelExchange implements Protocol {
   /** Returns the labels of the other members, also of those that are down and may return. */
   public Collection<LabelRecord> includingDown() {
     return table.includingDown();
+  }
+
+  /** Returns the record of another member with all labels, whether or not they are granted. */
+  public @Nullable LabelRecord announcedBy(String node) {
+    return table.announcedBy(node);
   }
 
   /** Returns the grants of this node; null unless it is a restricted leaf. Thread-safe. */
@@ -386,6 +392,9 @@ public final class LabelExchange implements Protocol {
   @Override
   public long untilNextNanos(Now now) {
     long heldNanos = ofLeaves.untilNextNanos(now);
+    if (table.isApplyingRights() && inUse) {
+      heldNanos = Math.min(heldNanos, RIGHTS_PAUSE_NANOS);
+    }
     return roundWanted ? Math.min(heldNanos, allowedNanos - now.nanos()) : heldNanos;
   }
 

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The newest record of each process in the list of members. That list alone decides whose labels
@@ -29,6 +30,9 @@ import java.util.TreeSet;
  */
 final class LabelTable {
   private static final int MAX_EARLY = 256;
+
+  /** After an edit of the rights, each refresh applies them to so many records. */
+  private static final int RIGHTS_SLICE = 32;
 
   private final Membership members;
   private final boolean isLeaf;
@@ -45,6 +49,9 @@ final class LabelTable {
 
   /** The nodes whose entry in the snapshot may be outdated. */
   private final Set<String> touched = new LinkedHashSet<>();
+
+  /** The nodes whose entry still follows earlier rights. Those that are down have no entry. */
+  private @Nullable Iterator<String> unchecked;
 
   private LabelSnapshot snapshot;
 
@@ -108,7 +115,15 @@ final class LabelTable {
   }
 
   void handleRightsChanged() {
-    touched.addAll(new TreeSet<>(records.keySet()));
+    unchecked = snapshot.others().isEmpty() ? null : snapshot.others().keySet().iterator();
+  }
+
+  boolean isApplyingRights() {
+    return unchecked != null;
+  }
+
+  @Nullable LabelRecord announcedBy(String node) {
+    return records.get(node);
   }
 
   private LabelRecord granted(LabelRecord record) {
@@ -166,6 +181,10 @@ final class LabelTable {
 
   /** Updates the snapshot. Returns the nodes whose records are new in it. */
   List<String> refresh(Now now) {
+    for (int i = 0; unchecked != null && i < RIGHTS_SLICE; i++) {
+      touch(unchecked.next());
+      unchecked = unchecked.hasNext() ? unchecked : null;
+    }
     if (touched.isEmpty()) {
       return List.of();
     }

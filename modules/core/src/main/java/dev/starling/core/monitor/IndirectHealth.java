@@ -233,8 +233,19 @@ public final class IndirectHealth {
   /**
    * Adds a member. One that a relay has reported could not be dialed; one on a path was not tried.
    */
-  void joinRelayed(
+  private void joinRelayed(
       Now now, String node, long creation, long incarnation, String relay, boolean isReported) {
+    joinRelayed(now, node, creation, incarnation, relay, isReported, peers.isLeaf(node));
+  }
+
+  void joinRelayed(
+      Now now,
+      String node,
+      long creation,
+      long incarnation,
+      String relay,
+      boolean isReported,
+      boolean isLeaf) {
     MonitoredNode member = new MonitoredNode(node, creation, PeerKind.STARLING, deadlines, now);
     if (isReported) {
       member.address.distrust();
@@ -243,7 +254,7 @@ public final class IndirectHealth {
     }
     member.disconnected();
     member.heardBy(relay);
-    if (monitor.add(now, member)) {
+    if (monitor.add(now, member, isLeaf)) {
       monitor.handleIdentified(node, PeerKind.STARLING, incarnation);
     }
   }

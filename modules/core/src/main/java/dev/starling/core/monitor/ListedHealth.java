@@ -78,7 +78,8 @@ public final class ListedHealth {
     }
     monitor
         .indirect()
-        .joinRelayed(now, entry.node(), entry.creation(), entry.incarnation(), via, true);
+        .joinRelayed(
+            now, entry.node(), entry.creation(), entry.incarnation(), via, true, entry.leaf());
   }
 
   /**

@@ -117,19 +117,6 @@ final class MemberList {
     return live;
   }
 
-  /** Returns the member that has been down for longest; null if none is down. */
-  @Nullable MonitoredNode longestDown() {
-    MonitoredNode longest = null;
-    for (MonitoredNode member : sorted()) {
-      if (member.isDown()
-          && !member.isConnected()
-          && (longest == null || member.downSinceNanos() - longest.downSinceNanos() < 0)) {
-        longest = member;
-      }
-    }
-    return longest;
-  }
-
   List<NodeHealth> snapshot(Now now) {
     List<NodeHealth> current = snapshot;
     if (current == null) {

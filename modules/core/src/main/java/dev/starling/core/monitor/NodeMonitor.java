@@ -68,7 +68,7 @@ public final class NodeMonitor implements PeerListener, Timed {
 
   private final String self;
   private final RandomGenerator random;
-  private final HealthConfig config;
+  private final MemberPlaces places;
   private final ProtocolEffects effects;
   private final PeerView peers;
   private final SlownessView slowness;
@@ -107,7 +107,7 @@ public final class NodeMonitor implements PeerListener, Timed {
     this.election = election;
     this.hasPartialView = hasPartialView;
     this.listener = listener;
-    this.config = config;
+    this.places = new MemberPlaces(config.maxMembers());
     this.self = self;
     this.random = random;
     this.effects = effects;
@@ -117,6 +117,11 @@ public final class NodeMonitor implements PeerListener, Timed {
     this.probes = new IndirectProbes(members, schedule, peers, random, effects);
     this.ended = new EndedIncarnations(deadlines.downAfterNanos);
     this.indirect = new IndirectHealth(this, members, schedule, deadlines, peers, ended);
+  }
+
+  /** Returns the bounds of the list of members. */
+  public MemberPlaces places() {
+    return places;
   }
 
   /** Returns the current members, for reading. */
@@ -171,7 +176,7 @@ public final class NodeMonitor implements PeerListener, Timed {
     }
     MonitoredNode member = new MonitoredNode(peer.node(), peer.creation(), kind, deadlines, now);
     member.silence.beginAt(silentSinceNanos);
-    boolean added = add(now, member);
+    boolean added = add(now, member, kind == PeerKind.STARLING && peers.isLeaf(peer.node()));
     if (added) {
       ping(now, member);
     }
@@ -181,15 +186,18 @@ public final class NodeMonitor implements PeerListener, Timed {
   /**
    * Adds a member in place of an earlier process of that node. Returns false if there is no room.
    */
-  boolean add(Now now, MonitoredNode member) {
+  boolean add(Now now, MonitoredNode member, boolean isLeaf) {
+    if (!places.hasRoom(member.node, isLeaf) && !forgetOldest(now, isLeaf)) {
+      refusedMembers++;
+      return false;
+    }
     MonitoredNode known = members.get(member.node);
     if (known != null) {
       member.follow(known);
       schedule.remove(known);
-    } else if (members.size() >= config.maxMembers() && !forgetOldest(now)) {
-      refusedMembers++;
-      return false;
+      places.release(known);
     }
+    places.take(member.node, isLeaf);
     members.put(member);
     schedule.memberChanged(member);
     emitStatus(now, member, null);
@@ -651,6 +659,7 @@ public final class NodeMonitor implements PeerListener, Timed {
     NodeStatus from = member.status();
     member.become(now, to, () -> members.live(member.kind()));
     if (from == NodeStatus.DOWN || to == NodeStatus.DOWN) {
+      places.handleStatus(member);
       schedule.memberChanged(member);
     }
     emitStatus(now, member, from);
@@ -675,6 +684,7 @@ public final class NodeMonitor implements PeerListener, Timed {
   }
 
   private void forget(Now now, MonitoredNode member) {
+    places.release(member);
     members.remove(member);
     schedule.remove(member);
     schedule.memberChanged(member);
@@ -686,8 +696,8 @@ public final class NodeMonitor implements PeerListener, Timed {
    * Makes room by removing the member that has been down for longest. Returns false if none is
    * down.
    */
-  private boolean forgetOldest(Now now) {
-    MonitoredNode oldest = members.longestDown();
+  private boolean forgetOldest(Now now, boolean isLeaf) {
+    MonitoredNode oldest = places.longestDown(isLeaf);
     if (oldest == null) {
       return false;
     }

@@ -81,6 +81,11 @@ public interface PeerView {
     return rights().allows(node, Right.SEND) || grantsOf(node) != null || ownGrants() != null;
   }
 
+  /** Returns whether the last base that has answered this leaf had no room for it. */
+  default boolean hasFoundBaseFull() {
+    return false;
+  }
+
   /** Returns whether this node is a leaf. */
   default boolean isLeaf() {
     return false;

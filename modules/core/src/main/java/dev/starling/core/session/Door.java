@@ -1,6 +1,7 @@
 package dev.starling.core.session;
 
 import dev.starling.core.api.Right;
+import dev.starling.core.api.Rights;
 import dev.starling.core.api.Value;
 import dev.starling.core.comms.OutboxChannel;
 import dev.starling.core.grant.Grants;
@@ -53,6 +54,9 @@ final class Door {
   private final GrantProblems problems;
   private final ShownLabels labels;
 
+  private Rights checked;
+  private boolean shut;
+
   Door(
       String self,
       String peer,
@@ -63,12 +67,26 @@ final class Door {
     this.leaf = atBase ? peer : self;
     this.base = atBase ? self : peer;
     this.peers = peers;
+    this.checked = peers.rights();
     this.problems = problems;
     this.labels = new ShownLabels(known, peers::isOrdinary, topic -> grants().mayPublish(topic));
   }
 
   boolean isAtBase() {
     return atBase;
+  }
+
+  /**
+   * Returns whether the base has stopped restricting this name, so that nothing passes. That is
+   * final even if the line returns, because the protocols do not repeat what was dropped.
+   */
+  @SuppressWarnings("ReferenceEquality") // Each edit makes another object.
+  boolean isShut() {
+    if (atBase && checked != peers.rights()) {
+      checked = peers.rights();
+      shut |= peers.grantsOf(leaf) == null;
+    }
+    return shut;
   }
 
   ShownLabels labels() {
@@ -81,11 +99,11 @@ final class Door {
   }
 
   @Nullable Message received(Message message) {
-    return up(message);
+    return isShut() ? null : up(message);
   }
 
   @Nullable Message sent(Message message) {
-    return atBase ? down(message) : up(message);
+    return !atBase ? up(message) : isShut() ? null : down(message);
   }
 
   private static boolean concernsOnlyTheLink(Message message) {

@@ -53,7 +53,7 @@ final class Forgetting {
   }
 
   private void tellNeighbors(String node) {
-    for (Session session : sessions.all()) {
+    for (Session session : sessions.isOrdinary(node) ? sessions.all() : sessions.unrestricted()) {
       if (session.kind == PeerKind.STARLING) {
         links.send(session.node(), new SessionMessage.Forget(node));
       }

@@ -2,22 +2,16 @@ package dev.starling.core.session;
 
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Rights;
-import dev.starling.core.grant.Glob;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.label.RestrictedLabels;
-import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelRecord;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
 import dev.starling.core.problem.Problems;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +31,8 @@ final class GrantProblems implements Timed {
   /** A review reads the labels of all leaves, so many changes share one. */
   private static final long REVIEW_NANOS = 5_000_000_000L;
 
+  private static final long SLICE_PAUSE_NANOS = 2_000_000;
+
   private record Key(Problems.Cause cause, String subject) {}
 
   private final String self;
@@ -49,6 +45,7 @@ final class GrantProblems implements Timed {
 
   private boolean changed;
   private @Nullable Long reviewedNanos;
+  private @Nullable LabelReview running;
   private long drops;
 
   GrantProblems(String self, Sessions sessions, LabelExchange labels, Problems problems) {
@@ -108,9 +105,12 @@ final class GrantProblems implements Timed {
     untold.forEach((key, text) -> problems.occurred(now, key.cause, key.subject, 1, text));
     untold.clear();
     if (untilNextNanos(now) <= 0) {
-      changed = false;
       reviewedNanos = now.nanos();
-      review(now);
+      if (running == null) {
+        changed = false;
+        review(now);
+      }
+      continueReview(now);
     }
   }
 
@@ -119,9 +119,11 @@ final class GrantProblems implements Timed {
     if (!untold.isEmpty()) {
       return 0;
     }
-    return !changed
-        ? Long.MAX_VALUE
-        : reviewedNanos == null ? 0 : reviewedNanos + REVIEW_NANOS - now.nanos();
+    if (!changed && running == null) {
+      return Long.MAX_VALUE;
+    }
+    long pauseNanos = running == null ? REVIEW_NANOS : SLICE_PAUSE_NANOS;
+    return reviewedNanos == null ? 0 : reviewedNanos + pauseNanos - now.nanos();
   }
 
   private void review(Now now) {
@@ -143,83 +145,41 @@ final class GrantProblems implements Timed {
         RightsAccess.of(rights).isRestricted(self) == (own == null)
             ? "the new rights change whether this node is a restricted leaf; restart it to apply that"
             : null);
-    show(
-        now,
-        NOT_GRANTED,
-        "tags and topics",
-        own == null ? labelGrantedElsewhere() : idleLabel(own));
-    show(now, BETWEEN_LEAVES, "topics", sessions.isLeaf() ? null : topicBetweenLeaves());
+    if (own != null) {
+      show(now, NOT_GRANTED, "tags and topics", idleLabel(own));
+    } else if (!sessions.isLeaf()) {
+      running = new LabelReview(sessions, labels);
+    }
   }
 
-  private static @Nullable String missingGrant(Grants grants, LabelRecord record) {
-    for (LabelKind kind : LabelKind.values()) {
-      for (String name : record.of(kind).keySet()) {
-        if (!RestrictedLabels.isGranted(grants, kind, name)) {
-          return RestrictedLabels.grantFor(kind, name);
-        }
-      }
+  private void continueReview(Now now) {
+    LabelReview review = running;
+    if (review != null && review.advance()) {
+      running = null;
+      String topic = review.topicBetweenLeaves();
+      show(now, NOT_GRANTED, "tags and topics", review.grantedElsewhere());
+      show(
+          now,
+          BETWEEN_LEAVES,
+          "topics",
+          topic == null
+              ? null
+              : "what restricted leaves publish on the topic "
+                  + topic
+                  + " does not reach the leaves that subscribe to it"
+                  + NO_PATH);
     }
-    return null;
-  }
-
-  /** A leaf hears only of the grants of its bases, so it cannot report this. */
-  private @Nullable String labelGrantedElsewhere() {
-    for (LabelRecord record : labels.includingDown()) {
-      String leaf = record.node();
-      Grants grants = sessions.grantsOf(leaf);
-      if (grants != null
-          && !sessions.isLeaf()
-          && !sessions.isConnected(leaf)
-          && labels.snapshot().of(leaf) != null) {
-        String missing = missingGrant(grants, record);
-        if (missing != null) {
-          return "a tag or subscription of "
-              + leaf
-              + " has no effect here, because the rights of this node do not grant it "
-              + missing
-              + "; all nodes that are no leaves need that grant in their rights";
-        }
-      }
-    }
-    return null;
   }
 
   private @Nullable String idleLabel(Grants own) {
     LabelRecord record = labels.snapshot().own();
-    String missing = missingGrant(own, record);
+    String missing = LabelReview.missingGrant(own, record);
     if (missing != null) {
       return "a tag or subscription has no effect, because " + Grants.lacking(missing);
     }
     return RestrictedLabels.bounded(record).equals(record)
         ? null
         : "some have no effect, because " + RestrictedLabels.LIMITS;
-  }
-
-  /** A restricted publisher does not learn of such a subscriber, so no door sees the loss. */
-  private @Nullable String topicBetweenLeaves() {
-    SortedMap<String, List<String>> subscribers = new TreeMap<>();
-    for (LabelRecord record : labels.snapshot().others().values()) {
-      if (!sessions.isOrdinary(record.node())) {
-        for (String topic : record.of(LabelKind.TOPIC).keySet()) {
-          subscribers.computeIfAbsent(topic, first -> new ArrayList<>()).add(record.node());
-        }
-      }
-    }
-    for (Session session : sessions.all()) {
-      Grants grants = sessions.grantsOf(session.node());
-      for (Glob topics : grants == null ? List.<Glob>of() : grants.published()) {
-        for (Map.Entry<String, List<String>> each :
-            subscribers.subMap(topics.prefix(), topics.prefix() + Character.MAX_VALUE).entrySet()) {
-          if (topics.matches(each.getKey()) && !each.getValue().equals(List.of(session.node()))) {
-            return "what restricted leaves publish on the topic "
-                + each.getKey()
-                + " does not reach the leaves that subscribe to it"
-                + NO_PATH;
-          }
-        }
-      }
-    }
-    return null;
   }
 
   private void show(Now now, Problems.Cause cause, String subject, @Nullable String text) {

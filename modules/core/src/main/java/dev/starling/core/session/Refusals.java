@@ -33,6 +33,9 @@ public final class Refusals implements Timed {
   /** Closing at once could reset the connection before the reason is read. */
   private static final long CLOSE_NANOS = 1_000_000_000;
 
+  /** Refused leaves must not hold the connections and files that other nodes need. */
+  private static final int MAX_TOLD = 256;
+
   /** A doctor tests the path as a hidden node without a hello. */
   private static final long PATH_TEST_NANOS = 120 * CLOSE_NANOS;
 
@@ -93,15 +96,23 @@ public final class Refusals implements Timed {
   }
 
   void refuse(Now now, String node, String reason) {
-    if (tolerated.remove(node) == null || !isDoctor(node)) {
+    boolean wasTolerated = tolerated.remove(node) != null;
+    if (reason.startsWith(LeafPlaces.FULL)) {
+      problems.occurred(
+          now, LeafPlaces.NO_ROOM, "leaves", 1, self + " refuses further leaves: " + reason);
+    } else if (!wasTolerated || !isDoctor(node)) {
       problems.occurred(now, REFUSED, node, 1, self + " refuses " + node + ": " + reason);
     }
     links.send(node, new SessionMessage.Refused(reason));
     told.putIfAbsent(node, now.nanos() + CLOSE_NANOS);
+    if (told.size() > MAX_TOLD) {
+      closeFirst(now, told);
+    }
   }
 
   void handleRefusedBy(Now now, String node, String reason) {
-    problems.occurred(now, REFUSED, node, 1, node + " refuses " + self + ": " + reason);
+    Problems.Cause cause = reason.startsWith(LeafPlaces.FULL) ? LeafPlaces.NO_ROOM : REFUSED;
+    problems.occurred(now, cause, node, 1, node + " refuses " + self + ": " + reason);
   }
 
   /** A dial that was made while the refused connection lingered has had no result until now. */
@@ -127,10 +138,14 @@ public final class Refusals implements Timed {
 
   private void closeDue(Now now, Map<String, Long> ends) {
     while (untilFirstNanos(now, ends) <= 0) {
-      String node = ends.keySet().iterator().next();
-      handleDisconnected(now, node);
-      links.disconnect(node);
+      closeFirst(now, ends);
     }
+  }
+
+  private void closeFirst(Now now, Map<String, Long> ends) {
+    String node = ends.keySet().iterator().next();
+    handleDisconnected(now, node);
+    links.disconnect(node);
   }
 
   @Override

@@ -9,8 +9,6 @@ import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.Feature;
-import dev.starling.core.message.LabelMessage;
-import dev.starling.core.message.LabelRecord;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
@@ -19,6 +17,7 @@ import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Ending;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.HealthListener;
+import dev.starling.core.port.LeafRoom;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Pace;
 import dev.starling.core.port.Timed;
@@ -26,7 +25,6 @@ import dev.starling.core.port.Transport;
 import dev.starling.core.problem.Problems;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +56,8 @@ public final class SessionManager implements Timed, HealthListener {
   private final Admission admission;
   private final Twins twins;
   private final Refusals refusals;
+  private final LeafPlaces places;
+  private final RightsEdit edit;
   private final GrantProblems grantProblems;
   private final LabelExchange labels;
   private final Forgetting forgetting;
@@ -96,6 +96,8 @@ public final class SessionManager implements Timed, HealthListener {
     this.protocols = protocols;
     this.admission = new Admission(sessions, problems);
     this.labels = labels;
+    this.places = new LeafPlaces(monitor.places());
+    this.edit = new RightsEdit(sessions, links);
     this.refusals = new Refusals(self, sessions, links, problems, protocols);
     this.grantProblems = new GrantProblems(self, sessions, labels, problems);
     this.guards = sessions.hasRestricted() || RightsAccess.of(sessions.rights()).refusesUnlisted();
@@ -118,7 +120,7 @@ public final class SessionManager implements Timed, HealthListener {
       links.disconnect(peer.node());
       return;
     }
-    if (refuseUnlisted(now, peer) || twins.refuse(now, peer)) {
+    if (refuseUnlisted(now, peer) || twins.refuse(now, peer) || refuseIfFull(now, peer)) {
       protocols.handleEnded(now, peer.node(), Ending.REFUSED);
       return;
     }
@@ -149,6 +151,23 @@ public final class SessionManager implements Timed, HealthListener {
     }
   }
 
+  /** Sets what bounds the connections of leaves, beside the list of members. */
+  public void limitLeaves(LeafRoom room) {
+    places.limit(room);
+  }
+
+  /**
+   * A restricted name shows a leaf before its hello. Without a greeting, it sends nothing in vain.
+   */
+  private boolean refuseIfFull(Now now, ConnectedPeer peer) {
+    boolean isLeaf = peer.takesFirstMessage() && sessions.grantsOf(peer.node()) != null;
+    String reason = isLeaf ? places.take(peer.node()) : null;
+    if (reason != null) {
+      refusals.refuse(now, peer.node(), reason);
+    }
+    return reason != null;
+  }
+
   private boolean refuseUnlisted(Now now, ConnectedPeer peer) {
     refusals.cancel(peer.node());
     boolean unlisted = RightsAccess.of(sessions.rights()).refuses(peer.node());
@@ -165,6 +184,9 @@ public final class SessionManager implements Timed, HealthListener {
    */
   private boolean refuse(Now now, String node, SessionMessage.@Nullable Hello hello) {
     String reason = refusals.reason(node, hello);
+    if (reason == null && hello != null && hello.leaf() != null && !sessions.isLeaf()) {
+      reason = places.take(node);
+    }
     if (reason != null) {
       guards = true;
       refusals.refuse(now, node, reason);
@@ -276,24 +298,7 @@ public final class SessionManager implements Timed, HealthListener {
         RightsAccess.of(changed).hasRestricted() || RightsAccess.of(changed).refusesUnlisted();
     grantProblems.handleChanged();
     protocols.handleRightsChanged();
-    for (Session session : sessions.all()) {
-      Set<Right> before = session.rights;
-      boolean relayed = session.mayRelay;
-      session.rights = sessions.rights().of(session.node());
-      session.mayRelay = sessions.rights().mayRelay(session.node());
-      Door door = session.door;
-      if (RightsAccess.of(sessions.rights()).refuses(session.node())
-          || (door != null && door.isAtBase()) != (sessions.grantsOf(session.node()) != null)) {
-        links.disconnect(session.node());
-      } else if (session.kind == PeerKind.STARLING
-          && (!session.rights.equals(before) || session.mayRelay != relayed)) {
-        links.disconnect(session.node());
-      } else if (door != null) {
-        for (LabelRecord record : door.labels().outdated()) {
-          links.send(session.node(), new LabelMessage.Records(List.of(record), 0));
-        }
-      }
-    }
+    edit.begin();
   }
 
   /** This node refused a request or a message of a BEAM node, which lacks the right for it. */
@@ -357,12 +362,17 @@ public final class SessionManager implements Timed, HealthListener {
     @Override
     public void handle(SessionMessage.Started started) {
       problems.solved(Refusals.REFUSED, from); // It has accepted the hello of this node.
+      if (sessions.isLeaf()) {
+        problems.solved(LeafPlaces.NO_ROOM, from);
+        sessions.setFoundBaseFull(false);
+      }
       twins.handleIncarnation(session, started.incarnation());
     }
 
     @Override
     public void handle(SessionMessage.Refused refused) {
       refusals.handleRefusedBy(now, from, refused.reason());
+      sessions.setFoundBaseFull(sessions.isLeaf() && refused.reason().startsWith(LeafPlaces.FULL));
       endRefused(now, from);
       links.disconnect(from);
     }
@@ -391,6 +401,7 @@ public final class SessionManager implements Timed, HealthListener {
 
   private void end(Now now, String node, Ending ending) {
     sessions.remove(node);
+    places.release(node);
     protocols.handleDisconnected(now, node);
     protocols.handleEnded(now, node, ending);
   }
@@ -598,6 +609,7 @@ public final class SessionManager implements Timed, HealthListener {
   @Override
   public void handleForgotten(String node) {
     twins.handleForgotten(node);
+    sessions.handleForgotten(node);
   }
 
   /**
@@ -645,6 +657,7 @@ public final class SessionManager implements Timed, HealthListener {
     }
     twins.advance(now);
     if (guards) {
+      edit.advance(now);
       refusals.advance(now);
       grantProblems.advance(now);
     }
@@ -654,6 +667,7 @@ public final class SessionManager implements Timed, HealthListener {
   public long untilNextNanos(Now now) {
     long until = twins.untilNextNanos(now);
     if (guards) {
+      until = Math.min(until, edit.untilNextNanos(now));
       until =
           Math.min(
               until, Math.min(refusals.untilNextNanos(now), grantProblems.untilNextNanos(now)));

@@ -14,9 +14,11 @@ import dev.starling.core.port.Transport;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,14 @@ public final class Sessions implements PeerView {
 
   private final Map<String, Session> sessions = new LinkedHashMap<>();
 
+  /** The sessions of restricted leaves, sorted so that a visit can pause between two of them. */
+  private final NavigableMap<String, Session> restricted = new TreeMap<>();
+
+  private final Map<String, Session> unrestricted = new LinkedHashMap<>();
+
+  /** The grants of a name as of an edit of the rights. */
+  private record Cached(@Nullable Grants grants, int edit) {}
+
   /** Visible peers that are not members yet, in the order of their connections. */
   private final Map<String, Session> pending = new LinkedHashMap<>();
 
@@ -39,9 +49,11 @@ public final class Sessions implements PeerView {
   private final Transport transport;
   private final @Nullable LeafPace ownPace;
   private final KnownLeaves leaves;
-  private final Map<String, Optional<Grants>> grants = new HashMap<>();
+  private final Map<String, Cached> grants = new HashMap<>();
   private volatile @Nullable Grants ownGrants;
   private Rights rights;
+  private int edits;
+  private boolean foundBaseFull;
   private boolean hasRestricted;
   private Set<Right> ownRights;
   private @Nullable String twinRefusal;
@@ -66,7 +78,20 @@ public final class Sessions implements PeerView {
         ownGrants != null || RightsAccess.of(changed).isRestricted(self)
             ? ownRights
             : changed.of(self);
-    grants.clear();
+    edits++;
+  }
+
+  void handleForgotten(String node) {
+    grants.remove(node);
+  }
+
+  void setFoundBaseFull(boolean full) {
+    foundBaseFull = full;
+  }
+
+  @Override
+  public boolean hasFoundBaseFull() {
+    return foundBaseFull;
   }
 
   /** A base has told this restricted leaf its grants, now or before a restart. */
@@ -88,17 +113,24 @@ public final class Sessions implements PeerView {
   public @Nullable Grants grantsOf(String node) {
     if (!hasRestricted) {
       return null;
-    } else if (grants.size() >= MAX_CACHED_GRANTS) {
-      grants.clear();
     }
-    return grants
-        .computeIfAbsent(
-            node,
-            name ->
-                RightsAccess.of(rights).isRestricted(name)
-                    ? Optional.of(Grants.of(name, RightsAccess.of(rights).grantsOf(name)))
-                    : Optional.empty())
-        .orElse(null);
+    Cached known = grants.get(node);
+    if (known == null || known.edit != edits) {
+      if (grants.size() >= MAX_CACHED_GRANTS) {
+        grants.clear();
+      }
+      known = new Cached(readGrants(node, known == null ? null : known.grants), edits);
+      grants.put(node, known);
+    }
+    return known.grants;
+  }
+
+  private @Nullable Grants readGrants(String node, @Nullable Grants before) {
+    List<String> words = RightsAccess.of(rights).grantsOf(node);
+    if (words.isEmpty() && !RightsAccess.of(rights).isRestricted(node)) {
+      return null;
+    }
+    return before != null && before.words().equals(words) ? before : Grants.of(node, words);
   }
 
   @Override
@@ -122,6 +154,8 @@ public final class Sessions implements PeerView {
   void add(Session session) {
     remove(session.node());
     sessions.put(session.node(), session);
+    Door door = session.door;
+    (door != null && door.isAtBase() ? restricted : unrestricted).put(session.node(), session);
     if (session.peer.visible()) {
       pending.put(session.node(), session);
     }
@@ -131,6 +165,8 @@ public final class Sessions implements PeerView {
   boolean remove(String node) {
     pending.remove(node);
     overdue.remove(node);
+    restricted.remove(node);
+    unrestricted.remove(node);
     return sessions.remove(node) != null;
   }
 
@@ -235,6 +271,16 @@ public final class Sessions implements PeerView {
 
   public Collection<Session> all() {
     return sessions.values();
+  }
+
+  Collection<Session> unrestricted() {
+    return unrestricted.values();
+  }
+
+  /** Returns the session of the restricted leaf with the next name; null after the last. */
+  @Nullable Session restrictedAfter(String node) {
+    String next = restricted.higherKey(node);
+    return next == null ? null : sessions.get(next);
   }
 
   /** Returns the visible peer that has to join next; null if all of them are members. */

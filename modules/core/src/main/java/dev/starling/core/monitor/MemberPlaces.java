@@ -1,0 +1,81 @@
+package dev.starling.core.monitor;
+
+import dev.starling.core.port.SwarmSize;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the list of members. Leaves and other nodes have separate places: a base that a fleet kept
+ * out would lead a swarm of its own.
+ */
+public final class MemberPlaces {
+  private static final class Pool {
+    final Set<String> holders = new HashSet<>();
+
+    /** The one that has been down for longest comes first. */
+    final Set<MonitoredNode> down = new LinkedHashSet<>();
+
+    long size;
+  }
+
+  private final Pool ordinary = new Pool();
+  private final Pool leaves = new Pool();
+
+  MemberPlaces(int maxMembers) {
+    ordinary.size = maxMembers;
+    leaves.size = (long) maxMembers * (SwarmSize.LEAVES / SwarmSize.ORDINARY);
+  }
+
+  /** Lowers the number of places for leaves. */
+  public void limitLeaves(int most) {
+    leaves.size = Math.min(leaves.size, most);
+  }
+
+  public long maxLeaves() {
+    return leaves.size;
+  }
+
+  /** Returns whether a leaf has a place or would get one. */
+  public boolean admitsLeaf(String node) {
+    return hasRoom(node, true) || longestDown(true) != null;
+  }
+
+  boolean hasRoom(String node, boolean isLeaf) {
+    Pool pool = isLeaf ? leaves : ordinary;
+    return pool.holders.size() < pool.size || pool.holders.contains(node);
+  }
+
+  /** Returns the member that gives up its place first; null if none does. */
+  @Nullable MonitoredNode longestDown(boolean isLeaf) {
+    for (MonitoredNode member : (isLeaf ? leaves : ordinary).down) {
+      if (!member.isConnected()) {
+        return member;
+      }
+    }
+    return null;
+  }
+
+  void take(String node, boolean isLeaf) {
+    (isLeaf ? leaves : ordinary).holders.add(node);
+  }
+
+  void release(MonitoredNode member) {
+    Pool pool = poolOf(member);
+    pool.holders.remove(member.node);
+    pool.down.remove(member);
+  }
+
+  void handleStatus(MonitoredNode member) {
+    if (member.isDown()) {
+      poolOf(member).down.add(member);
+    } else {
+      poolOf(member).down.remove(member);
+    }
+  }
+
+  private Pool poolOf(MonitoredNode member) {
+    return ordinary.holders.contains(member.node) ? ordinary : leaves;
+  }
+}
