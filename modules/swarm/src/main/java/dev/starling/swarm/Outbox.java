@@ -39,7 +39,7 @@ public interface Outbox {
    *
    * @param node the full node name, {@code name@host}, in which each {@code *} stands for any
    *     characters
-   * @param lifetime 1 ms to {@link #MAX_LIFETIME}
+   * @param lifetime 1 ms to {@link #MAX_LIFETIME}. The pause of a virtual machine may not count
    * @return the id of the message, once it is on the disk; fails with an {@link OutboxException}.
    *     It may be delivered nevertheless only after {@link OutboxException.Reason#UNCERTAIN}, or if
    *     the node has ended meanwhile

@@ -32,7 +32,7 @@ import java.util.function.Function;
  * <p>Every node reads and writes its own replica without coordination, and all replicas converge. A
  * write replaces the whole value. A removal deletes only the writes that its node had received; a
  * concurrent write survives. Of several concurrent writes, the one with the latest timestamp is
- * visible.
+ * visible. A restricted leaf has only the entities and waypoints that it may read.
  *
  * <p>All threads of this node read a write as soon as the call has returned. It completes when it
  * is applied to the replica of this node, and is on disk if there is a {@linkplain

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A map that all nodes share. Every node reads and writes its own copy without waiting for others,
- * and all copies converge.
+ * and all copies converge. A restricted leaf has only the keys that it may read.
  *
  * <pre>{@code
  * record Price(String currency, long cents) {}

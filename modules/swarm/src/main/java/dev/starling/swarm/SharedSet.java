@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 
 /**
  * A set that all nodes share. Every node reads and writes its own copy without waiting for others,
- * and all copies converge.
+ * and all copies converge. A restricted leaf has only the elements that it may read.
  *
  * <pre>{@code
  * SharedSet<String> blocked = swarm.set("blocked", String.class);

@@ -11,6 +11,8 @@ import java.util.OptionalLong;
  * Reads the clocks, and counts the time in standby, in which the monotonic clock of Linux stops.
  * The wall clock then seems to jump. Only the uptime tells that from a clock that was set, so it is
  * read after each jump. Thread-safe.
+ *
+ * <p>The pause of a virtual machine can stop the uptime, too, and is then not counted.
  */
 class StandbyClock {
   static final StandbyClock SYSTEM = new StandbyClock();
