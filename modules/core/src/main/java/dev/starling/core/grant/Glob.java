@@ -50,7 +50,7 @@ public record Glob(List<String> parts) {
   }
 
   /** Returns whether some text matches both patterns. */
-  boolean overlaps(Glob other) {
+  public boolean overlaps(Glob other) {
     if (isLiteral() || other.isLiteral()) {
       return isLiteral() ? other.matches(prefix()) : matches(other.prefix());
     }

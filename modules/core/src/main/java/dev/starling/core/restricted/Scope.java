@@ -2,16 +2,14 @@ package dev.starling.core.restricted;
 
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
-import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
+import dev.starling.core.grant.Glob;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.Room.Part;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -23,49 +21,21 @@ public final class Scope {
 
   public final Grants grants;
 
-  /** Each readable key begins with exactly one of these. Ascending. */
-  public final List<OverlayKey> prefixes = new ArrayList<>();
+  public final List<Grants.Keys> readable;
+  public final List<Grants.Keys> writable;
 
-  private final List<Grants.Keys> patterns;
-  private final List<Grants.Keys> writable;
-  private final List<Grants.Keys> named;
+  /** The writable grants with {@code {name}}. */
+  public final List<Grants.Keys> named;
 
   public Scope(Grants grants) {
     this.grants = grants;
-    this.patterns = grants.keys();
-    this.writable = patterns.stream().filter(Grants.Keys::writable).toList();
+    this.readable = grants.keys();
+    this.writable = readable.stream().filter(Grants.Keys::writable).toList();
     this.named = writable.stream().filter(Grants.Keys::isNamed).toList();
-    for (OverlayKey prefix : patterns.stream().map(Scope::prefix).sorted().toList()) {
-      if (prefixes.isEmpty() || !startsWith(prefix, prefixes.get(prefixes.size() - 1))) {
-        prefixes.add(prefix);
-      }
-    }
-  }
-
-  private static OverlayKey prefix(Grants.Keys keys) {
-    return switch (keys.kind()) {
-      case ENTITIES -> new OverlayKey(OverlayKind.ENTITY, keys.key().prefix());
-      case WAYPOINTS -> new OverlayKey(OverlayKind.WAYPOINT, keys.key().prefix());
-      case MAPS -> prefix(SharedKind.MAP, keys);
-      case SETS -> prefix(SharedKind.SET, keys);
-    };
-  }
-
-  private static OverlayKey prefix(SharedKind kind, Grants.Keys keys) {
-    String start = SharedKey.prefix(kind, keys.collection().prefix());
-    return new OverlayKey(
-        OverlayKind.ANNOTATION,
-        keys.collection().isLiteral()
-            ? start + keys.key().prefix()
-            : start.substring(0, start.length() - 1));
-  }
-
-  public static boolean startsWith(OverlayKey key, OverlayKey prefix) {
-    return key.kind() == prefix.kind() && key.id().startsWith(prefix.id());
   }
 
   public boolean mayRead(OverlayKey key) {
-    return find(key, patterns) != null;
+    return find(key, readable) != null;
   }
 
   public boolean mayWrite(OverlayKey key) {
@@ -84,7 +54,7 @@ public final class Scope {
 
   /** Returns the first grant that covers a key, as it was written; null if none does. */
   public @Nullable String grantOf(OverlayKey key) {
-    Grants.Keys keys = find(key, patterns);
+    Grants.Keys keys = find(key, readable);
     return keys == null ? null : keys.word();
   }
 
@@ -92,18 +62,20 @@ public final class Scope {
     SharedKey shared = SharedKey.of(key);
     Grants.Kind kind = kindOf(key, shared);
     for (Grants.Keys keys : patterns) {
-      if (keys.kind() == kind
-          && (shared == null
-              ? keys.key().matches(key.id())
-              : keys.collection().matches(shared.collection())
-                  && keys.key().matches(shared.key()))) {
+      if (keys.kind() == kind && matches(key, shared, keys.collection(), keys.key())) {
         return keys;
       }
     }
     return null;
   }
 
-  private static Grants.@Nullable Kind kindOf(OverlayKey key, @Nullable SharedKey shared) {
+  static boolean matches(OverlayKey key, @Nullable SharedKey shared, Glob collection, Glob id) {
+    return shared == null
+        ? id.matches(key.id())
+        : collection.matches(shared.collection()) && id.matches(shared.key());
+  }
+
+  static Grants.@Nullable Kind kindOf(OverlayKey key, @Nullable SharedKey shared) {
     if (shared != null) {
       return switch (shared.kind()) {
         case MAP -> Grants.Kind.MAPS;

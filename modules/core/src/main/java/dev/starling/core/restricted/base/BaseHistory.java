@@ -25,6 +25,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -103,19 +104,24 @@ final class BaseHistory {
   private List<Item> oldNotes(Now now) {
     List<Write<OverlayKey, Value.Dictionary>> all = new ArrayList<>();
     List<Item> removals = new ArrayList<>();
+    Set<OverlayKey> notes = new LinkedHashSet<>();
     parts
         .store()
-        .forEach(
-            write -> {
-              if (Notes.ROUND.includes(write.key()) && !write.key().equals(ownKey)) {
-                all.add(write);
-              } else if (Notes.EMPTY.includes(write.key())
-                  && !HistoryWait.isYoung(
-                      EmptyStart.noted(parts.store(), write.key()),
-                      parts.writes().clockMillis(now))) {
-                removals.add(Item.removal(write.key(), 0));
+        .forEachKey(
+            key -> {
+              if (Notes.ROUND.includes(key) || Notes.EMPTY.includes(key)) {
+                notes.add(key);
               }
             });
+    for (OverlayKey key : notes) {
+      if (Notes.ROUND.includes(key) && !key.equals(ownKey)) {
+        all.add(Objects.requireNonNull(parts.store().write(key)));
+      } else if (Notes.EMPTY.includes(key)
+          && !HistoryWait.isYoung(
+              EmptyStart.noted(parts.store(), key), parts.writes().clockMillis(now))) {
+        removals.add(Item.removal(key, 0));
+      }
+    }
     all.sort(Comparator.comparingLong(Write::stamp));
     for (var old : all.subList(0, Math.max(0, all.size() + 1 - MAX_PROCESSES))) {
       removals.add(Item.removal(old.key(), 0));

@@ -6,110 +6,125 @@ import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.Message;
 import dev.starling.core.overlay.Durability;
-import dev.starling.core.overlay.store.GapNotes;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
 import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.restricted.Scope;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.VersionVector;
-import dev.starling.crdt.Write;
+import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the writes of all restricted leaves of a base together, and feeds them from the result.
- * One round is on its way to the disk at a time. Changes are found by comparing two stores, which
- * skips their common parts.
+ * One round is under way at a time.
  */
 final class FeedRounds implements Timed {
   private static final long GAP_NANOS = 100_000_000;
-  private static final int MAX_COMPARED_KEYS = 20_000;
-  private static final int MAX_WAITING_KEYS = 1 << 20;
 
-  private record Request(Scope scope, FeedMessage.Open open) {}
+  /** Each round waits for the disk, so it takes more writes than one slice would. */
+  private static final int BATCH_UNITS = 4 * Slice.UNITS;
+
+  /** What the rounds need of the server. */
+  interface Host {
+    boolean mayWrite(Now now);
+
+    /** Returns whether the last offer to a leaf still holds. If not, this closes its feed. */
+    boolean isCurrent(String node);
+
+    /** A feed {@linkplain ServedFeed#needsLook needs a look}. */
+    void watch(String node);
+
+    /** Must end all feeds, because the disk has refused a round. */
+    void handleFailed(Now now);
+  }
+
+  private enum Phase {
+    BETWEEN_ROUNDS,
+    /** The round is on its way to the disk. */
+    STORING,
+    /** It is stored. The leaves get their answers once all its changes are in the logs. */
+    LOGGING
+  }
 
   private final FeedParts parts;
   private final BaseHistory history;
-  private final Predicate<Now> mayWrite;
-  private final Consumer<Now> failed;
-  private final KeyIndex index = new KeyIndex();
-  private final Map<String, ServedFeed> feeds = new LinkedHashMap<>();
-  private final Map<String, Request> requests = new LinkedHashMap<>();
+  private final Host host;
+  private final ChangeLogs logs = new ChangeLogs();
+  private final KeyIndex index = new KeyIndex(logs);
+  private final StoreScan scan;
+  private final FeedTurns turns;
+  private final Map<String, ServedFeed> feeds = new HashMap<>();
   private final Map<ServedFeed, FeedMessage.Writes> batches = new LinkedHashMap<>();
-  private final NavigableSet<ServedFeed> turns =
-      new TreeSet<>(
-          (a, b) ->
-              a.turnNanos == b.turnNanos
-                  ? a.node.compareTo(b.node)
-                  : Long.signum(a.turnNanos - b.turnNanos));
 
-  /** The store that the index and the quotas describe. */
-  private CausalStore<OverlayKey, Value.Dictionary> scanned;
+  /** The requests without an answer. Each is first unprepared, then prepared, then in a round. */
+  private final Map<String, FeedRequest> requests = new HashMap<>();
+
+  private final Set<FeedRequest> unprepared = new LinkedHashSet<>();
+  private final Set<FeedRequest> prepared = new LinkedHashSet<>();
+  private final Queue<Consumer<Now>> answers = new ArrayDeque<>();
+  private Phase phase = Phase.BETWEEN_ROUNDS;
 
   /** The store of the last round that is on disk. */
   private CausalStore<OverlayKey, Value.Dictionary> stored;
 
-  /** The keys with readers that differ between these two, with their last timestamp. */
-  private Map<OverlayKey, Long> changed = new LinkedHashMap<>();
-
   private long storedRound;
-  private long allowedNanos;
-  private boolean storing;
 
-  /**
-   * Indexes the store.
-   *
-   * @param failed must end all feeds, because the disk has refused a round
-   */
-  FeedRounds(
-      Now now,
-      FeedParts parts,
-      BaseHistory history,
-      Predicate<Now> mayWrite,
-      Consumer<Now> failed) {
+  /** The number of the last round that has begun. */
+  private long round;
+
+  /** When the next round may begin. */
+  private long allowedNanos;
+
+  /** When the work that a step has left may go on. */
+  private long resumeNanos;
+
+  FeedRounds(Now now, FeedParts parts, BaseHistory history, Host host) {
     this.parts = parts;
     this.history = history;
-    this.mayWrite = mayWrite;
-    this.failed = failed;
-    this.scanned = parts.store();
-    this.stored = scanned;
+    this.host = host;
+    this.stored = parts.store();
+    this.scan = new StoreScan(index, stored);
+    this.turns = new FeedTurns(parts, logs, this::feedOf, host::watch);
     this.allowedNanos = now.nanos();
-    scanned.forEachKey(index::add);
+    this.resumeNanos = now.nanos();
   }
 
   @Nullable ServedFeed feedOf(String node) {
     return feeds.get(node);
   }
 
-  List<ServedFeed> feeds() {
-    return List.copyOf(feeds.values());
-  }
-
   boolean isOpen(ServedFeed feed) {
-    return feeds.get(feed.node) == feed;
+    return host.isCurrent(feed.node) && feeds.get(feed.node) == feed;
   }
 
+  /** The leaf must have no feed, and no other request. */
   void open(String node, Scope scope, FeedMessage.Open open) {
-    requests.put(node, new Request(scope, open));
+    FeedRequest request = new FeedRequest(node, scope, open, new GrantedKeys(index, scope));
+    requests.put(node, request);
+    unprepared.add(request);
   }
 
   void close(String node) {
-    requests.remove(node);
+    FeedRequest request = requests.remove(node);
+    if (request != null) {
+      unprepared.remove(request);
+      prepared.remove(request);
+      request.keys.release();
+    }
     ServedFeed feed = feeds.remove(node);
     if (feed != null) {
-      index.unwatch(feed);
       batches.remove(feed);
       turns.remove(feed);
+      feed.close();
     }
   }
 
@@ -120,97 +135,85 @@ final class FeedRounds implements Timed {
 
   @Nullable Message poll(Now now, String node, int maxBytes) {
     ServedFeed feed = feeds.get(node);
-    return feed == null ? null : feed.poll(now, stored, storedRound, maxBytes);
+    if (feed == null || !host.isCurrent(node)) {
+      return null;
+    }
+    return turns.poll(now, feed, stored, storedRound, maxBytes);
   }
 
   @Override
   public long untilNextNanos(Now now) {
-    return Math.min(untilRoundNanos(now), untilTurnNanos(now));
+    boolean hasRest = !scan.isComplete() || phase == Phase.LOGGING || !unprepared.isEmpty();
+    return Math.max(
+        resumeNanos - now.nanos(),
+        hasRest ? 0 : Math.min(untilRoundNanos(now), turns.untilNextNanos(now)));
   }
 
   private long untilRoundNanos(Now now) {
     boolean idle =
-        requests.isEmpty() && batches.isEmpty() && scanned.digest() == parts.store().digest();
-    return storing || idle ? Long.MAX_VALUE : allowedNanos - now.nanos();
+        prepared.isEmpty()
+            && batches.isEmpty()
+            && !scan.hasUnlogged()
+            && stored.digest() == parts.store().digest();
+    return phase != Phase.BETWEEN_ROUNDS || idle ? Long.MAX_VALUE : allowedNanos - now.nanos();
   }
 
-  private long untilTurnNanos(Now now) {
-    return turns.isEmpty() ? Long.MAX_VALUE : turns.first().turnNanos - now.nanos();
-  }
-
+  /** Gives each kind of work a slice of its own, so that writes wait for no comparison. */
   @Override
   public void advance(Now now) {
-    if (untilRoundNanos(now) <= 0) {
-      allowedNanos = now.nanos() + GAP_NANOS;
-      if (mayWrite.test(now)) {
-        begin(now);
-      }
-    }
-    while (untilTurnNanos(now) <= 0) {
-      Objects.requireNonNull(turns.pollFirst()).beginTurn(now);
-    }
-  }
-
-  private void scan() {
-    var before = scanned;
-    scanned = parts.store();
-    before.forEachDifference(
-        scanned,
-        key -> {
-          if (!GapNotes.isNote(key)) {
-            handleChange(key, before.write(key), scanned.get(key));
-          }
-        });
-  }
-
-  private void handleChange(
-      OverlayKey key,
-      @Nullable Write<OverlayKey, Value.Dictionary> old,
-      Value.@Nullable Dictionary value) {
-    List<ServedFeed> readers = index.readers(key);
-    long growth = Scope.bytes(key, value) - Scope.bytes(key, old == null ? null : old.value());
-    for (ServedFeed feed : readers) {
-      if (growth != 0 && feed.scope.mayWrite(key)) {
-        feed.handleGrown(key, growth);
-      }
-    }
-    if (!readers.isEmpty()) {
-      changed.merge(key, old == null ? 0 : old.stamp(), Math::max);
-    }
-    if (old == null) {
-      index.add(key);
-    } else if (value == null && readers.isEmpty()) {
-      index.remove(key); // With readers, it stays until its removal is stored.
-    }
-  }
-
-  private void begin(Now now) {
-    scan();
-    boolean feedsOthers = !changed.isEmpty() || !requests.isEmpty();
-    if (!feedsOthers && batches.isEmpty()) {
-      stored = scanned; // No leaf can tell them apart, and the old one would hold memory.
+    if (untilNextNanos(now) > 0) {
       return;
     }
-    Map<ServedFeed, Consumer<Now>> answers = new LinkedHashMap<>();
-    batches.forEach(
-        (feed, batch) -> {
-          Map<Long, Long> delayed = new ProxyWriter(parts).stage(now, feed, batch);
-          scan();
-          answers.put(feed, at -> confirm(at, feed, batch, delayed));
-        });
-    batches.clear();
-    for (int keys = 0; keys < MAX_COMPARED_KEYS && !requests.isEmpty(); ) {
-      String node = requests.keySet().iterator().next();
-      Request request = Objects.requireNonNull(requests.remove(node));
-      ServedFeed feed =
-          new ServedFeed(now, parts, index, history, node, request.scope(), request.open());
-      feeds.put(node, feed);
-      keys += 1 + feed.comparedKeys();
-      answers.put(feed, at -> start(at, feed));
+    scan.advance(new Slice());
+    if (scan.isComplete()) {
+      prepare();
+      if (phase == Phase.LOGGING) {
+        finishRound(now);
+      } else if (untilRoundNanos(now) <= 0) {
+        allowedNanos = now.nanos() + GAP_NANOS;
+        if (host.mayWrite(now)) {
+          beginRound(now);
+        }
+      }
     }
-    long round = history.stageRound(now, feedsOthers);
-    scanned = parts.store();
-    storing = true;
+    // A turn in the middle of the logging would leave the rest of that round to the next interval.
+    if (phase != Phase.LOGGING) {
+      turns.beginTurns(now);
+    }
+    turns.serveQueue(now);
+    if (untilNextNanos(now) <= 0) {
+      resumeNanos = now.nanos() + Slice.PAUSE_NANOS;
+    }
+  }
+
+  /** Requests take turns, so a leaf with few keys does not wait for one with many. */
+  private void prepare() {
+    index.search(new Slice());
+    for (Slice slice = new Slice(); slice.hasRoom() && !unprepared.isEmpty(); slice.spend(4)) {
+      FeedRequest request = unprepared.iterator().next();
+      unprepared.remove(request);
+      boolean isReady = request.keys.prepare(request.open.digests().size(), scan.store(), slice);
+      (isReady ? prepared : unprepared).add(request);
+    }
+  }
+
+  private void beginRound(Now now) {
+    scan.moveTo(parts.store());
+    boolean feedsOthers = scan.hasUnlogged() || !prepared.isEmpty();
+    if (!feedsOthers && batches.isEmpty()) {
+      if (scan.isComplete()) {
+        stored = scan.store(); // No leaf can tell them apart, and the old one would hold memory.
+      }
+      return;
+    }
+    stageBatches(now);
+    judgeRequests(now);
+    if (!batches.isEmpty() || !prepared.isEmpty()) {
+      allowedNanos = now.nanos();
+    }
+    round = history.stageRound(now, feedsOthers || !scan.isComplete());
+    scan.moveTo(parts.store());
+    phase = Phase.STORING;
     parts
         .writes()
         .store(
@@ -219,51 +222,67 @@ final class FeedRounds implements Timed {
             new Durability.Callback() {
               @Override
               public void stored(Now at) {
-                finish(at, round, answers);
+                phase = Phase.LOGGING;
+                finishRound(at);
               }
 
               @Override
               public void refused(Now at, String why) {
-                storing = false;
-                failed.accept(at);
+                phase = Phase.BETWEEN_ROUNDS;
+                answers.clear();
+                host.handleFailed(at);
               }
             });
   }
 
-  private void finish(Now now, long round, Map<ServedFeed, Consumer<Now>> answers) {
-    storing = false;
-    stored = scanned;
-    storedRound = round;
-    Set<ServedFeed> touched = new LinkedHashSet<>(answers.keySet());
-    changed.forEach(
-        (key, lastStamp) -> {
-          for (ServedFeed feed : index.readers(key)) {
-            feed.handleChanged(key, lastStamp, maxWaitingKeys());
-            touched.add(feed);
-          }
-          if (stored.get(key) == null) {
-            index.remove(key);
-          }
-        });
-    changed = new LinkedHashMap<>();
-    for (ServedFeed feed : touched) {
+  private void stageBatches(Now now) {
+    for (Slice slice = new Slice(BATCH_UNITS); slice.hasRoom() && !batches.isEmpty(); ) {
+      ServedFeed feed = batches.keySet().iterator().next();
+      FeedMessage.Writes batch = Objects.requireNonNull(batches.remove(feed));
+      slice.spend(Slice.LEAF + 2 * batch.items().size());
       if (isOpen(feed)) {
-        answers.getOrDefault(feed, at -> {}).accept(now);
-        if (feed.needsTurn()) {
-          turns.add(feed);
-        }
+        Map<Long, Long> delayed = new ProxyWriter(parts).stage(now, feed, batch);
+        scan.moveTo(parts.store());
+        answers.add(at -> confirm(at, feed, batch, delayed));
       }
     }
   }
 
-  /** Keys beyond the size of the store are removed ones, which a comparison finds more cheaply. */
-  private int maxWaitingKeys() {
-    int share = Math.max(FeedMessage.MAX_ITEMS, MAX_WAITING_KEYS / feeds.size());
-    return Math.min(share, stored.size() + FeedMessage.MAX_HASHES);
+  private void judgeRequests(Now now) {
+    for (Slice slice = new Slice();
+        slice.hasRoom() && !prepared.isEmpty();
+        slice.spend(Slice.LEAF)) {
+      FeedRequest request = prepared.iterator().next();
+      prepared.remove(request);
+      ServedFeed.Start start = ServedFeed.Start.of(now, request, history);
+      answers.add(at -> start(at, start));
+    }
   }
 
-  private void start(Now now, ServedFeed feed) {
-    index.watch(feed);
+  private void finishRound(Now now) {
+    if (!scan.isComplete()) {
+      return;
+    }
+    stored = scan.store();
+    storedRound = round;
+    logs.storedKeys = stored.size();
+    scan.log(new Slice());
+    if (!scan.hasUnlogged()) {
+      phase = Phase.BETWEEN_ROUNDS;
+      while (!answers.isEmpty()) {
+        answers.remove().accept(now);
+      }
+    }
+  }
+
+  private void start(Now now, ServedFeed.Start start) {
+    String node = start.request().node;
+    if (!host.isCurrent(node) || !requests.remove(node, start.request())) {
+      return;
+    }
+    ServedFeed feed = new ServedFeed(now, parts, logs, start);
+    feeds.put(node, feed);
+    turns.schedule(feed);
     VersionVector own =
         feed.open.past() == null
             ? VersionVector.EMPTY
@@ -291,14 +310,18 @@ final class FeedRounds implements Timed {
    */
   private void confirm(
       Now now, ServedFeed feed, FeedMessage.Writes batch, Map<Long, Long> delayed) {
+    if (!isOpen(feed)) {
+      return;
+    }
     for (int i = 0; i < batch.items().size(); i++) {
       Item item = batch.items().get(i);
       if (item.isIn(stored) && feed.scope.mayWrite(item.key())) {
-        feed.handleKnown(item.key());
+        feed.changes.handleKnown(item.key());
       } else if (!delayed.containsKey(batch.numbers().get(i))) {
-        feed.handleChanged(item.key(), item.stamp(), maxWaitingKeys());
+        feed.changes.owe(item.key(), StoreScan.stampOf(stored.write(item.key())), item.stamp());
       }
     }
+    turns.schedule(feed);
     parts
         .links()
         .send(

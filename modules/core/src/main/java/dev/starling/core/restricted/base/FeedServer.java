@@ -40,6 +40,9 @@ public final class FeedServer implements PeerListener, Timed {
 
   private static final long OPEN_PAUSE_NANOS = Duration.ofSeconds(10).toNanos();
 
+  /** The revision of an offer whose feed has ended. It stays outdated if the rights change back. */
+  private static final long ENDED = -1;
+
   private static final String SUBJECT = "shared data";
   private static final Problems.Cause AWAITED =
       new Problems.Cause(Problem.Kind.STATE, "history-awaited");
@@ -48,11 +51,16 @@ public final class FeedServer implements PeerListener, Timed {
   private static final class Offered {
     final Scope scope;
     final long count;
+
+    /** The last {@link FeedServer#revision} at which this offer was known to hold. */
+    long revision;
+
     long opens;
     long openedNanos;
     FeedMessage.@Nullable Open waiting;
 
-    Offered(Scope scope, long count) {
+    Offered(Scope scope, long count, long revision) {
+      this.revision = revision;
       this.scope = scope;
       this.count = count;
     }
@@ -62,10 +70,25 @@ public final class FeedServer implements PeerListener, Timed {
   private final long creation;
   private final BooleanSupplier serves;
   private final EmptyStart emptyStart;
+
+  /** The offers that are not of the present revision come first. */
   private final Map<String, Offered> leaves = new LinkedHashMap<>();
 
-  /** The leaves whose grants have changed since their last offer. */
-  private final Set<String> outdated = new LinkedHashSet<>();
+  /** The leaves that need a look each second. The first {@code looksLeft} are yet to get it. */
+  private final Set<String> watched = new LinkedHashSet<>();
+
+  private int looksLeft;
+
+  /** Counts the events that can outdate offers. Each offer is checked before its next use. */
+  private long revision;
+
+  /** The last revision that has ended all offers, and the last for which all are checked. */
+  private long endingRevision;
+
+  private long checkedRevision;
+
+  /** When the checks and looks that a step has left may go on. */
+  private long resumeNanos;
 
   private @Nullable BaseHistory history;
   private @Nullable FeedRounds rounds;
@@ -99,7 +122,8 @@ public final class FeedServer implements PeerListener, Timed {
     }
     if (rounds == null) {
       history = new BaseHistory(now, parts, creation, emptyStart);
-      rounds = new FeedRounds(now, parts, history, this::mayWrite, this::offerAll);
+      rounds = new FeedRounds(now, parts, history, new RoundsHost());
+      resumeNanos = now.nanos();
       lookedNanos = now.nanos();
     }
     mayWrite(now);
@@ -113,21 +137,70 @@ public final class FeedServer implements PeerListener, Timed {
     }
   }
 
+  private final class RoundsHost implements FeedRounds.Host {
+    @Override
+    public boolean mayWrite(Now now) {
+      return FeedServer.this.mayWrite(now);
+    }
+
+    @Override
+    public boolean isCurrent(String node) {
+      return currentOffer(node) != null;
+    }
+
+    @Override
+    public void watch(String node) {
+      watched.add(node);
+    }
+
+    @Override
+    public void handleFailed(Now now) {
+      offerAll(now);
+    }
+  }
+
   private FeedRounds rounds() {
     return Objects.requireNonNull(rounds);
   }
 
-  /** The old grants end at once. The offer needs the time, and follows in the next input. */
+  /** The old grants end at once. The new offers follow in the next inputs. */
   @Override
   public void handleRightsChanged() {
-    leaves.forEach(
-        (node, offered) -> {
-          Grants grants = parts.peers().grantsOf(node);
-          if (grants == null || !grants.words().equals(offered.scope.grants.words())) {
-            rounds().close(node);
-            outdated.add(node);
-          }
-        });
+    revision++;
+  }
+
+  /** Returns the last offer to a leaf if it still holds. Otherwise this ends the feed. */
+  private @Nullable Offered currentOffer(String node) {
+    Offered leaf = leaves.get(node);
+    if (leaf == null || leaf.revision == revision) {
+      return leaf;
+    }
+    Grants grants = parts.peers().grantsOf(node);
+    if (leaf.revision < endingRevision
+        || grants == null
+        || !grants.words().equals(leaf.scope.grants.words())) {
+      leaf.revision = ENDED;
+      rounds().close(node);
+      return null;
+    }
+    leaf.revision = revision;
+    leaves.remove(node);
+    leaves.put(node, leaf);
+    return leaf;
+  }
+
+  /** Checks further offers, and replaces those that are outdated. */
+  private void renewOffers(Now now) {
+    for (Slice slice = new Slice();
+        slice.hasRoom() && checkedRevision != revision;
+        slice.spend(Slice.LEAF)) {
+      var first = leaves.isEmpty() ? null : leaves.entrySet().iterator().next();
+      if (first == null || first.getValue().revision == revision) {
+        checkedRevision = revision;
+      } else if (currentOffer(first.getKey()) == null) {
+        offer(now, first.getKey());
+      }
+    }
   }
 
   private void offer(Now now, String node) {
@@ -135,7 +208,8 @@ public final class FeedServer implements PeerListener, Timed {
     Offered before = leaves.remove(node);
     Grants grants = parts.peers().grantsOf(node);
     if (grants != null) {
-      leaves.put(node, new Offered(new Scope(grants), before == null ? 1 : before.count + 1));
+      leaves.put(
+          node, new Offered(new Scope(grants), before == null ? 1 : before.count + 1, revision));
       parts
           .links()
           .send(
@@ -150,7 +224,8 @@ public final class FeedServer implements PeerListener, Timed {
 
   private void offerAll(Now now) {
     refusal = findRefusal(now);
-    List.copyOf(leaves.keySet()).forEach(node -> offer(now, node));
+    endingRevision = ++revision;
+    renewOffers(now);
   }
 
   /** Returns whether this node can feed leaves, and tells them if that has changed. */
@@ -174,8 +249,8 @@ public final class FeedServer implements PeerListener, Timed {
 
   /** A message of a connected node. */
   public void handleMessage(Now now, String from, FeedMessage message) {
-    Offered leaf = leaves.get(from);
-    if (leaf == null || outdated.contains(from)) {
+    Offered leaf = currentOffer(from);
+    if (leaf == null) {
       return;
     }
     ServedFeed feed = rounds().feedOf(from);
@@ -196,6 +271,7 @@ public final class FeedServer implements PeerListener, Timed {
       feed.handlePage(page);
     } else if (feed != null && message instanceof FeedMessage.Keep keep) {
       keep(now, feed, keep.ack());
+      watched.add(from);
     }
   }
 
@@ -206,6 +282,8 @@ public final class FeedServer implements PeerListener, Timed {
       leaf.waiting = null;
       leaf.opens++;
       leaf.openedNanos = now.nanos();
+    } else if (leaf.waiting != null) {
+      watched.add(node);
     }
   }
 
@@ -249,11 +327,12 @@ public final class FeedServer implements PeerListener, Timed {
     if (rounds == null) {
       return;
     }
-    outdated.stream().filter(leaves::containsKey).forEach(node -> offer(now, node));
-    outdated.clear();
-    if (now.nanos() - lookedNanos >= LOOK_NANOS) {
-      lookedNanos = now.nanos();
+    if (untilUpkeepNanos(now) <= 0) {
+      renewOffers(now);
       look(now, Objects.requireNonNull(history));
+      if (untilUpkeepNanos(now) <= 0) {
+        resumeNanos = now.nanos() + Slice.PAUSE_NANOS;
+      }
     }
     rounds().advance(now);
   }
@@ -263,35 +342,55 @@ public final class FeedServer implements PeerListener, Timed {
   }
 
   private void look(Now now, BaseHistory known) {
-    known.look(now);
-    if (mayWrite(now)) {
-      emptyStart.store(now);
-    }
-    leaves.forEach((node, leaf) -> openIfDue(now, node, leaf));
-    for (ServedFeed feed : rounds().feeds()) {
-      if (feed.needsComparison()
-          || (feed.standing == Standing.BEHIND
-              && (known.standing(now, feed.open) != Standing.BEHIND
-                  || known.hasGained(feed.open, feed.lastRounds)))) {
-        offer(now, feed.node);
-      } else {
-        feed.look(now);
-        List.copyOf(feed.keeps.keySet()).forEach(ack -> keep(now, feed, ack));
+    if (looksLeft == 0) {
+      if (now.nanos() - lookedNanos < LOOK_NANOS) {
+        return;
       }
+      lookedNanos = now.nanos();
+      known.look(now);
+      if (mayWrite(now)) {
+        emptyStart.store(now);
+      }
+      awaited = awaited != null && known.awaitsHistory(now, awaited) ? awaited : null;
+      looksLeft = watched.size();
     }
-    reportWait(now, known);
+    for (Slice slice = new Slice(); slice.hasRoom() && looksLeft > 0; slice.spend(Slice.LEAF)) {
+      String node = watched.iterator().next();
+      watched.remove(node);
+      looksLeft--;
+      lookAt(now, known, node);
+    }
+    if (looksLeft == 0) {
+      reportWait(now);
+    }
   }
 
-  private void reportWait(Now now, BaseHistory known) {
-    if (awaited == null || !known.awaitsHistory(now, awaited)) {
-      awaited =
-          rounds().feeds().stream()
-              .filter(feed -> feed.standing == Standing.BEHIND && feed.isInUse)
-              .map(feed -> feed.open)
-              .filter(open -> known.awaitsHistory(now, open))
-              .findFirst()
-              .orElse(null);
+  private void lookAt(Now now, BaseHistory known, String node) {
+    Offered leaf = currentOffer(node);
+    if (leaf != null) {
+      openIfDue(now, node, leaf);
     }
+    ServedFeed feed = rounds().feedOf(node);
+    if (feed == null || !feed.needsLook()) {
+      return;
+    }
+    boolean isBehind = feed.standing == Standing.BEHIND;
+    if (feed.needsComparison()
+        || (isBehind
+            && (known.standing(now, feed.open) != Standing.BEHIND
+                || known.hasGained(feed.open, feed.lastRounds)))) {
+      offer(now, node);
+      return;
+    }
+    watched.add(node);
+    feed.look(now);
+    List.copyOf(feed.keeps.keySet()).forEach(ack -> keep(now, feed, ack));
+    if (awaited == null && isBehind && feed.isInUse && known.awaitsHistory(now, feed.open)) {
+      awaited = feed.open;
+    }
+  }
+
+  private void reportWait(Now now) {
     if (awaited == null) {
       parts.problems().solved(AWAITED, SUBJECT);
     } else {
@@ -313,8 +412,11 @@ public final class FeedServer implements PeerListener, Timed {
     } else if (rounds == null) {
       return Long.MAX_VALUE;
     }
-    return outdated.isEmpty()
-        ? Math.min(rounds.untilNextNanos(now), lookedNanos + LOOK_NANOS - now.nanos())
-        : 0;
+    return Math.min(rounds.untilNextNanos(now), untilUpkeepNanos(now));
+  }
+
+  private long untilUpkeepNanos(Now now) {
+    boolean hasRest = checkedRevision != revision || looksLeft > 0;
+    return (hasRest ? resumeNanos : lookedNanos + LOOK_NANOS) - now.nanos();
   }
 }

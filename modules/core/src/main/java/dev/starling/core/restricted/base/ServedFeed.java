@@ -23,12 +23,9 @@ import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.Write;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +36,11 @@ import org.jspecify.annotations.Nullable;
 final class ServedFeed {
   private static final long FULL_PAUSE_NANOS = Duration.ofSeconds(30).toNanos();
 
+  /** A comparison passes over this many keys for about the cost of sending one. */
+  private static final int VISITS_PER_UNIT = 16;
+
   final String node;
+  final LogReader changes;
   final Scope scope;
   final FeedMessage.Open open;
   final Standing standing;
@@ -61,88 +62,74 @@ final class ServedFeed {
   long turnNanos;
 
   private final FeedParts parts;
-  private final KeyIndex index;
+  private final GrantedKeys keys;
   private final BitSet differing = new BitSet();
 
-  /** The keys for the next turn, each with the timestamp of its last value. */
-  private final Map<OverlayKey, Long> changed = new LinkedHashMap<>();
-
-  /** The same for the present turn. */
-  private final Map<OverlayKey, Long> due = new LinkedHashMap<>();
-
-  /** What the writable entries leave of the quota, including the staged ones. May be negative. */
-  private Room unused;
-
   private FeedMessage.@Nullable Page page;
-  private final Set<Long> unmatched = new LinkedHashSet<>();
+  private Set<Long> unmatched = new LinkedHashSet<>();
   private @Nullable OverlayKey cursor;
   private @Nullable Long fullNanos;
   private boolean owesRoom;
-  private boolean overflowed;
-  private int comparedKeys;
 
-  /** Compares the digests of a leaf with the staged store. */
-  ServedFeed(
-      Now now,
-      FeedParts parts,
-      KeyIndex index,
-      BaseHistory history,
-      String node,
-      Scope scope,
-      FeedMessage.Open open) {
+  /** Whether the present turn has sent nothing yet. If it stays empty, the next need not wait. */
+  private boolean isTurnUnused;
+
+  /**
+   * What a leaf asks for, and how the store of a round stands to that.
+   *
+   * @param relied changes that follow all writes which bases have confirmed to the leaf
+   */
+  record Start(FeedRequest request, Standing standing, LongList lastRounds, List<Dot> relied) {
+    static Start of(Now now, FeedRequest request, BaseHistory history) {
+      Standing standing = history.standing(now, request.open);
+      return new Start(
+          request,
+          standing,
+          standing == Standing.COVERS ? LongList.EMPTY : history.lastRounds(request.open),
+          history.dotsOf(request.open));
+    }
+  }
+
+  /** Compares the digests of a leaf with those of the round that has just been stored. */
+  ServedFeed(Now now, FeedParts parts, ChangeLogs logs, Start start) {
     this.parts = parts;
-    this.index = index;
-    this.node = node;
-    this.scope = scope;
-    this.open = open;
-    this.standing = history.standing(now, open);
-    this.lastRounds = standing == Standing.COVERS ? LongList.EMPTY : history.lastRounds(open);
+    this.keys = start.request().keys;
+    this.node = start.request().node;
+    this.scope = start.request().scope;
+    this.open = start.request().open;
+    this.standing = start.standing();
+    this.lastRounds = start.lastRounds();
     this.confirmed = new HashMap<>();
     this.appliedKey = Notes.APPLIED.key(Grants.canonical(node));
-    history.dotsOf(open).forEach(this::relyOn);
+    this.changes =
+        new LogReader(node, logs, keys.readable.stream().map(region -> region.log).toList());
+    start.relied().forEach(this::relyOn);
     this.turnNanos = now.nanos();
-    this.unused = Room.of(scope.grants.quotaBytes());
-    long[] digests = new long[open.digests().size()];
-    index.visit(
-        scope,
-        null,
-        null,
-        key -> {
-          var write = parts.store().write(key);
-          if (write != null) {
-            digests[EntryHash.bucket(key, digests.length)] += EntryHash.of(write);
-            if (scope.mayWrite(key)) {
-              handleGrown(key, Scope.bytes(key, write.value()));
-            }
-            comparedKeys++;
-          }
-          return true;
-        });
+    long[] digests = keys.takeDigests(open.digests().size());
     for (int i = 0; i < digests.length; i++) {
       differing.set(i, digests[i] != open.digests().get(i));
     }
+  }
+
+  void close() {
+    changes.close();
+    keys.release();
   }
 
   void relyOn(Dot change) {
     confirmed.merge(change.replica(), change, (a, b) -> a.counter() > b.counter() ? a : b);
   }
 
-  int comparedKeys() {
-    return comparedKeys;
-  }
-
   LongList differing() {
     return LongList.wrap(differing.stream().asLongStream().toArray());
   }
 
-  /** A writable entry has grown, or shrunk by a negative number. */
-  void handleGrown(OverlayKey key, long bytes) {
-    unused = unused.minus(scope.partOf(key), bytes);
-  }
-
+  /** Returns what the writable entries leave of the quota, including the staged ones. */
   Room room() {
-    long commonBytes = toRoom(unused.commonBytes());
-    return new Room(scope.hasBothParts() ? toRoom(unused.namedBytes()) : commonBytes, commonBytes);
+    long quotaBytes = scope.grants.quotaBytes();
+    long namedBytes = keys.namedBytes();
+    long common = toRoom(quotaBytes - (keys.writableBytes() - namedBytes));
+    return new Room(scope.hasBothParts() ? toRoom(quotaBytes - namedBytes) : common, common);
   }
 
   private long toRoom(long unusedBytes) {
@@ -164,44 +151,21 @@ final class ServedFeed {
 
   /** Returns whether changes were dropped, and the leaf has got all else. It must compare again. */
   boolean needsComparison() {
-    return overflowed && differing.isEmpty();
+    return changes.hasMissed() && differing.isEmpty();
   }
 
-  void handleChanged(OverlayKey key, long lastStamp, int maxKeys) {
-    Map<OverlayKey, Long> keys = due.containsKey(key) ? due : changed;
-    if (keys.containsKey(key) || changed.size() + due.size() < maxKeys) {
-      keys.merge(key, lastStamp, Math::max);
-    } else {
-      overflowed = true;
-    }
+  /** Returns whether this feed waits for something of which no input tells it. */
+  boolean needsLook() {
+    return standing == Standing.BEHIND
+        || fullNanos != null
+        || !keeps.isEmpty()
+        || changes.hasMissed();
   }
 
-  /** The leaf has the present value of a key, because it has written it. */
-  void handleKnown(OverlayKey key) {
-    changed.remove(key);
-    due.remove(key);
-  }
-
-  boolean needsTurn() {
-    return !changed.isEmpty();
-  }
-
-  void beginTurn(Now now) {
-    LeafPace pace = parts.peers().leafPace(node);
-    if (needsTurn() && pace != null) {
-      turnNanos = now.nanos() + pace.syncInterval().toNanos();
-      List<OverlayKey> keys = new ArrayList<>(changed.keySet());
-      keys.sort(Comparator.comparingLong(this::stampOf));
-      keys.forEach(key -> due.put(key, changed.get(key)));
-      changed.clear();
-      parts.links().wake(node, Lane.STATE);
-    }
-  }
-
-  /** Orders values as they were written. The time of a removal is not known, so it comes first. */
-  private long stampOf(OverlayKey key) {
-    var write = parts.store().write(key);
-    return write == null ? 0 : write.stamp();
+  void beginTurn(Now now, Slice slice) {
+    turnNanos = now.nanos();
+    isTurnUnused = true;
+    changes.beginTurn(slice);
   }
 
   void handlePage(FeedMessage.Page next) {
@@ -219,25 +183,43 @@ final class ServedFeed {
     cursor = cursor == null || cursor.compareTo(key) < 0 ? key : cursor;
   }
 
-  /** Returns the next values of a stored round. Changes and a comparison share each message. */
+  boolean hasWork() {
+    return changes.isInTurn() || page != null || owesRoom;
+  }
+
+  /**
+   * Returns the next values of a stored round. Changes and a comparison share each message. Returns
+   * null if the keys that one call may look at have brought nothing to send.
+   */
   FeedMessage.@Nullable Values poll(
-      Now now, CausalStore<OverlayKey, Value.Dictionary> store, long round, int maxBytes) {
-    if (due.isEmpty() && page == null && !owesRoom) {
+      Now now,
+      CausalStore<OverlayKey, Value.Dictionary> store,
+      long round,
+      int maxBytes,
+      Slice slice) {
+    Batch changed = new Batch(maxBytes);
+    changes.poll(
+        slice,
+        (key, lastStamp) -> {
+          var write = store.write(key);
+          changed.add(write == null ? Item.removal(key, lastStamp) : toItem(now, write));
+          return !changed.isFull();
+        });
+    if (isTurnUnused && !changed.items.isEmpty()) {
+      isTurnUnused = false;
+      LeafPace pace = parts.peers().leafPace(node);
+      turnNanos += pace == null ? 0 : pace.syncInterval().toNanos();
+    }
+    Batch compared = new Batch(maxBytes);
+    LongList lacked = page == null ? null : compare(now, store, page.last(), compared, slice);
+    changed.items.addAll(compared.items);
+    slice.spend(changed.items.size());
+    if (changed.items.isEmpty() && lacked == null && !owesRoom) {
       return null;
     }
     owesRoom = false;
-    Batch changes = new Batch(maxBytes);
-    for (var each = due.entrySet().iterator(); each.hasNext() && !changes.isFull(); each.remove()) {
-      Map.Entry<OverlayKey, Long> next = each.next();
-      var write = store.write(next.getKey());
-      changes.add(
-          write == null ? Item.removal(next.getKey(), next.getValue()) : toItem(now, write));
-    }
-    Batch compared = new Batch(maxBytes);
-    LongList lacked = page == null ? null : compare(now, store, page.last(), compared);
-    changes.items.addAll(compared.items);
     return new FeedMessage.Values(
-        open.feed(), round, changes.items, lacked, parts.writes().clockMillis(now), room());
+        open.feed(), round, changed.items, lacked, parts.writes().clockMillis(now), room());
   }
 
   /** Returns the hashes without a match once the page has ended; otherwise null. */
@@ -245,25 +227,29 @@ final class ServedFeed {
       Now now,
       CausalStore<OverlayKey, Value.Dictionary> store,
       @Nullable OverlayKey last,
-      Batch batch) {
-    index.visit(
-        scope,
-        cursor,
-        last,
-        key -> {
-          cursor = key;
-          var write =
-              differing.get(EntryHash.bucket(key, open.digests().size())) ? store.write(key) : null;
-          if (write != null && !unmatched.remove(EntryHash.of(write))) {
-            batch.add(toItem(now, write));
-          }
-          return !batch.isFull();
-        });
-    if (batch.isFull()) {
+      Batch batch,
+      Slice slice) {
+    int[] visits = {0};
+    int buckets = open.digests().size();
+    boolean hasEnded =
+        keys.visit(
+            cursor,
+            last,
+            key -> {
+              cursor = key;
+              var write = differing.get(EntryHash.bucket(key, buckets)) ? store.write(key) : null;
+              if (write != null && !unmatched.remove(EntryHash.of(write))) {
+                batch.add(toItem(now, write));
+              }
+              visits[0] += write == null ? 1 : VISITS_PER_UNIT;
+              return !batch.isFull() && visits[0] < Slice.UNITS * VISITS_PER_UNIT;
+            });
+    slice.spend(visits[0] / VISITS_PER_UNIT);
+    if (!hasEnded) {
       return null;
     }
     LongList lacked = LongList.copyOf(unmatched);
-    unmatched.clear();
+    unmatched = new LinkedHashSet<>(); // A cleared set would keep its table.
     page = null;
     if (last == null) {
       differing.clear();

@@ -281,7 +281,7 @@ final class Download {
 
   /** Also if no value differs: removals may be lost, and they have left no trace. */
   private void reportLoss(Now now) {
-    if (standing == Standing.GONE && !scope.prefixes.isEmpty()) {
+    if (standing == Standing.GONE && !scope.readable.isEmpty()) {
       String text =
           "%s lacks data that this leaf had, as after the loss or restore of a disk, so some removed keys may return. This leaf repeats its own removals and sends its writable values again if they depend on that data"
               .formatted(base.node());

@@ -1,0 +1,179 @@
+package dev.starling.core.restricted.base;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.message.FeedMessage;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored changes of a region that some of its readers have yet to get.
+ *
+ * <p>A key has only its last change here, with one exception: an earlier one stays if a reader's
+ * turn is yet to reach it. Otherwise a key that changes all the time would keep moving to the end,
+ * and a leaf on a slow link would never get it.
+ */
+final class ChangeLog {
+  /** A key has changed. Its value is read from the store when it is sent. */
+  static final class Change {
+    final ChangeLog log;
+    final OverlayKey key;
+    final long number;
+
+    /** The timestamp of the new value; 0 for a removal, whose time is not known. */
+    final long stamp;
+
+    /** The highest timestamp of the values before. A removal is sent with it. */
+    final long lastStamp;
+
+    /** The number of the next change of this key. */
+    long nextNumber = Long.MAX_VALUE;
+
+    /** The id of the reader whose leaf has this value because it has written it; otherwise 0. */
+    long author;
+
+    private Change(ChangeLog log, OverlayKey key, long number, long stamp, long lastStamp) {
+      this.log = log;
+      this.key = key;
+      this.number = number;
+      this.stamp = stamp;
+      this.lastStamp = lastStamp;
+    }
+  }
+
+  private final ChangeLogs all;
+  private final NavigableMap<Long, Change> changes = new TreeMap<>();
+  private Map<OverlayKey, Change> latest = Map.of();
+
+  /** How many readers have taken all changes up to each number. */
+  private final NavigableMap<Long, Integer> positions = new TreeMap<>();
+
+  /** The readers that have had all changes, in the order in which they got there. */
+  private final Set<LogReader> idle = new LinkedHashSet<>(2);
+
+  /** How many readers are in the middle of a turn, and where the latest of these turns ends. */
+  private int turns;
+
+  private long turnsEnd;
+  private long last;
+  private long lastRemoval;
+  private long lastDropped;
+
+  ChangeLog(ChangeLogs all) {
+    this.all = all;
+  }
+
+  boolean hasReaders() {
+    return !positions.isEmpty();
+  }
+
+  void append(OverlayKey key, long stamp, long lastStamp) {
+    if (latest.isEmpty()) {
+      latest = new HashMap<>(2);
+    }
+    Change before = latest.get(key);
+    last = ++all.last;
+    lastRemoval = stamp == 0 ? last : lastRemoval;
+    Change change =
+        new Change(
+            this,
+            key,
+            last,
+            stamp,
+            before == null ? lastStamp : Math.max(lastStamp, before.lastStamp));
+    latest.put(key, change);
+    changes.put(last, change);
+    all.size++;
+    if (before != null && turns > 0 && before.number <= turnsEnd) {
+      before.nextNumber = last;
+    } else if (before != null) {
+      changes.remove(before.number);
+      all.size--;
+    }
+    trim(2);
+    if (!idle.isEmpty()) {
+      all.grown.add(this);
+    }
+  }
+
+  /** Drops some of the oldest changes, if all readers have them or the log is too long. */
+  private void trim(int most) {
+    long taken = positions.isEmpty() ? last : positions.firstKey();
+    if (taken >= last) {
+      all.size -= changes.size();
+      changes.clear();
+      latest = Map.of();
+      return;
+    }
+    for (int i = 0; i < most && (changes.firstKey() <= taken || isTooLong()); i++) {
+      Change oldest = changes.pollFirstEntry().getValue();
+      latest.remove(oldest.key, oldest);
+      lastDropped = oldest.number;
+      all.size--;
+    }
+  }
+
+  private boolean isTooLong() {
+    return latest.size() > all.maxKeysOfOne()
+        || (all.isFull() && changes.size() > FeedMessage.MAX_ITEMS);
+  }
+
+  @Nullable Change latest(OverlayKey key) {
+    return latest.get(key);
+  }
+
+  Collection<Change> between(long after, long upTo) {
+    return last <= after ? List.of() : changes.subMap(after, false, upTo, true).values();
+  }
+
+  boolean hasChangesAfter(long position) {
+    return last > position;
+  }
+
+  boolean hasRemovalsAfter(long position) {
+    return lastRemoval > position;
+  }
+
+  boolean hasDroppedAfter(long position) {
+    return lastDropped > position;
+  }
+
+  /** Keeps the changes after a position for one more reader. */
+  void hold(long position) {
+    positions.merge(position, 1, Integer::sum);
+  }
+
+  void release(long position) {
+    positions.computeIfPresent(position, (same, count) -> count == 1 ? null : count - 1);
+    trim(Slice.SHARE);
+  }
+
+  void handleTurnBegun(long end) {
+    turns++;
+    turnsEnd = Math.max(turnsEnd, end);
+  }
+
+  void handleTurnEnded() {
+    turns--;
+  }
+
+  void setIdle(LogReader reader, boolean isIdle) {
+    if (isIdle) {
+      idle.add(reader);
+    } else {
+      idle.remove(reader);
+    }
+  }
+
+  /** Returns an idle reader for which this log has news; null if there is none. */
+  @Nullable LogReader nextToWake() {
+    LogReader first = idle.isEmpty() ? null : idle.iterator().next();
+    return first != null && hasChangesAfter(first.position()) ? first : null;
+  }
+}

@@ -1,0 +1,241 @@
+package dev.starling.core.restricted.base;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.restricted.base.ChangeLog.Change;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Queue;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The place of one leaf in the logs of its regions.
+ *
+ * <p>A turn has the changes that the logs held when it began: first the removals, then the values.
+ * The logs share their numbers, so a leaf's own keys stay in order with those that all leaves read.
+ * The reader takes only a few changes at a time, so its memory does not grow with an import.
+ */
+final class LogReader {
+  private enum Phase {
+    /** All changes of the last turn are taken from the logs. */
+    BETWEEN_TURNS,
+    REMOVALS,
+    VALUES
+  }
+
+  final String node;
+
+  private final ChangeLogs all;
+  private final List<ChangeLog> logs;
+  private final long id;
+
+  /** The keys of which this leaf alone needs the value; null until there is one. */
+  private @Nullable ChangeLog owed;
+
+  /** The changes that are taken and not sent, in the order of their timestamps. */
+  private Queue<Change> taken = new ArrayDeque<>(0);
+
+  /** Changes of the next turn whose value has gone out with an earlier change of their key. */
+  private final NavigableSet<Long> sentEarly = new TreeSet<>();
+
+  private Phase phase = Phase.BETWEEN_TURNS;
+
+  /** The turn has the changes after {@code position} and up to {@code end}. */
+  private long position;
+
+  private long end;
+
+  /** How far the present phase has come. */
+  private long cursor;
+
+  private boolean hasMissed;
+
+  /** Begins after the changes that the logs hold now. */
+  LogReader(String node, ChangeLogs all, List<ChangeLog> logs) {
+    this.node = node;
+    this.all = all;
+    this.logs = new ArrayList<>(logs);
+    this.id = ++all.last;
+    this.position = id;
+    this.end = id;
+    logs.forEach(log -> log.hold(id));
+  }
+
+  void close() {
+    setIdle(false);
+    all.size -= sentEarly.size();
+    for (ChangeLog log : logs) {
+      if (phase != Phase.BETWEEN_TURNS) {
+        log.handleTurnEnded();
+      }
+      log.release(position);
+    }
+  }
+
+  long position() {
+    return position;
+  }
+
+  /** Returns whether a log has dropped changes before this reader has taken them. */
+  boolean hasMissed() {
+    return hasMissed;
+  }
+
+  boolean isInTurn() {
+    return phase != Phase.BETWEEN_TURNS || !taken.isEmpty();
+  }
+
+  boolean hasNews() {
+    for (ChangeLog log : logs) {
+      if (log.hasChangesAfter(position)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** An idle reader is found through {@link ChangeLog#nextToWake}. */
+  void setIdle(boolean isIdle) {
+    for (ChangeLog log : logs) {
+      log.setIdle(this, isIdle);
+    }
+  }
+
+  /** The leaf needs a key although it may not have changed, because its own write has lost. */
+  void owe(OverlayKey key, long stamp, long lastStamp) {
+    if (owed == null) {
+      owed = new ChangeLog(all);
+      owed.hold(position);
+      if (phase != Phase.BETWEEN_TURNS) {
+        owed.handleTurnBegun(end);
+      }
+      logs.add(owed);
+    }
+    owed.append(key, stamp, lastStamp);
+  }
+
+  /** The leaf has the present value of a key, because it has written it. */
+  void handleKnown(OverlayKey key) {
+    taken.removeIf(change -> change.key.equals(key));
+    for (ChangeLog log : logs) {
+      Change change = log.latest(key);
+      if (change != null) {
+        change.author = id;
+      }
+    }
+  }
+
+  void beginTurn(Slice slice) {
+    end = all.last;
+    cursor = position;
+    phase = Phase.VALUES;
+    for (ChangeLog log : logs) {
+      log.handleTurnBegun(end);
+      phase = log.hasRemovalsAfter(position) ? Phase.REMOVALS : phase;
+    }
+    take(slice);
+  }
+
+  /**
+   * Passes changes of this turn to a receiver, each as its key and the timestamp for a removal,
+   * until that returns false. It may pass none, although the turn goes on.
+   */
+  void poll(Slice slice, BiPredicate<OverlayKey, Long> receiver) {
+    if (pass(receiver) && phase != Phase.BETWEEN_TURNS) {
+      take(slice);
+      pass(receiver);
+    }
+  }
+
+  /** Returns whether the receiver has room for more. */
+  private boolean pass(BiPredicate<OverlayKey, Long> receiver) {
+    for (Change change = taken.poll(); change != null; change = taken.poll()) {
+      Change latest = change.log.hasChangesAfter(end) ? change.log.latest(change.key) : null;
+      long lastStamp = change.lastStamp;
+      if (latest != null && latest.number > end) {
+        lastStamp = Math.max(lastStamp, latest.lastStamp);
+        all.size += all.size < ChangeLogs.MAX_CHANGES / 2 && sentEarly.add(latest.number) ? 1 : 0;
+      }
+      if (!receiver.test(change.key, lastStamp)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private void take(Slice slice) {
+    List<Change> found = new ArrayList<>();
+    if (phase == Phase.REMOVALS && collect(found, slice)) {
+      phase = Phase.VALUES;
+      cursor = position;
+    }
+    if (phase == Phase.VALUES && collect(found, slice)) {
+      endTurn();
+    }
+    found.sort(Comparator.comparingLong(change -> change.stamp));
+    taken = new ArrayDeque<>(owed == null ? found : onePerKey(found));
+  }
+
+  /** Adds the next changes of this phase, and returns whether they are its last. */
+  private boolean collect(List<Change> found, Slice slice) {
+    List<Change> next = new ArrayList<>();
+    long upTo = end;
+    for (ChangeLog log : logs) {
+      hasMissed |= log.hasDroppedAfter(phase == Phase.VALUES ? cursor : position);
+      Iterator<Change> changes = log.between(cursor, upTo).iterator();
+      for (int i = 0; i < Slice.SHARE && changes.hasNext(); i++) {
+        next.add(changes.next());
+      }
+      if (changes.hasNext() || next.size() > Slice.SHARE) {
+        next.sort(Comparator.comparingLong(change -> change.number));
+        next.subList(Slice.SHARE, next.size()).clear();
+        upTo = next.get(Slice.SHARE - 1).number;
+      }
+    }
+    next.sort(Comparator.comparingLong(change -> change.number));
+    for (Change change : next) {
+      if ((change.stamp == 0) == (phase == Phase.REMOVALS) && isNeeded(change)) {
+        found.add(change);
+      }
+    }
+    slice.spend(next.size() / 4);
+    cursor = upTo;
+    while (phase == Phase.VALUES && !sentEarly.isEmpty() && sentEarly.first() <= cursor) {
+      sentEarly.pollFirst();
+      all.size--;
+    }
+    return cursor == end;
+  }
+
+  private boolean isNeeded(Change change) {
+    return change.nextNumber > end
+        && change.author != id
+        && (sentEarly.isEmpty() || !sentEarly.contains(change.number));
+  }
+
+  /** An owed key is mostly in the log of its region, too. */
+  private static Collection<Change> onePerKey(List<Change> changes) {
+    Map<OverlayKey, Change> byKey = new LinkedHashMap<>();
+    changes.forEach(
+        change -> byKey.merge(change.key, change, (a, b) -> a.lastStamp < b.lastStamp ? b : a));
+    return byKey.values();
+  }
+
+  private void endTurn() {
+    for (ChangeLog log : logs) {
+      log.handleTurnEnded();
+      log.hold(end);
+      log.release(position);
+    }
+    position = end;
+    phase = Phase.BETWEEN_TURNS;
+  }
+}

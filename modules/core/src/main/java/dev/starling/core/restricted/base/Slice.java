@@ -1,0 +1,37 @@
+package dev.starling.core.restricted.base;
+
+/**
+ * How much of one kind of work a step of the event loop may do. The same loop renews the leader's
+ * lease, so work that grows with the fleet or with an import must leave its rest to later steps.
+ * The unit is about what it takes to hash or send one key.
+ */
+final class Slice {
+  /** The rest follows after this time, in which the loop reads its sockets. */
+  static final long PAUSE_NANOS = 1_000_000;
+
+  /** The cost of a message to one leaf, without its keys. */
+  static final int LEAF = 16;
+
+  /** Where several leaves wait, one gets this many keys before it is the turn of the next. */
+  static final int SHARE = 256;
+
+  static final int UNITS = 2_048;
+
+  private int left;
+
+  Slice() {
+    this(UNITS);
+  }
+
+  Slice(int units) {
+    this.left = units;
+  }
+
+  boolean hasRoom() {
+    return left > 0;
+  }
+
+  void spend(int units) {
+    left -= units;
+  }
+}
