@@ -5,6 +5,8 @@ rule_files:
   - alerts.yaml
 scrape_configs:
   - job_name: fleet
+    # For the bases of a large fleet, leave out the eleven series of each leaf:
+    # params: {leaves: ["false"]}
     authorization:
       # The token of --http-read-token.
       credentials_file: starling-token

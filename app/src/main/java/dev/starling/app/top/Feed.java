@@ -25,16 +25,20 @@ import tools.jackson.databind.node.MissingNode;
 /**
  * Polls a node each second, and follows its events. Polls immediately after an event that changes
  * nodes or commander. While the node does not answer, the interval doubles up to 8 s.
+ *
+ * <p>Each poll reads all nodes, so a large fleet is polled less often.
  */
 final class Feed implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
+  private static final Duration INTERVAL_PER_LEAF = Duration.ofMillis(1);
   private static final Duration FIRST_RETRY = Duration.ofMillis(500);
   private static final int MAX_DOUBLINGS = 4;
 
   private final ApiClient api;
   private final BlockingQueue<DashboardInput> inputs;
   private final Semaphore askNow = new Semaphore(0);
+  private final Semaphore commanderChanged = new Semaphore(0);
   private final Semaphore followNow = new Semaphore(0);
   private final Thread asker = new Thread(() -> run(this::ask), "top-asks");
   private final Thread follower = new Thread(() -> run(this::follow), "top-follows");
@@ -129,13 +133,16 @@ final class Feed implements AutoCloseable {
     int failures = 0;
     while (!closed) {
       String why = null;
+      Duration rest = Duration.ZERO;
       try {
         JsonNode node = api.get("/api/v1/node");
         clockOffsetMillis =
             node.path("startedAt").asLong(0)
                 + node.path("uptimeMs").asLong(0)
                 - System.currentTimeMillis();
-        inputs.put(new DashboardInput.Answered(fetchReport(api, node)));
+        NodeStatusReport report = fetchReport(api, node);
+        rest = restAfter(report);
+        inputs.put(new DashboardInput.Answered(report));
       } catch (NotReachableException e) {
         why = e.reason();
       } catch (ApiException e) {
@@ -146,7 +153,8 @@ final class Feed implements AutoCloseable {
           followAgain();
         }
         failures = 0;
-        pause(askNow, INTERVAL);
+        pause(commanderChanged, rest);
+        pause(askNow, INTERVAL.minus(rest));
         Thread.sleep(MIN_INTERVAL.toMillis());
       } else {
         Duration pause = FIRST_RETRY.multipliedBy(1L << Math.min(failures++, MAX_DOUBLINGS));
@@ -157,6 +165,14 @@ final class Feed implements AutoCloseable {
         pause(new Semaphore(0), pause);
       }
     }
+  }
+
+  /**
+   * Returns for how long only a new commander causes a poll. In a fleet, some leaf always has news.
+   */
+  static Duration restAfter(NodeStatusReport report) {
+    return INTERVAL_PER_LEAF.multipliedBy(
+        report.members().stream().filter(member -> member.kind().equals("leaf")).count());
   }
 
   /** Reopens the event stream, which may be dead after a lost connection without an error. */
@@ -198,6 +214,9 @@ final class Feed implements AutoCloseable {
     inputs.put(new DashboardInput.Happened(line, ModelReader.change(event, now, age)));
     if (line.group() == LogLine.Group.NODES || line.group() == LogLine.Group.COMMAND) {
       askNow.release();
+    }
+    if (EventText.type(event).equals("commander_changed")) {
+      commanderChanged.release();
     }
     if (EventText.type(event).equals("reset")) {
       inputs.put(places(api));

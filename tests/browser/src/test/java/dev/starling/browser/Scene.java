@@ -118,10 +118,10 @@ final class Scene {
               "truck" + i + "@fleet",
               "starling",
               status,
-              "observer",
-              "good",
+              status.equals("down") ? null : "observer",
+              status.equals("down") ? "disconnected" : "good",
               20 + i % 25,
-              0,
+              status.equals("healthy") ? 0 : 0.1,
               null));
     }
     return new Scene("base@10.0.0.1", peers, vehicles, 0.1, vehicles / 50);
@@ -163,6 +163,10 @@ final class Scene {
   static String pod(int number) {
     return "orders@orders-api-7d9f8b6c5d-x2k%02d.orders.production.svc.cluster.local"
         .formatted(number);
+  }
+
+  private boolean isFleet() {
+    return self.startsWith("base@");
   }
 
   ObjectNode node() {
@@ -270,14 +274,16 @@ final class Scene {
   }
 
   ObjectNode topology() {
+    long term = startedAt + (isFleet() ? 0 : 713_000);
     ObjectNode topology = JSON.objectNode();
-    topology
-        .put("commander", self)
-        .put("term", startedAt + 713_000)
-        .put("token", (startedAt + 713_000) + ".117663." + self);
+    topology.put("commander", self).put("term", term).put("token", term + ".117663." + self);
     topology.set(
         "quorum",
-        JSON.objectNode().put("size", 4).put("have", 6).put("met", true).put("safe", true));
+        JSON.objectNode()
+            .put("size", isFleet() ? 1 : 4)
+            .put("have", isFleet() ? 1 : 6)
+            .put("met", true)
+            .put("safe", true));
     topology.put("role", "commander");
     ArrayNode nodes = topology.putArray("nodes");
     nodes.add(JSON.objectNode().put("node", self).put("role", "commander").put("birth", "1"));
@@ -287,7 +293,7 @@ final class Scene {
             JSON.objectNode()
                 .put("node", peer.node())
                 .put("role", peer.role())
-                .put("birth", peer.kind().equals("beam") ? null : "2"));
+                .put("birth", isFleet() || peer.kind().equals("beam") ? null : "2"));
       }
     }
     return topology;
@@ -326,6 +332,9 @@ final class Scene {
     }
     if (entityCount == 0) {
       return serviceHistory(events);
+    }
+    if (isFleet()) {
+      return fleetHistory(events);
     }
     events.add(
         event(-598_000, "commander_changed")
@@ -366,6 +375,19 @@ final class Scene {
     return events;
   }
 
+  private List<ObjectNode> fleetHistory(List<ObjectNode> events) {
+    for (Peer peer : peers) {
+      if (!peer.status().equals("healthy")) {
+        events.add(
+            event(-6_000, "status_change")
+                .put("peer", peer.node())
+                .put("from", peer.status().equals("down") ? "suspect" : "healthy")
+                .put("to", peer.status()));
+      }
+    }
+    return events;
+  }
+
   private List<ObjectNode> serviceHistory(List<ObjectNode> events) {
     events.add(
         event(-41_000, "commander_changed")
@@ -397,8 +419,8 @@ final class Scene {
     List<ObjectNode> events = new ArrayList<>();
     for (int moved = 0; moved < movesPerStep; moved++) {
       int i = (int) ((steps * movesPerStep + moved) % entityCount);
-      boolean isRare = i % 12 == 10 && steps % 200 > 2;
-      if (isRare || i % 12 == 11) {
+      boolean isRare = !isFleet() && i % 12 == 10 && steps % 200 > 2;
+      if (isRare || isSilent(i)) {
         // Some entities are updated only every 20 s, and some never.
         continue;
       }
@@ -412,8 +434,12 @@ final class Scene {
     return events;
   }
 
-  private static String id(int i) {
-    return "unit-%04d".formatted(i + 1);
+  private boolean isSilent(int i) {
+    return isFleet() ? !peers.get(i).status().equals("healthy") : i % 12 == 11;
+  }
+
+  private String id(int i) {
+    return isFleet() ? "truck" + (i + 1) : "unit-%04d".formatted(i + 1);
   }
 
   private ObjectNode entity(int i) {
@@ -423,12 +449,13 @@ final class Scene {
     double heading = i % 2 == 0 ? -360 * turn : 180 - 360 * turn;
     ObjectNode entity = JSON.objectNode();
     entity
-        .put("label", "Unit " + (i + 1))
-        .put("type", "drone")
+        .put("label", (isFleet() ? "Truck " : "Unit ") + (i + 1))
+        .put("type", isFleet() ? "truck" : "drone")
         .put("status", STATUSES.get(i % STATUSES.size()));
-    entity.put("node", i % 3 == 0 ? "eagle@10.0.0.1" : "falcon@10.0.0.2");
+    String pilot = i % 3 == 0 ? "eagle@10.0.0.1" : "falcon@10.0.0.2";
+    entity.put("node", isFleet() ? peers.get(i).node() : pilot);
     entity.put("heading", ((heading % 360) + 360) % 360);
-    long silence = i % 12 == 11 ? 65_000 : 0;
+    long silence = isSilent(i) ? 65_000 : 0;
     entity.put("last_updated", System.currentTimeMillis() - silence - random.nextInt(50));
     entity
         .putArray("position")

@@ -5,13 +5,15 @@ import java.io.StringWriter;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
  * Converts responses and events to JSON: records, maps, lists, {@link Value}s, text, numbers and
- * null. Fields keep their order, and one with an empty {@link OptionalLong} is left out.
+ * null. Fields keep their order, and one with an empty {@link Optional} or {@link OptionalLong} is
+ * left out.
  *
  * @deprecated This helper is public only for other parts of Starling. Use a library for JSON, or
  *     {@link JsonValueWriter} for values.
@@ -81,6 +83,8 @@ public final class Json {
   private static void writeField(String name, @Nullable Object value, JsonGenerator out) {
     if (value instanceof OptionalLong optional) {
       optional.ifPresent(number -> out.writeNumberProperty(name, number));
+    } else if (value instanceof Optional<?> optional) {
+      optional.ifPresent(present -> writeField(name, present, out));
     } else {
       out.writeName(name);
       write(value, out);

@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.Tags;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
@@ -24,11 +25,11 @@ final class LinkMeters {
   private final Cached<Map<String, Link>> links;
   private final List<PerNode<?>> meters;
 
-  LinkMeters(Swarm swarm, MeterRegistry registry, Tags tags) {
+  LinkMeters(Swarm swarm, MeterRegistry registry, Tags tags, Predicate<String> hasSeries) {
     this.registry = registry;
     this.tags = tags;
-    connections = new Cached<>(() -> byNode(swarm.comms().traffic(), LinkTraffic::node));
-    links = new Cached<>(() -> byNode(swarm.comms().links(), Link::node));
+    connections = new Cached<>(() -> byNode(swarm.comms().traffic(), LinkTraffic::node, hasSeries));
+    links = new Cached<>(() -> byNode(swarm.comms().links(), Link::node, hasSeries));
     meters =
         List.of(
             new PerNode<>(
@@ -53,8 +54,11 @@ final class LinkMeters {
                 link -> link.via() == null ? 0 : 1));
   }
 
-  private static <T> Map<String, T> byNode(List<T> all, Function<T, String> node) {
-    return all.stream().collect(Collectors.toMap(node, Function.identity()));
+  private static <T> Map<String, T> byNode(
+      List<T> all, Function<T, String> node, Predicate<String> hasSeries) {
+    return all.stream()
+        .filter(each -> hasSeries.test(node.apply(each)))
+        .collect(Collectors.toMap(node, Function.identity()));
   }
 
   private static double rateBytesPerSecond(LinkTraffic traffic) {

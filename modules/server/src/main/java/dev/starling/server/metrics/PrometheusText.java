@@ -1,5 +1,6 @@
 package dev.starling.server.metrics;
 
+import dev.starling.server.internal.WithoutLeaves;
 import dev.starling.swarm.Swarm;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Tags;
@@ -12,6 +13,7 @@ import io.micrometer.core.instrument.config.MeterFilter;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
+import java.util.function.Predicate;
 
 /**
  * The metrics of a node and its JVM in the text format of Prometheus, for programs that serve them
@@ -29,21 +31,23 @@ public final class PrometheusText {
   private final SwarmMeters meters;
 
   public PrometheusText(Swarm swarm) {
+    this(swarm, none -> {});
+  }
+
+  /** Also includes the metrics that {@code more} registers, such as those of the web server. */
+  public PrometheusText(Swarm swarm, MeterBinder more) {
     // Prometheus' conventions demand seconds, and Micrometer reports nanoseconds.
     registry.config().meterFilter(MeterFilter.denyNameStartsWith("process.cpu.time"));
     FunctionCounter.builder("process.cpu.seconds", PROCESS, PrometheusText::cpuSeconds)
         .description("Processor time that this process has used")
         .register(registry);
-    meters = new SwarmMeters(swarm, registry, Tags.empty());
+    Predicate<String> hasSeries =
+        more instanceof WithoutLeaves ? node -> !swarm.monitor().isLeaf(node) : node -> true;
+    meters = new SwarmMeters(swarm, registry, Tags.empty(), hasSeries);
     new JvmMemoryMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
-  }
-
-  /** Also includes the metrics that {@code more} registers, such as those of the web server. */
-  public PrometheusText(Swarm swarm, MeterBinder more) {
-    this(swarm);
     more.bindTo(registry);
   }
 

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
@@ -39,6 +40,10 @@ final class SwarmMeters {
   private final Swarm swarm;
   private final MeterRegistry registry;
   private final Tags tags;
+
+  /** Selects the nodes that get series of their own. Totals count all nodes. */
+  private final Predicate<String> hasSeries;
+
   private final OverlaySize overlay;
   private final LinkMeters links;
   private final Cached<Map<String, NodeHealth>> health;
@@ -50,12 +55,13 @@ final class SwarmMeters {
   private final MultiGauge discoveryAge;
   private final Set<String> registered = new HashSet<>();
 
-  SwarmMeters(Swarm swarm, MeterRegistry registry, Tags tags) {
+  SwarmMeters(Swarm swarm, MeterRegistry registry, Tags tags, Predicate<String> hasSeries) {
+    this.hasSeries = hasSeries;
     this.swarm = swarm;
     this.registry = registry;
     this.tags = tags;
     overlay = new OverlaySize(swarm);
-    links = new LinkMeters(swarm, registry, tags);
+    links = new LinkMeters(swarm, registry, tags, hasSeries);
     health =
         new Cached<>(
             () ->
@@ -194,6 +200,9 @@ final class SwarmMeters {
     List<Row<?>> lossRows = new ArrayList<>();
     List<Row<?>> rttRows = new ArrayList<>();
     for (NodeHealth node : swarm.monitor().all()) {
+      if (!hasSeries.test(node.node())) {
+        continue;
+      }
       Tags of = Tags.of("node", node.node(), "kind", JsonNames.of(node.kind()));
       healthyRows.add(row(of, node, now -> now.status() == NodeStatus.HEALTHY ? 1 : 0));
       lossRows.add(row(of, node, NodeHealth::loss));

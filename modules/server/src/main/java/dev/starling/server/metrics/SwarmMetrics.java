@@ -40,7 +40,7 @@ public final class SwarmMetrics implements MeterBinder, AutoCloseable {
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    SwarmMeters meters = new SwarmMeters(swarm, registry, tags);
+    SwarmMeters meters = new SwarmMeters(swarm, registry, tags, node -> true);
     meters.refresh();
     subscriptions.add(swarm.subscribe(meters::handle));
   }

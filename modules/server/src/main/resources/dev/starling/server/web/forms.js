@@ -160,8 +160,9 @@ const LIFETIMES = [[600e3, "10 minutes"], [3600e3, "1 hour"], [86400e3, "1 day"]
 
 export function messageForm(to) {
   const canStore = store.hasOutbox();
+  const takesAnyName = canStore || store.totals !== null;
   const names = store.fleet().filter((each) => !each.isSelf).map((each) => each.node).sort(byName).map((name) => [name, name]);
-  const node = options(h("select", { required: !canStore }), [...names, ...(canStore ? [["", "another node…"]] : [])], to);
+  const node = options(h("select", { required: !takesAnyName }), [...names, ...(takesAnyName ? [["", "another node…"]] : [])], to);
   const other = h("input", { type: "text", autocomplete: "off", placeholder: "truck7@fleet" });
   const priority = options(h("select", {}), [...(canStore ? [STORED] : []), ...PRIORITIES.map((word) => [word, word])]);
   const body = h("textarea", { rows: 3, required: true, spellcheck: false, placeholder: '{"order":"return"}' });
@@ -171,7 +172,7 @@ export function messageForm(to) {
   const adapt = () => {
     // Only Starling nodes take stored messages.
     if (priority.value === "stored" && store.nodes.get(node.value)?.kind === "beam") priority.value = "critical";
-    other.required = node.value === "" && canStore;
+    other.required = node.value === "" && takesAnyName;
     otherField.hidden = !other.required;
     warning.hidden = priority.value === "stored";
     storing.element.hidden = !warning.hidden;

@@ -2,7 +2,7 @@
 // is connected to, and from relays to the nodes behind them.
 
 import { byId, h, keyed, magnification, setAttribute, setText, svg } from "./dom.js";
-import { alias, count, middle, millis } from "./format.js";
+import { alias, byName as compareNames, count, middle, millis } from "./format.js";
 import { place, relayOf } from "./graph-layout.js";
 import { Room } from "./graph-room.js";
 import { store } from "./store.js";
@@ -255,8 +255,9 @@ export class Graph {
 function drawnMembers() {
   const members = store.members();
   const leaves = members.filter((member) => member.leaf && !member.isSelf);
-  const omitted = new Set(leaves.sort((a, b) => urgency(a) - urgency(b)).slice(DRAWN_LEAVES));
-  setText(byId("graph-count"), omitted.size > 0 ? `${DRAWN_LEAVES} of ${count(leaves.length)} leaves` : "");
+  const omitted = new Set(leaves.sort((a, b) => urgency(a) - urgency(b) || compareNames(a.node, b.node)).slice(DRAWN_LEAVES));
+  const total = store.totals?.leaves ?? leaves.length;
+  setText(byId("graph-count"), total > DRAWN_LEAVES ? `${DRAWN_LEAVES} of ${count(total)} leaves` : "");
   return members.filter((member) => !omitted.has(member));
 }
 

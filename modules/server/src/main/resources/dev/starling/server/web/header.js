@@ -107,7 +107,9 @@ function drawCounts() {
   const fleet = store.fleet();
   const counts = { healthy: 0, suspect: 0, down: 0, absent: 0, problems: fleet.filter(hasProblems).length };
   for (const member of fleet) counts[member.status]++;
-  for (const [status, number] of Object.entries(counts)) {
+  for (const [status, listed] of Object.entries(counts)) {
+    // The totals lack this node.
+    const number = store.totals ? store.totals[status] + Number(status === "healthy") : listed;
     setText(byId(`count-${status}`), number);
     byId(`stat-${status}`).hidden = number === 0 && status !== "healthy";
   }

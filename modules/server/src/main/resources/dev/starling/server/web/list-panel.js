@@ -1,19 +1,19 @@
 // A panel with a table of text. It appears with its first row, and then stays.
 
-import { ApiError, getJson } from "./api.js";
+import { ApiError } from "./api.js";
 import { h, keyed, setAttribute, setText } from "./dom.js";
 import { count } from "./format.js";
 import { store } from "./store.js";
 
 const POLL_MS = 2000;
-const MAX_ROWS = 500;
+export const MAX_ROWS = 500;
 
 /** A longer list is asked for less often, so that it costs the node no more than one of this length. */
 const ROWS_PER_POLL = 2000;
 
 /** @typedef {string | {text: string, title: string}} Cell */
 /** @typedef {{key: string, cells: Cell[], isAlarming?: boolean}} Row */
-/** @typedef {{rows: Row[], summary: string, note: string}} Content `note` stands in place of no rows */
+/** @typedef {{rows: Row[], summary: string, note: string, total?: number}} Content `note` stands in place of no rows */
 
 export class ListPanel {
   #panel;
@@ -50,11 +50,11 @@ export class ListPanel {
   }
 
   /** @param {Content} content */
-  show({ rows, summary, note }) {
-    const isCut = rows.length > MAX_ROWS;
+  show({ rows, summary, note, total = rows.length }) {
+    const isCut = total > MAX_ROWS;
     if (rows.length > 0) this.#panel.hidden = false;
     setText(this.#summary, rows.length > 0 ? summary : "");
-    setText(this.#note, isCut ? `${count(rows.length - MAX_ROWS)} more rows are not shown.` : note);
+    setText(this.#note, isCut ? `${count(total - MAX_ROWS)} more rows are not shown.` : note);
     this.#note.hidden = rows.length > 0 && !isCut;
     const create = () =>
       h("tr", {}, h("th", { scope: "row" }), ...this.#headings.slice(1).map((heading) => h("td", { "data-label": heading })));
@@ -62,26 +62,26 @@ export class ListPanel {
   }
 
   /**
-   * Polls a path, except while the tab is hidden or the panel is scrolled out of view. A failure is
+   * Polls the node, except while the tab is hidden or the panel is scrolled out of view. A failure is
    * shown here, and not as a lost connection.
    *
    * @template T
-   * @param {string} path
+   * @param {() => Promise<T>} read
    * @param {boolean} needsCommander
    * @param {(answer: T) => Content} describe
    */
-  async poll(path, needsCommander, describe) {
+  async poll(read, needsCommander, describe) {
     const unknown = (/** @type {string} */ note) => this.show({ rows: [], summary: "", note });
     for (;;) {
       // Only a restricted leaf has unsent writes, and it may not ask the commander.
       const mayAsk = !needsCommander || !Object.hasOwn(store.self ?? {}, "unsentWrites");
-      const isWanted = mayAsk && store.topology && !document.hidden && (this.#panel.hidden || this.#isOnScreen);
+      const isWanted = mayAsk && store.connection.asOf && store.topology && !document.hidden && (this.#panel.hidden || this.#isOnScreen);
       let rows = 0;
       if (isWanted && needsCommander && !store.commander()) {
         unknown("Unknown, because there is no commander.");
       } else if (isWanted) {
         try {
-          const content = describe(await getJson(path));
+          const content = describe(await read());
           rows = content.rows.length;
           this.show(content);
         } catch (error) {

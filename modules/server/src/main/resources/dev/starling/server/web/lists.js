@@ -1,21 +1,23 @@
 // The panels of shards, voters, topics and locks.
 
-import { age, alias, plural } from "./format.js";
-import { ListPanel } from "./list-panel.js";
+import { getJson } from "./api.js";
+import { age, alias, count, plural } from "./format.js";
+import { ListPanel, MAX_ROWS } from "./list-panel.js";
 import { store } from "./store.js";
 
 /** @typedef {import("./list-panel.js").Content} Content */
 /** @typedef {{name: string, count: number, participants: Record<string, number[]>, unowned: number[]}} Group */
 /** @typedef {{wanted: number, seats: {node: string, state: string}[]}} Voters */
 /** @typedef {{name: string, node: string, owner: string, token: string, released: boolean, remainingMs: number}} Lock */
+/** @typedef {{count: number, rows: {name: string, subscribers: number, nodes: string[]}[]}} Topics */
 
 export function start() {
-  new ListPanel("shards", "Shards", "shard", [["Group"], ["Owner"], ["Owns"], ["Shards"]]).poll("/shards", true, ofShards);
+  new ListPanel("shards", "Shards", "shard", [["Group"], ["Owner"], ["Owns"], ["Shards"]]).poll(() => getJson("/shards"), true, ofShards);
   const voters = new ListPanel("voters", "Voters", "voter", [["Node"], ["State"]]);
   store.on(["topology"], () => voters.show(ofVoters(store.voters ?? { wanted: 0, seats: [] })));
-  new ListPanel("topics", "Topics", "topic", [["Name"], ["Subscribers"]]).poll("/topics", false, ofTopics);
+  new ListPanel("topics", "Topics", "topic", [["Name"], ["Subscribers"]]).poll(readTopics, false, ofTopics);
   new ListPanel("locks", "Locks", "lock", [["Name"], ["Node"], ["Owner"], ["State", "at minimum"], ["Free in", "free in"]])
-    .poll("/locks", true, ofLocks);
+    .poll(() => getJson("/locks"), true, ofLocks);
 }
 
 /** @param {string[]} nodes */
@@ -59,13 +61,25 @@ function ofVoters({ wanted, seats }) {
   return { rows, summary: wanted > 0 ? `${wanted} wanted` : "", note: "No node has a seat." };
 }
 
+/** @returns {Promise<Topics>} */
+async function readTopics() {
+  const some = store.totals && (await getJson(`/node?topics=${MAX_ROWS}`)).topics;
+  if (some) return some;
+  const rows = Object.entries(await getJson("/topics")).map(([name, nodes]) => ({ name, subscribers: nodes.length, nodes }));
+  return { count: rows.length, rows };
+}
+
 /**
- * @param {Record<string, string[]>} topics
+ * @param {Topics} topics
  * @returns {Content}
  */
 function ofTopics(topics) {
-  const rows = Object.entries(topics).map(([name, nodes]) => ({ key: name, cells: [name, names(...nodes)] }));
-  return { rows, summary: plural(rows.length, "topic"), note: "No node subscribes to a topic." };
+  const rows = topics.rows.map(({ name, subscribers, nodes }) => {
+    const { text, title } = names(...nodes);
+    const more = subscribers > nodes.length ? ` and ${count(subscribers - nodes.length)} more` : "";
+    return { key: name, cells: [name, { text: text + more, title }] };
+  });
+  return { rows, total: topics.count, summary: plural(topics.count, "topic"), note: "No node subscribes to a topic." };
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import { getJson, getText } from "./api.js";
 import { announce } from "./dom.js";
+import { readFleet } from "./fleet.js";
 import { alias } from "./format.js";
 import { readEntities, readFirst } from "./pages.js";
 import { store, WINDOW } from "./store.js";
@@ -111,20 +112,14 @@ function fine() {
 
 /** Reads the node's incarnation. After a restart of the node, the event ids start again. */
 async function meet() {
-  const node = await getJson("/node");
-  setSelf(node);
+  const node = await getJson("/node?rows=1");
+  store.setSelf(node);
   if (incarnation !== node.incarnation) {
     if (incarnation !== null) store.log.remark(store.now(), `${alias(node.name)} was restarted`);
     incarnation = node.incarnation;
     lastId = START;
     liveFrom = store.now();
   }
-}
-
-function setSelf(node) {
-  store.skewMs = node.startedAt + node.uptimeMs - Date.now();
-  store.self = node;
-  store.touch("self");
 }
 
 function take(frames) {
@@ -154,7 +149,8 @@ function hear(event) {
     // Only the node knows whether the counter has other shares.
     if (!isOld && event.type.startsWith("counter_") && event.value === null) readAllSoon();
   } else if (!isOld) {
-    soon = true;
+    // In a large fleet, something happens to some leaf all the time.
+    soon ||= !store.totals || event.type.startsWith("commander_");
     say(event);
   }
 }
@@ -199,16 +195,14 @@ async function readAll() {
 }
 
 async function readNodes() {
-  const [nodes, links] = await Promise.all([getJson("/nodes"), getJson("/links")]);
-  countTraffic(links);
-  store.setNodes(nodes, links);
+  await readFleet();
+  countTraffic(store.totals ? [{ ...store.totals, node: "all" }] : [...store.nodes.values()].flatMap((node) => node.link ?? []));
 }
 
 async function readTopology() {
-  const [topology, voters, node] = await Promise.all([getJson("/topology"), getJson("/voters"), getJson("/node")]);
+  const [topology, voters] = await Promise.all([getJson("/topology?leaves=false"), getJson("/voters")]);
   store.voters = voters;
   store.topology = topology;
-  setSelf(node);
   store.touch("topology");
 }
 
@@ -225,7 +219,7 @@ async function pollForever() {
           soon = false;
           await readTopology();
         }
-        if (round % METRICS_EVERY === 0) await readMetrics();
+        if (store.needsMetrics && round % METRICS_EVERY === 0) await readMetrics();
         if (round % (WRITES_EVERY * Math.ceil(store.overlay.entities.size / 1000)) === 1) await readWrites();
         if (streamOpen) fine();
         sample();
@@ -289,7 +283,7 @@ function sample() {
     push(traffic.dropped, passed.dropped / seconds);
     push(traffic.changes, (overlay.changes - changesBefore) / seconds);
     push(traffic.unsettled, store.unsettled ?? null);
-    push(traffic.rtt, rtts.length === 0 ? null : rtts[Math.floor(rtts.length / 2)]);
+    push(traffic.rtt, store.totals ? store.totals.rttMs : (rtts[Math.floor(rtts.length / 2)] ?? null));
     push(traffic.at, Date.now());
   }
   passed.sent = 0;

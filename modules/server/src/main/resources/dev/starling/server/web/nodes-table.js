@@ -1,6 +1,7 @@
-// Sortable and filterable table of all nodes.
+// Sortable and filterable table of all nodes. In a large fleet, FleetRow.java selects the leaves by the same rules.
 
 import { byId, h, keyed, setAttribute, setText } from "./dom.js";
+import { SHOWN_ROWS, want } from "./fleet.js";
 import { age, alias, bitRate, byName, bytes, count, middle, millis, percent, tagTexts } from "./format.js";
 import { store } from "./store.js";
 import { badge, nodeName, sparkline } from "./symbols.js";
@@ -9,7 +10,6 @@ import { causes, troubleWords, urgency } from "./trouble.js";
 const QUALITY_ORDER = { disconnected: 0, poor: 1, degraded: 2, good: 3, excellent: 4 };
 
 const SHOWN_TAGS = 6;
-const SHOWN_ROWS = 200;
 
 const COLUMNS = {
   node: () => 0, // The name decides all ties.
@@ -52,21 +52,29 @@ function draw() {
     setAttribute(button.closest("th"), "aria-sort", isChosen ? (isReversed ? "descending" : "ascending") : null);
   }
   const wanted = byId("nodes-filter").value.toLowerCase().trim();
+  want(wanted, sortedBy, isReversed);
   const figure = COLUMNS[sortedBy];
   const all = store.fleet();
   const nodes = all
-    .filter((node) => [node.node, node.status, node.role, node.quality, kindOf(node), node.process?.version, node.commit, ...tagTexts(node), ...troubleWords(node)].join(" ").toLowerCase().includes(wanted))
+    .filter((node) => [node.node, node.status, node.role, node.quality, kindOf(node), node.process?.version, node.commit, ...tagTexts(node), ...troubleWords(node)].filter(Boolean).join(" ").toLowerCase().includes(wanted))
     .sort((a, b) => compare(figure(a), figure(b)) || byName(a.node, b.node));
   if (isReversed) nodes.reverse();
   keyed(byId("nodes-rows"), nodes.slice(0, SHOWN_ROWS), (node) => node.node, create, update);
   const shown = Math.min(nodes.length, SHOWN_ROWS);
-  setText(byId("nodes-count"), shown < all.length ? `${shown} of ${count(all.length)}` : "");
-  byId("nodes-empty").hidden = shown > 0 && shown === nodes.length;
+  const { totals } = store;
+  const isSearching = totals !== null && totals.search !== wanted;
+  const size = totals ? all.filter(isAlwaysListed).length + totals.leaves + totals.absent : all.length;
+  const matches = totals ? nodes.filter(isAlwaysListed).length + totals.matches : nodes.length;
+  setText(byId("nodes-count"), shown < size ? `${shown} of ${count(size)}` : "");
+  byId("nodes-empty").hidden = !isSearching && shown > 0 && shown >= matches;
   setText(
     byId("nodes-empty"),
-    shown === 0 ? "No node matches the filter." : `${count(nodes.length - shown)} more are not shown. Use the filter to find them.`,
+    isSearching ? "Searching…"
+    : shown === 0 ? "No node matches the filter." : `${count(matches - shown)} more are not shown. Use the filter to find them.`,
   );
 }
+
+const isAlwaysListed = (node) => node.isSelf || !(node.leaf || node.status === "absent");
 
 const compare = (a, b) => (a < b ? -1 : a > b ? 1 : 0);
 

@@ -11,6 +11,10 @@ class Store {
   self = null;
   /** Elements of /nodes by name. Each has a field `link` with its element of /links, or null. */
   nodes = new Map();
+  /** Receivers of stored messages that are no members. */
+  absent = [];
+  /** @type {Record<string, any> | null} Figures of all other nodes; null if `nodes` and `absent` are complete. */
+  totals = null;
   topology = null;
   voters = null;
   overlay = new Overlay();
@@ -20,9 +24,12 @@ class Store {
   traffic = { sent: [], dropped: [], changes: [], unsettled: [], rtt: [], at: [] };
   /** Clock of the node minus clock of the browser. */
   skewMs = 0;
+  /** @type {{kind: string, id: string} | null} */
   selected = null;
-  /** Number of members that are out of sync with the node, from its metrics; null if unknown. */
+  /** Number of members that are out of sync with the node; null if unknown. */
   unsettled = null;
+  /** Whether the node tells that number only in its metrics. */
+  needsMetrics = false;
 
   #listeners = [];
   #dirty = new Set();
@@ -83,7 +90,7 @@ class Store {
 
   /** Returns the members, and the absent receivers of stored messages. */
   fleet() {
-    const absent = (this.self?.outbox?.absent ?? []).filter(({ node }) => !this.nodes.has(node));
+    const absent = this.absent.filter(({ node }) => !this.nodes.has(node));
     const unknown = { status: "absent", kind: "", role: null, quality: null, loss: null, rttHistoryMs: [] };
     return [...this.members(), ...absent.map((receiver) => ({ ...unknown, ...receiver }))];
   }
@@ -115,6 +122,12 @@ class Store {
       members.push({ ...node, role: node.role ?? roles.get(node.node) ?? null, isSelf: false, isBlocked: blocked.has(node.node) });
     }
     return members;
+  }
+
+  setSelf(node) {
+    this.skewMs = node.startedAt + node.uptimeMs - Date.now();
+    this.self = node;
+    this.touch("self");
   }
 
   /** Updates the nodes from responses of /nodes and /links. */

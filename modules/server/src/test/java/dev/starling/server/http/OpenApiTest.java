@@ -113,7 +113,10 @@ class OpenApiTest {
       server.swarm.problems = List.of(new Problem(1, Problem.Kind.PEER, "c@h", "why"));
       server.swarm.strategies = List.of(new StrategyStatus("dns", 1, null));
       server.swarm.traffic = List.of(FakeSwarm.radio("b@h"));
-      for (String path : List.of("/api/v1/node", "/api/v1/nodes", "/api/v1/links")) {
+      server.swarm.topics = Map.of("news", new TreeSet<>(Set.of("b@h")));
+      for (String path :
+          List.of(
+              "/api/v1/node", "/api/v1/node?rows=5&topics=5", "/api/v1/nodes", "/api/v1/links")) {
         HttpResponse<String> answer = server.get(path);
         check("", answer, answer.body());
       }
@@ -206,7 +209,7 @@ class OpenApiTest {
   private void outbox() throws Exception {
     String order = "{\"to\":\"off@127.0.0.3\",\"body\":null,\"lifetimeMs\":3600000}";
     String path = "outbox/" + field("id", call(201, "POST outbox", order));
-    get("outbox", path, "node");
+    get("outbox", path, "node", "node?rows=5");
     call(200, "DELETE " + path, "");
     call(404, "GET outbox/none", "");
     call(201, "POST outbox", order.replace("off@127.0.0.3", ServedNode.NAME));

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal;
 
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.HeldLock;
+import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Readiness;
@@ -299,10 +300,12 @@ public final class SwarmNode implements Swarm, HostedNode {
   public @Nullable String commitOf(String node) {
     return node.equals(parts.node.name())
         ? Build.OWN.commit()
-        : monitor()
-            .health(node)
-            .map(member -> parts.commits.of(node, member.incarnation().orElse(0)))
-            .orElse(null);
+        : monitor().health(node).map(this::commitOfMember).orElse(null);
+  }
+
+  @Override
+  public @Nullable String commitOfMember(NodeHealth member) {
+    return parts.commits.of(member.node(), member.incarnation().orElse(0));
   }
 
   @Override

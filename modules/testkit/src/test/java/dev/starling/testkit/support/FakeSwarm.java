@@ -34,7 +34,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,6 +51,12 @@ public final class FakeSwarm implements Swarm {
   public static final long INCARNATION = 1_763_823_456_789_012L;
 
   public volatile List<NodeHealth> nodes = List.of();
+  public volatile Set<String> leaves = Set.of();
+  public volatile Map<String, SortedSet<String>> topics = Map.of();
+
+  /** The nodes whose functions were called. */
+  public final List<String> callees = new CopyOnWriteArrayList<>();
+
   public volatile List<LinkTraffic> traffic = List.of();
   public volatile Map<String, Long> counters = Map.of();
   public volatile Map<String, Long> gauges = Map.of();
@@ -115,6 +125,38 @@ public final class FakeSwarm implements Swarm {
         1);
   }
 
+  /**
+   * Replaces the members by {@code b@h} and leaves from {@code truck1@fleet} on, which subscribe to
+   * "news". Each 400th is down, and higher numbers have longer round trips.
+   */
+  public void setFleet(int vehicles) {
+    SortedMap<String, NodeHealth> members = new TreeMap<>();
+    for (int i = 1; i <= vehicles; i++) {
+      String name = "truck" + i + "@fleet";
+      boolean isUp = i % 400 != 0;
+      members.put(
+          name,
+          new NodeHealth(
+              name,
+              PeerKind.STARLING,
+              isUp ? NodeStatus.HEALTHY : NodeStatus.DOWN,
+              OptionalLong.of(1),
+              7,
+              isUp,
+              null,
+              1_000,
+              2_000,
+              Rtt.of(10_000_000 + 1_000L * i),
+              0));
+    }
+    leaves = Set.copyOf(members.keySet());
+    topology.observers = leaves;
+    topics = Map.of("news", new TreeSet<>(leaves));
+    members.put("b@h", healthy("b@h"));
+    nodes = List.copyOf(members.values());
+    traffic = members.keySet().stream().map(FakeSwarm::quiet).toList();
+  }
+
   /** Returns the priorities of {@link #sent}. */
   public List<String> sentPriorities() {
     return priorities.stream().map(priority -> priority.name().toLowerCase(Locale.ROOT)).toList();
@@ -158,6 +200,11 @@ public final class FakeSwarm implements Swarm {
       }
 
       @Override
+      public boolean isLeaf(String node) {
+        return leaves.contains(node);
+      }
+
+      @Override
       public List<NodeHealth> all() {
         return nodes;
       }
@@ -172,6 +219,11 @@ public final class FakeSwarm implements Swarm {
   @Override
   public FakeTopology topology() {
     return topology;
+  }
+
+  @Override
+  public SortedMap<String, SortedSet<String>> topics() {
+    return new TreeMap<>(topics);
   }
 
   @Override
@@ -308,6 +360,7 @@ public final class FakeSwarm implements Swarm {
   @Override
   public CompletionStage<Value> call(
       String node, String module, String function, List<Value> arguments, Duration timeout) {
+    callees.add(node);
     RemoteFunction called = functions.get(module + ":" + function);
     return called == null
         ? CompletableFuture.failedFuture(new SwarmException("no such function"))

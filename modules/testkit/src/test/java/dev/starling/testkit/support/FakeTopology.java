@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
 /** A topology of two nodes with {@code b@h} as commander. */
 public final class FakeTopology implements Topology {
   public QuorumState quorum = new QuorumState(2, 2, true);
+  volatile Set<String> observers = Set.of();
   public final List<String> promoted = new ArrayList<>();
 
   @Override
@@ -34,10 +36,15 @@ public final class FakeTopology implements Topology {
 
   @Override
   public List<TopologyNode> nodes() {
-    return List.of(
-        new TopologyNode("app@127.0.0.1", Role.WINGMATE, OptionalLong.of(5)),
-        new TopologyNode("b@h", Role.COMMANDER, OptionalLong.of(9_007_199_254_740_993L)),
-        new TopologyNode("beam@h", Role.OBSERVER, OptionalLong.empty()));
+    List<TopologyNode> nodes =
+        new ArrayList<>(
+            List.of(
+                new TopologyNode("app@127.0.0.1", Role.WINGMATE, OptionalLong.of(5)),
+                new TopologyNode("b@h", Role.COMMANDER, OptionalLong.of(9_007_199_254_740_993L)),
+                new TopologyNode("beam@h", Role.OBSERVER, OptionalLong.empty())));
+    observers.forEach(
+        name -> nodes.add(new TopologyNode(name, Role.OBSERVER, OptionalLong.empty())));
+    return nodes;
   }
 
   @Override

@@ -6,9 +6,7 @@ import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.http.transport.LimitCounters;
 import dev.starling.server.http.transport.Target;
 import dev.starling.server.http.view.LinkView;
-import dev.starling.server.http.view.NodeView;
 import dev.starling.server.http.view.PeerView;
-import dev.starling.server.http.view.TopologyJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -21,15 +19,12 @@ public final class Endpoints {
 
   public Endpoints(NodeHandle node, EventsEndpoint events, LimitCounters limits) {
     List<Endpoint> endpoints = new ArrayList<>();
-    endpoints.add(
-        new JsonEndpoint(
-            PREFIX + "/node", () -> NodeView.of(node.swarm(), System.currentTimeMillis())));
+    endpoints.add(new NodeEndpoint(PREFIX + "/node", node));
     endpoints.add(
         new JsonEndpoint(PREFIX + "/nodes", () -> PeerView.all(node.swarm(), node.processes())));
     endpoints.add(new ConnectEndpoint(PREFIX + "/connect", node));
     endpoints.add(new ForgetEndpoint(PREFIX + "/forget", node));
-    endpoints.add(
-        new JsonEndpoint(PREFIX + "/topology", () -> TopologyJson.of(node.swarm().topology())));
+    endpoints.add(new TopologyEndpoint(PREFIX + "/topology", node));
     endpoints.add(new PromoteEndpoint(PREFIX + "/topology/promote", node));
     endpoints.addAll(VotersEndpoint.all(node));
     endpoints.addAll(TagsEndpoint.all(node, events));

@@ -4,13 +4,16 @@ import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.LimitCounters;
 import dev.starling.server.http.transport.LimitCounters.Limit;
+import dev.starling.server.internal.WithoutLeaves;
 import dev.starling.server.metrics.PrometheusText;
 import dev.starling.swarm.Swarm;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
 
 /** Serves metrics for Prometheus. They are collected on each request. */
 final class MetricsEndpoint implements Endpoint {
@@ -18,12 +21,13 @@ final class MetricsEndpoint implements Endpoint {
   private final LimitCounters limits;
 
   /**
-   * Guards {@link #metrics}, which is created on the first request to keep the start of the node
+   * Guards {@link #metrics}, which are created on their first request to keep the start of the node
    * fast.
    */
   private final ReentrantLock lock = new ReentrantLock();
 
-  private @Nullable PrometheusText metrics;
+  /** By whether they include the series of single leaves. */
+  private final Map<Boolean, PrometheusText> metrics = new HashMap<>();
 
   MetricsEndpoint(NodeHandle node, LimitCounters limits) {
     this.node = node;
@@ -36,22 +40,31 @@ final class MetricsEndpoint implements Endpoint {
   }
 
   @Override
+  public List<String> parameters() {
+    return List.of(FleetParameters.LEAVES);
+  }
+
+  @Override
   public String produces() {
     return "text/plain";
   }
 
   @Override
   public void handle(Exchange exchange) {
-    exchange.contentType(PrometheusText.CONTENT_TYPE).result(metrics(node.swarm()).read());
+    boolean includesLeaves = new FleetParameters(exchange).includesLeaves();
+    exchange
+        .contentType(PrometheusText.CONTENT_TYPE)
+        .result(metrics(node.swarm(), includesLeaves).read());
   }
 
-  private PrometheusText metrics(Swarm swarm) {
+  private PrometheusText metrics(Swarm swarm, boolean includesLeaves) {
     lock.lock();
     try {
-      PrometheusText current =
-          metrics == null ? new PrometheusText(swarm, this::addLimits) : metrics;
-      metrics = current;
-      return current;
+      return metrics.computeIfAbsent(
+          includesLeaves,
+          all ->
+              new PrometheusText(
+                  swarm, all ? this::addLimits : new WithoutLeaves(this::addLimits)));
     } finally {
       lock.unlock();
     }

@@ -1,5 +1,6 @@
 package dev.starling.server.http.view;
 
+import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.StrategyStatus;
@@ -12,6 +13,7 @@ import dev.starling.swarm.internal.host.OutboxListing;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +38,9 @@ public record NodeView(
     Map<String, String> tags,
     boolean leaf,
     OutboxSize outbox,
-    OptionalLong unsentWrites) {
+    OptionalLong unsentWrites,
+    Optional<FleetView> fleet,
+    Optional<TopicsView> topics) {
 
   /** The pending messages of the outbox. {@code oldestTo} is null if there are none. */
   record OutboxSize(
@@ -47,7 +51,7 @@ public record NodeView(
       @Nullable String oldestTo,
       List<Absent> absent,
       boolean enabled) {
-    static OutboxSize of(Swarm swarm) {
+    static OutboxSize of(Swarm swarm, boolean listsAbsent) {
       Map<String, Long> gauges = swarm.gauges();
       long messages = gauges.getOrDefault("outbox_messages", 0L);
       List<OutboxMessage> oldest = messages == 0 ? List.of() : swarm.outbox().pending(1);
@@ -57,7 +61,7 @@ public record NodeView(
           gauges.getOrDefault("outbox_used_percent", 0L),
           1_000 * gauges.getOrDefault("outbox_oldest_seconds", 0L),
           oldest.isEmpty() ? null : oldest.get(0).to(),
-          messages == 0 ? List.of() : Absent.all(swarm),
+          messages > 0 && listsAbsent ? Absent.all(swarm, swarm.monitor().all()) : List.of(),
           swarm instanceof HostedNode
               && swarm.outbox() instanceof OutboxListing own
               && own.isEnabled());
@@ -66,10 +70,10 @@ public record NodeView(
 
   /** A receiver of pending messages that is no member. A pattern of names is none. */
   record Absent(String node, long pending) {
-    static List<Absent> all(Swarm swarm) {
+    static List<Absent> all(Swarm swarm, List<NodeHealth> members) {
       Map<String, Long> pending = new HashMap<>(pendingByReceiver(swarm));
       pending.remove(swarm.self().name());
-      swarm.monitor().all().forEach(member -> pending.remove(member.node()));
+      members.forEach(member -> pending.remove(member.node()));
       return pending.entrySet().stream()
           .filter(each -> !each.getKey().contains("*"))
           .sorted(Map.Entry.comparingByKey())
@@ -103,7 +107,11 @@ public record NodeView(
     }
   }
 
-  public static NodeView of(Swarm swarm, long nowMillis) {
+  /**
+   * With a fleet or topics, the outbox lists no absent receivers, of which there can be thousands.
+   */
+  public static NodeView of(
+      Swarm swarm, long nowMillis, @Nullable FleetView fleet, @Nullable TopicsView topics) {
     Self self = swarm.self();
     return new NodeView(
         self.name(),
@@ -121,7 +129,9 @@ public record NodeView(
         ProcessInfo.of(swarm),
         PeerView.tagsOf(swarm, self.name()),
         swarm.monitor().isLeaf(self.name()),
-        OutboxSize.of(swarm),
-        swarm.unsentWrites());
+        OutboxSize.of(swarm, fleet == null && topics == null),
+        swarm.unsentWrites(),
+        Optional.ofNullable(fleet),
+        Optional.ofNullable(topics));
   }
 }

@@ -9,9 +9,9 @@ import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.HostedNode;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -64,38 +64,54 @@ public final class PeerProcesses {
     }
   }
 
-  /**
-   * Returns the latest answers of these nodes, by name, without waiting. Asks again if they are
-   * old.
-   */
-  Map<String, ProcessInfo> of(List<NodeHealth> nodes) {
-    if (swarm instanceof HostedNode self && !self.mayCall()) {
-      return Map.of(); // They would refuse, and earlier releases would report it.
+  /** Returns the latest answers of all members, by name, and forgets those of other nodes. */
+  Map<String, ProcessInfo> known(List<NodeHealth> members) {
+    if (!mayCall()) {
+      return Map.of();
     }
-    Set<String> names = nodes.stream().map(NodeHealth::node).collect(Collectors.toSet());
-    answers.keySet().retainAll(names);
-    long now = System.nanoTime();
-    Map<String, ProcessInfo> known = new ConcurrentHashMap<>();
-    for (NodeHealth node : nodes) {
-      if (node.kind() == PeerKind.STARLING
-          && node.status() == NodeStatus.HEALTHY
-          && node.connected()) {
-        long incarnation = node.incarnation().orElse(0);
-        Answer answer = answers.get(node.node());
-        if (answer == null || answer.incarnation() != incarnation) {
-          answer = new Answer(null, incarnation, now);
-        }
-        ProcessInfo info = answer.info();
-        if (answer.nextNanos() - now <= 0) {
-          answers.put(node.node(), new Answer(info, incarnation, now + RETRY_NANOS));
-          ask(node.node(), incarnation);
-        }
-        if (info != null) {
-          known.put(node.node(), info);
-        }
+    answers.keySet().retainAll(members.stream().map(NodeHealth::node).collect(Collectors.toSet()));
+    Map<String, ProcessInfo> known = new HashMap<>();
+    for (NodeHealth node : members) {
+      Answer answer = answerOf(node);
+      if (canAnswer(node) && answer != null && answer.info() != null) {
+        known.put(node.node(), answer.info());
       }
     }
     return known;
+  }
+
+  /** Asks up to {@code limit} of these nodes whose answers are missing or old. Does not wait. */
+  void refresh(List<NodeHealth> nodes, int limit) {
+    if (!mayCall()) {
+      return; // They would refuse, and earlier releases would report it.
+    }
+    long now = System.nanoTime();
+    int asked = 0;
+    for (NodeHealth node : nodes) {
+      Answer answer = answerOf(node);
+      if (asked < limit && canAnswer(node) && (answer == null || answer.nextNanos() - now <= 0)) {
+        long incarnation = node.incarnation().orElse(0);
+        ProcessInfo info = answer == null ? null : answer.info();
+        answers.put(node.node(), new Answer(info, incarnation, now + RETRY_NANOS));
+        ask(node.node(), incarnation);
+        asked++;
+      }
+    }
+  }
+
+  private boolean mayCall() {
+    return !(swarm instanceof HostedNode self) || self.mayCall();
+  }
+
+  private static boolean canAnswer(NodeHealth node) {
+    return node.kind() == PeerKind.STARLING
+        && node.status() == NodeStatus.HEALTHY
+        && node.connected();
+  }
+
+  private @Nullable Answer answerOf(NodeHealth node) {
+    Answer answer = answers.get(node.node());
+    return answer != null && answer.incarnation() == node.incarnation().orElse(0) ? answer : null;
   }
 
   private void ask(String node, long incarnation) {

@@ -1,16 +1,14 @@
 package dev.starling.server.http.view;
 
 import dev.starling.core.api.NodeHealth;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Rtt;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.Swarm;
-import dev.starling.swarm.internal.host.Build;
 import dev.starling.swarm.internal.host.HostedNode;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,22 +40,14 @@ public record PeerView(
     long pending) {
   /** Returns all other nodes. */
   public static List<PeerView> all(Swarm swarm, PeerProcesses processes) {
-    Map<String, String> roles = new HashMap<>();
-    swarm.topology().nodes().forEach(node -> roles.put(node.node(), node.role().text()));
     List<NodeHealth> nodes = swarm.monitor().all();
-    Map<String, ProcessInfo> known = processes.of(nodes);
-    Map<String, Long> pending = NodeView.pendingByReceiver(swarm);
-    return nodes.stream()
-        .map(
-            health ->
-                of(
-                    swarm,
-                    health,
-                    roles.get(health.node()),
-                    JsonNames.of(swarm.comms().quality(health.node())),
-                    known.get(health.node()),
-                    pending.getOrDefault(health.node(), 0L)))
-        .toList();
+    Map<String, ProcessInfo> known = processes.known(nodes);
+    processes.refresh(nodes, nodes.size());
+    return FleetRow.members(swarm, nodes, known).stream().map(row -> of(swarm, row)).toList();
+  }
+
+  static @Nullable String commitOf(Swarm swarm, NodeHealth member) {
+    return swarm instanceof HostedNode hosted ? hosted.commitOfMember(member) : null;
   }
 
   /** A program may serve its own implementation of the first release's {@link Swarm}. */
@@ -69,15 +59,9 @@ public record PeerView(
     }
   }
 
-  private static PeerView of(
-      Swarm swarm,
-      NodeHealth health,
-      @Nullable String role,
-      String quality,
-      @Nullable ProcessInfo process,
-      long pending) {
+  static PeerView of(Swarm swarm, FleetRow member) {
+    NodeHealth health = Objects.requireNonNull(member.health());
     String node = health.node();
-    List<Problem> problems = swarm instanceof HostedNode base ? base.problemsOf(node) : List.of();
     Rtt rtt = health.rtt();
     return new PeerView(
         health.node(),
@@ -91,17 +75,17 @@ public record PeerView(
         health.loss(),
         health.lastSeenMillis(),
         health.joinedAtMillis(),
-        role,
-        quality,
+        member.role(),
+        member.quality(),
         health.incarnation().isPresent() ? Long.toString(health.incarnation().getAsLong()) : null,
         health.via(),
-        process,
+        member.process(),
         tagsOf(swarm, node),
-        swarm.monitor().isLeaf(node),
-        Build.commitOf(swarm, node),
-        problems.stream().map(NodeView.ProblemView::of).toList(),
+        member.isLeaf(),
+        commitOf(swarm, health),
+        member.problems().stream().map(NodeView.ProblemView::of).toList(),
         swarm instanceof HostedNode base ? base.moreProblemsOf(node) : 0,
-        pending);
+        member.pending());
   }
 
   private static @Nullable Double figure(Rtt rtt, long nanos) {

@@ -5,6 +5,7 @@ import dev.starling.core.api.QuorumState;
 import dev.starling.core.api.TopologyNode;
 import dev.starling.swarm.Topology;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +24,7 @@ public record TopologyJson(
 
   record Node(String node, String role, @Nullable String birth) {}
 
-  public static TopologyJson of(Topology topology) {
+  public static TopologyJson of(Topology topology, Predicate<String> isListed) {
     Commander commander = topology.commander().orElse(null);
     QuorumState quorum = topology.quorum();
     return new TopologyJson(
@@ -32,7 +33,10 @@ public record TopologyJson(
         commander == null ? null : commander.token().toString(),
         new Quorum(quorum.size(), quorum.have(), quorum.isMet(), quorum.safe()),
         topology.role().text(),
-        topology.nodes().stream().map(TopologyJson::node).toList());
+        topology.nodes().stream()
+            .filter(each -> isListed.test(each.node()))
+            .map(TopologyJson::node)
+            .toList());
   }
 
   private static Node node(TopologyNode node) {

@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.host;
 
+import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.swarm.Subscription;
@@ -30,6 +31,11 @@ public interface HostedNode {
 
   /** Returns the commit of this node, or of a member that has greeted it; otherwise null. */
   @Nullable String commitOf(String node);
+
+  /** Same as {@link #commitOf}, without a search among the members. */
+  default @Nullable String commitOfMember(NodeHealth member) {
+    return commitOf(member.node());
+  }
 
   /** Returns whether the rights of this node let it call functions of others. */
   boolean mayCall();

@@ -1,0 +1,29 @@
+package dev.starling.server.http.endpoint;
+
+import dev.starling.server.http.transport.Endpoint;
+import dev.starling.server.http.transport.Exchange;
+import dev.starling.server.http.view.FleetQuery;
+import dev.starling.server.http.view.FleetView;
+import dev.starling.server.http.view.NodeView;
+import dev.starling.server.http.view.TopicsView;
+import dev.starling.swarm.Swarm;
+import java.util.List;
+
+/** Describes this node and, on request, the part of its fleet that a screen can show. */
+record NodeEndpoint(String path, NodeHandle node) implements Endpoint {
+  @Override
+  public List<String> parameters() {
+    return FleetParameters.OF_NODE;
+  }
+
+  @Override
+  public void handle(Exchange exchange) {
+    FleetParameters parameters = new FleetParameters(exchange);
+    FleetQuery query = parameters.fleet();
+    int topicRows = parameters.topics();
+    Swarm swarm = node.swarm();
+    FleetView fleet = query == null ? null : FleetView.of(swarm, node.processes(), query);
+    TopicsView topics = topicRows == 0 ? null : TopicsView.of(swarm, topicRows);
+    exchange.json(NodeView.of(swarm, System.currentTimeMillis(), fleet, topics));
+  }
+}
