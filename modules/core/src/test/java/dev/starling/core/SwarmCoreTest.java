@@ -94,7 +94,8 @@ class SwarmCoreTest {
                     "pace",
                     "bundles",
                     "compact",
-                    "surveys"))),
+                    "surveys",
+                    "fleets"))),
         bench.sentTo(B));
   }
 

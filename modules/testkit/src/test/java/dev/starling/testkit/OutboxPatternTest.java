@@ -158,6 +158,10 @@ class OutboxPatternTest {
   @Test
   @Tag("full")
   void aPatternFindsItsBaseAtTheLimitOfReceivers() {
+    swarm.kill(VAN);
+    swarm.configure(
+        VAN, node -> node.dataDirectory(Path.of("data")).leaf(true).bufferMemory(32 << 20));
+    swarm.start(VAN);
     String id = send(1);
     fleet.result(
         IntStream.range(0, 4_095)

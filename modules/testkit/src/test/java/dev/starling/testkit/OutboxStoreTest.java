@@ -13,12 +13,14 @@ import dev.starling.core.api.OutboxMessage.State;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.internal.outbox.OutboxLimits;
 import dev.starling.testkit.disk.VirtualDisk;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,11 +66,15 @@ class OutboxStoreTest {
     assertEquals(accepted, fleet.drain());
   }
 
-  @Test
-  void receiversAreLimitedOnlyWhileMessagesWaitForThem() {
-    start(1 << 20, 10_000);
+  @ParameterizedTest
+  @Tag("slow")
+  @CsvSource({"32, 4096", "512, 21504"})
+  void receiversAreLimitedOnlyWhileMessagesWaitForThem(long bufferMebibytes, int receivers) {
+    fleet.swarm.configure(
+        BASE, node -> node.dataDirectory(Path.of("data")).bufferMemory(bufferMebibytes << 20));
+    start(1 << 20, 30_000);
     String first = fleet.send("go");
-    for (int i = 1; i < 4_096; i++) {
+    for (int i = 1; i < receivers; i++) {
       var unused = fleet.outbox().send("unit" + i + "@road", GO, DAY);
     }
     assertEquals(Reason.FULL, fleet.refusal(fleet.outbox().send("late@road", GO, DAY)));

@@ -91,6 +91,9 @@ public enum Feature {
   /** Repeats the number of a {@linkplain OverlayMessage.StateRequest#survey survey}. */
   SURVEYS,
 
+  /** Has separate places for leaves, so that a large fleet cannot fill its list of members. */
+  FLEETS,
+
   /**
    * Acknowledges awaited changes only when they are on its disk. Only a node with {@code
    * durableAcks} announces this.

@@ -37,6 +37,12 @@ public final class MemberPlaces {
     return leaves.size;
   }
 
+  /** Returns the number of leaves, or of other members, that are not down. */
+  public int live(boolean ofLeaves) {
+    Pool pool = ofLeaves ? leaves : ordinary;
+    return pool.holders.size() - pool.down.size();
+  }
+
   /** Returns whether a leaf has a place or would get one. */
   public boolean admitsLeaf(String node) {
     return hasRoom(node, true) || longestDown(true) != null;

@@ -63,6 +63,11 @@ abstract sealed class Destination permits Sender, PatternSender {
     wake.run();
   }
 
+  /** The time without ticks is no stall. */
+  final void beginWaiting(Now now) {
+    progressNanos = now.nanos();
+  }
+
   /** Returns for how long reachable receivers have handled nothing, although messages wait. */
   final long stalledNanos(Now now) {
     return now.nanos() - progressNanos;

@@ -1,5 +1,6 @@
 package dev.starling.core.outbox;
 
+import dev.starling.core.port.SwarmSize;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,9 +10,7 @@ import java.util.List;
  * @param ranges the latest ones, in rising order
  */
 public record Handled(Key key, List<Range> ranges) {
-  /** The most series that a node remembers. */
-  public static final int MAX_SERIES = 16_384;
-
+  private static final int MIN_SERIES = 16_384;
   static final int MAX_RANGES = 16;
 
   /** Includes the sender, so that no node can make the messages of another look handled. */
@@ -22,6 +21,11 @@ public record Handled(Key key, List<Range> ranges) {
 
   public Handled {
     ranges = List.copyOf(ranges);
+  }
+
+  /** Returns how many series a node remembers: four for each leaf, if it can afford so many. */
+  public static int maxSeries(long affordable) {
+    return (int) Math.max(MIN_SERIES, Math.min(4L * SwarmSize.LEAVES, affordable));
   }
 
   /** Returns the highest number; 0 if there is none. */

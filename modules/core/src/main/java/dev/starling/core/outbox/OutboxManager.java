@@ -21,7 +21,9 @@ import dev.starling.core.port.SwarmSize;
 import dev.starling.core.port.Timed;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.time.SwarmTime;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +39,18 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
   public static final Problems.Cause EXPIRED =
       new Problems.Cause(Problem.Kind.PEER, "outbox-expired");
 
-  static final int MAX_RECEIVERS = SwarmSize.NODES;
+  /** The memory for waiting messages also tells how many receivers the heap can afford. */
+  private static final int BYTES_FOR_RECEIVER = 1_024;
+
+  /** So many destinations are looked after in one step. */
+  private static final int SLICE = 64;
+
+  /**
+   * Among more than a slice, a sender without work is looked after only in one of so many rounds.
+   */
+  private static final int RESTING_ROUNDS = 64;
+
+  private static final long SLICE_PAUSE_NANOS = 1_000_000;
   private static final long TICK_NANOS = 1_000_000_000;
 
   private final String self;
@@ -49,6 +62,7 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
   private final LongSupplier random;
   private final SwarmTime time;
   private final boolean firstStart;
+  private final int maxReceivers;
   private final ReceiverChoice choice;
   private final Destinations destinations = new Destinations();
   private final Map<String, Sender> senders = destinations.senders;
@@ -59,6 +73,12 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
 
   private final Set<String> awakePatterns = new LinkedHashSet<>();
 
+  /** The rest of the present round. It is a copy, because a pattern may add a sender meanwhile. */
+  private final Deque<Destination> unticked = new ArrayDeque<>(0);
+
+  private long slicedNanos;
+  private long oldestOfRoundMillis;
+  private int rounds;
   private BooleanSupplier held = () -> false;
   private Receptions receptions;
   private @Nullable OutboxStore store;
@@ -85,6 +105,11 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
     this.firstStart = firstStart;
     this.self = self;
     this.config = config;
+    this.maxReceivers =
+        (int)
+            Math.max(
+                SwarmSize.ORDINARY,
+                Math.min(SwarmSize.NODES, config.maxUnhandledBytes() / BYTES_FOR_RECEIVER));
     this.limits =
         new OverlayLimits(
             Math.min(config.maxMessageBytes(), Letter.MAX_BYTES),
@@ -175,7 +200,7 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
     admit(node, body);
     if (destinations.get(node) == null && !makeRoom(now)) {
       throw new OutboxException(
-          Reason.FULL, "the outbox is full: messages wait for " + MAX_RECEIVERS + " other nodes");
+          Reason.FULL, "the outbox is full: messages wait for " + maxReceivers + " other nodes");
     }
     Destination sender = destination(now, node);
     if (sender.isReady(now)) {
@@ -220,12 +245,13 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
 
   /** Returns false if there is no room for a further destination. */
   private boolean makeRoom(Now now) {
-    while (destinations.size() >= MAX_RECEIVERS) {
+    while (destinations.size() >= maxReceivers) {
       Destination unused =
           destinations.all().filter(Destination::isDispensable).findFirst().orElse(null);
       if (unused == null) {
         return false;
       }
+      unticked.remove(unused);
       remove(now, unused);
     }
     return true;
@@ -395,22 +421,39 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
     }
   }
 
-  private void tick(Now now) {
+  private void beginRound(Now now) {
     tickedNanos = now.nanos();
-    oldestMillis = 0;
+    oldestOfRoundMillis = 0;
     receptions.withdrawExpired(now);
+    int turn = rounds++;
+    for (Sender each : senders.values()) {
+      if (senders.size() <= SLICE || turn++ % RESTING_ROUNDS == 0 || !each.isResting()) {
+        unticked.add(each);
+      }
+    }
+    unticked.addAll(patterns.values());
+  }
+
+  private void tick(Now now) {
+    if (unticked.isEmpty()) {
+      beginRound(now);
+    }
+    slicedNanos = now.nanos();
     List<Destination> over = new ArrayList<>();
-    // A copy, because a pattern may add the sender for a node that it asks.
-    for (Destination each : destinations.all().toList()) {
+    for (int i = 0; i < SLICE && !unticked.isEmpty(); i++) {
+      Destination each = unticked.remove();
       each.tick(now);
       problems.update(now, each, mayStoreFor(each.to));
-      oldestMillis = Math.max(oldestMillis, each.backlog.oldestMillis(now));
+      oldestOfRoundMillis = Math.max(oldestOfRoundMillis, each.backlog.oldestMillis(now));
       if (each.isOver(now)) {
         over.add(each);
       }
     }
     over.forEach(each -> remove(now, each));
-    problems.blocked.publish();
+    if (unticked.isEmpty()) {
+      oldestMillis = oldestOfRoundMillis;
+      problems.blocked.publish();
+    }
   }
 
   private void answer(Now now) {
@@ -455,6 +498,9 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
   }
 
   private long untilTickNanos(Now now) {
+    if (!unticked.isEmpty()) {
+      return slicedNanos + SLICE_PAUSE_NANOS - now.nanos();
+    }
     boolean hasWork = !senders.isEmpty() || !patterns.isEmpty() || receptions.hasOffers();
     return hasWork ? tickedNanos + TICK_NANOS - now.nanos() : Long.MAX_VALUE;
   }

@@ -41,6 +41,7 @@ final class Receptions {
   private final Consumer<Handled> store;
   private final LongSupplier random;
   private final long maxBytes;
+  private final int maxSeries;
 
   /** In both maps, those that were used last come last. */
   private final Map<String, Reception> bySender = new LinkedHashMap<>(16, 0.75f, true);
@@ -64,11 +65,12 @@ final class Receptions {
     this.store = store;
     this.random = random;
     this.maxBytes = maxBytes;
+    this.maxSeries = Handled.maxSeries(maxBytes / MESSAGE_BYTES);
   }
 
   void remember(Handled series) {
     handled.put(series.key(), series);
-    if (handled.size() > Handled.MAX_SERIES) {
+    if (handled.size() > maxSeries) {
       handled.remove(handled.keySet().iterator().next());
     }
   }

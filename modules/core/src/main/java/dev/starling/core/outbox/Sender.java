@@ -29,6 +29,9 @@ final class Sender extends Destination {
 
   private long delivered;
 
+  /** Whether it has had no work since before the last tick. */
+  private boolean resting;
+
   /**
    * Starts without a path.
    *
@@ -51,6 +54,10 @@ final class Sender extends Destination {
 
   /** Does what is due on the present path. Returns whether {@link #poll} has something. */
   boolean pump(Now now, @Nullable Path present) {
+    if (resting && !hasNoWork()) {
+      resting = false;
+      beginWaiting(now);
+    }
     if (!Objects.equals(path, present)) {
       handlePathChanged(now, present);
     }
@@ -185,6 +192,18 @@ final class Sender extends Destination {
     window.work.forgetOld(now);
     age(now, needed, delivered < window.delivered());
     delivered = window.delivered();
+    resting = hasNoWork();
+  }
+
+  /**
+   * Returns whether a tick would do no more than notice another path, or the end of this sender.
+   */
+  boolean isResting() {
+    return resting && hasNoWork();
+  }
+
+  private boolean hasNoWork() {
+    return isDispensable() && isIdle() && backlog.inquiries.isEmpty();
   }
 
   /** Returns whether there has been a path, so that the receiver exists. */

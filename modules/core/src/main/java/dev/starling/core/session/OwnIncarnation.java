@@ -13,6 +13,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.topology.TopologyManager;
 import dev.starling.crdt.Replica;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
@@ -137,7 +138,23 @@ public final class OwnIncarnation {
     links.send(
         to,
         new SessionMessage.Hello(
-            micros, seen, release, features, swarm.get(), labels.forHello(to), sessions.ownPace()));
+            micros,
+            seen,
+            release,
+            featuresFor(to),
+            swarm.get(),
+            labels.forHello(to),
+            sessions.ownPace()));
+  }
+
+  /** A restricted leaf is told of no other leaves, and pays for each byte. */
+  private List<String> featuresFor(String node) {
+    if (sessions.ownGrants() == null && sessions.grantsOf(node) == null) {
+      return features;
+    }
+    List<String> fewer = new ArrayList<>(features);
+    fewer.remove(Feature.FLEETS.wireName());
+    return fewer;
   }
 
   /** Tells a node that has greeted this one when this process has started. */

@@ -41,6 +41,9 @@ public final class Session implements LinkPeer {
   /** Null unless one of the two ends is restricted. */
   @Nullable Door door;
 
+  /** Null unless it is one of the {@link EarlierNeighbors}. */
+  @Nullable ShownLeaves shown;
+
   boolean leafLink;
 
   boolean member;
@@ -81,7 +84,8 @@ public final class Session implements LinkPeer {
 
   @Override
   public @Nullable Message readable(Message offered) {
-    Message message = door == null ? offered : door.sent(offered);
+    Message message =
+        door != null ? door.sent(offered) : shown == null ? offered : shown.sent(offered);
     if (message == null) {
       return null;
     }

@@ -11,6 +11,7 @@ import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.Message;
+import dev.starling.core.message.RosterMessage;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.port.ConnectedPeer;
@@ -58,6 +59,7 @@ public final class SessionManager implements Timed, HealthListener {
   private final Refusals refusals;
   private final LeafPlaces places;
   private final RightsEdit edit;
+  private final EarlierNeighbors earlier;
   private final GrantProblems grantProblems;
   private final LabelExchange labels;
   private final Forgetting forgetting;
@@ -69,7 +71,9 @@ public final class SessionManager implements Timed, HealthListener {
   private final String self;
   private boolean left;
 
-  /** False spares a swarm without restricted or refused names their timers. */
+  /**
+   * False spares a swarm without restricted or refused names, or earlier releases, their timers.
+   */
   private boolean guards;
 
   /** Creates the sessions of a node that starts. */
@@ -97,6 +101,7 @@ public final class SessionManager implements Timed, HealthListener {
     this.admission = new Admission(sessions, problems);
     this.labels = labels;
     this.places = new LeafPlaces(monitor.places());
+    this.earlier = new EarlierNeighbors(monitor.places(), sessions, links, labels, problems);
     this.edit = new RightsEdit(sessions, links);
     this.refusals = new Refusals(self, sessions, links, problems, protocols);
     this.grantProblems = new GrantProblems(self, sessions, labels, problems);
@@ -283,6 +288,9 @@ public final class SessionManager implements Timed, HealthListener {
     } else if (admitted instanceof SessionMessage own) {
       own.passTo(new Received(now, session));
     } else {
+      if (session.shown != null && admitted instanceof RosterMessage.Changes roster) {
+        session.shown.handleReceived(roster);
+      }
       protocols.handleMessage(now, from, admitted);
     }
   }
@@ -402,6 +410,7 @@ public final class SessionManager implements Timed, HealthListener {
   private void end(Now now, String node, Ending ending) {
     sessions.remove(node);
     places.release(node);
+    earlier.handleEnded(node);
     protocols.handleDisconnected(now, node);
     protocols.handleEnded(now, node, ending);
   }
@@ -458,6 +467,7 @@ public final class SessionManager implements Timed, HealthListener {
     }
     incarnation.sendStart(session);
     if (session.member) {
+      guards |= earlier.adopt(session);
       protocols.handleGreeted(
           now,
           new Greeting(session.peer, hello, session.rights, session.mayRelay, features, before));
@@ -658,6 +668,7 @@ public final class SessionManager implements Timed, HealthListener {
     twins.advance(now);
     if (guards) {
       edit.advance(now);
+      earlier.advance(now);
       refusals.advance(now);
       grantProblems.advance(now);
     }
@@ -667,7 +678,7 @@ public final class SessionManager implements Timed, HealthListener {
   public long untilNextNanos(Now now) {
     long until = twins.untilNextNanos(now);
     if (guards) {
-      until = Math.min(until, edit.untilNextNanos(now));
+      until = Math.min(until, Math.min(edit.untilNextNanos(now), earlier.untilNextNanos(now)));
       until =
           Math.min(
               until, Math.min(refusals.untilNextNanos(now), grantProblems.untilNextNanos(now)));

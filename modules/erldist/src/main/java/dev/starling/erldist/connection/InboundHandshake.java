@@ -17,6 +17,8 @@ final class InboundHandshake implements HandshakeHandler.Listener {
   /** The name that the peer sent; null until then. */
   private @Nullable String node;
 
+  private boolean outsideCrowd;
+
   /**
    * @param challenge the number that the peer has to answer
    */
@@ -29,6 +31,10 @@ final class InboundHandshake implements HandshakeHandler.Listener {
 
   @Nullable String node() {
     return node;
+  }
+
+  boolean isOutsideCrowd() {
+    return outsideCrowd;
   }
 
   int challenge() {
@@ -49,6 +55,7 @@ final class InboundHandshake implements HandshakeHandler.Listener {
     if (tls != null) {
       tls.verifyDialing(channel, peer.node());
     }
+    outsideCrowd = table.places().isOutsideCrowd(peer.node());
     return table.answer(peer);
   }
 

@@ -1,7 +1,6 @@
 package dev.starling.erldist.connection;
 
 import dev.starling.erldist.bytes.MemoryBudget;
-import dev.starling.erldist.internal.Eviction;
 import dev.starling.erldist.internal.HostPort;
 import dev.starling.erldist.internal.LogLimiter;
 import io.netty.channel.Channel;
@@ -70,6 +69,7 @@ final class PeerTable implements TcpConnection.Table {
 
   private final Stalls stalls = new Stalls(System::nanoTime);
   private final Recovery recovery;
+  private final HandshakePlaces places;
   private final AddressBook addresses;
 
   private @Nullable InetSocketAddress listenAddress;
@@ -78,6 +78,7 @@ final class PeerTable implements TcpConnection.Table {
   PeerTable(DistSettings settings, LogLimiter log) {
     this.settings = settings;
     this.log = log;
+    this.places = new HandshakePlaces(settings);
     this.addresses = new AddressBook(settings.resolver());
     this.recovery = new Recovery(settings, stalls, log);
     this.unfinished = new MemoryBudget(settings.maxUnfinishedBytes());
@@ -285,10 +286,7 @@ final class PeerTable implements TcpConnection.Table {
       Sockets.close(channel);
       return;
     }
-    InboundHandshake oldest =
-        incoming.size() < settings.maxHandshakes()
-            ? null
-            : Eviction.oldestFromBusiestHost(incoming, InboundHandshake::host);
+    InboundHandshake oldest = places.toClose(incoming, connections.size());
     if (oldest != null) {
       log.log(
           LogKind.TOO_MANY_HANDSHAKES,
@@ -460,6 +458,7 @@ final class PeerTable implements TcpConnection.Table {
     }
     settings.resolver().handleConnected(peer.node());
     stalls.handleConnected(peer.node());
+    places.handleConnected(peer.node(), (InetSocketAddress) channel.remoteAddress());
     boolean visible = (peer.flags() & settings.self().flags() & DistFlags.PUBLISHED) != 0;
     PeerInfo info =
         new PeerInfo(
@@ -507,6 +506,10 @@ final class PeerTable implements TcpConnection.Table {
     if (dial != null) {
       dial.fail(ConnectFailure.CLOSED, "the connection cannot resume where the peer asks");
     }
+  }
+
+  HandshakePlaces places() {
+    return places;
   }
 
   Stalls stalls() {

@@ -5,6 +5,7 @@ import dev.starling.erldist.connection.ConnectFailure;
 import dev.starling.erldist.connection.Connection;
 import dev.starling.erldist.connection.DistHandler;
 import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.internal.Callers;
 import dev.starling.erldist.internal.Doorkeeper;
 import dev.starling.erldist.internal.Listening;
 import dev.starling.erldist.internal.PacedConnection;
@@ -162,6 +163,12 @@ final class NodeCore implements DistHandler, Listening {
   @Override
   public boolean listens() {
     return keeper == null || keeper.listens();
+  }
+
+  @Override
+  public @Nullable Callers callers() {
+    Doorkeeper door = keeper;
+    return door == null ? null : door.callers();
   }
 
   boolean screens(PeerNode peer) {

@@ -53,6 +53,7 @@ import dev.starling.swarm.internal.outbox.OutboxThread;
 import dev.starling.swarm.internal.outbox.OutboxView;
 import dev.starling.swarm.internal.security.CookieInFile;
 import dev.starling.swarm.internal.security.ErlangDoor;
+import dev.starling.swarm.internal.security.FleetRoom;
 import dev.starling.swarm.internal.security.Permissions;
 import dev.starling.swarm.internal.security.WatchedIdentity;
 import dev.starling.swarm.internal.topic.TopicHub;
@@ -109,6 +110,7 @@ final class NodeParts {
 
   private final SwarmSettings settings;
   private final BufferMemory memory;
+  private final FleetRoom room = FleetRoom.ofProcess();
   private final Receivers receivers;
   private final InboxProblems inboxProblems;
   private final long startedAtMillis = System.currentTimeMillis();
@@ -212,6 +214,7 @@ final class NodeParts {
     node.addListener(
         new ErlangDoor(
             permissions,
+            room,
             labels.ownGrants() == null,
             from -> loop.input((core, now) -> core.sessions().handleForbiddenSignal(now, from))));
     bundles.restrict(peer -> RightsAccess.of(permissions.rights()).isRestricted(peer));
@@ -276,6 +279,8 @@ final class NodeParts {
     SwarmCore core =
         new SwarmCore(config, incarnation, kept, disk, new SplittableRandom(), transport, events);
     core.comms().whenRelayed(RecordNotes.VIA::put);
+    core.sessions().limitLeaves(room);
+    core.monitor().places().limitLeaves(room.maxListed());
     return core;
   }
 

@@ -51,7 +51,11 @@ final class Index {
   private int longestName;
   private long lostRecords;
 
+  private final int maxSeries;
+
   Index(OutboxLimits limits) {
+    // The limit of messages follows the heap, and the series get a small part of as much.
+    this.maxSeries = Handled.maxSeries(limits.maxMessages() / 16);
     this.usage = new Usage(limits);
   }
 
@@ -71,7 +75,7 @@ final class Index {
     } else if (change instanceof Change.Received received) {
       handled.remove(received.handled().key());
       handled.put(received.handled().key(), received.handled());
-      trim(handled, Handled.MAX_SERIES);
+      trim(handled, maxSeries);
     } else if (change instanceof Change.Packed packed) {
       ended.add(packed.block());
       ended.keep(usage.maxOutcomes());

@@ -29,7 +29,10 @@ final class Usage {
   /** Beyond the limit of the disk, such receivers share one of so many parts of the free space. */
   private static final int LIGHT_PARTS = 8;
 
-  /** If others have taken that, each has one of so many parts: a quarter for 4,096 receivers. */
+  /**
+   * If others have taken that, each has one of so many parts of what is still free. The largest
+   * fleet thus leaves a third.
+   */
   private static final int OWN_PARTS = 16_384;
 
   static final int MIN_OUTCOMES = 1_000;

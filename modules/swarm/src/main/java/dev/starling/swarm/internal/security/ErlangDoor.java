@@ -4,6 +4,7 @@ import dev.starling.core.api.Rights;
 import dev.starling.core.grant.RightsAccess;
 import dev.starling.erldist.connection.CloseReason;
 import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.internal.Callers;
 import dev.starling.erldist.internal.Doorkeeper;
 import dev.starling.erldist.node.NodeListener;
 import dev.starling.erldist.term.BinaryTerm;
@@ -13,13 +14,15 @@ import dev.starling.swarm.internal.wire.MessageCodec;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the rights to the Erlang signals of restricted and unlisted names. See {@code
  * docs/protocols/door.md}.
  */
-public final class ErlangDoor implements Doorkeeper, NodeListener {
+public final class ErlangDoor implements Doorkeeper, NodeListener, Callers {
   private final Permissions permissions;
+  private final FleetRoom room;
   private final boolean listens;
   private final Consumer<String> dropped;
 
@@ -31,8 +34,10 @@ public final class ErlangDoor implements Doorkeeper, NodeListener {
 
   private Rights rights = Rights.ALL;
 
-  public ErlangDoor(Permissions permissions, boolean listens, Consumer<String> dropped) {
+  public ErlangDoor(
+      Permissions permissions, FleetRoom room, boolean listens, Consumer<String> dropped) {
     this.permissions = permissions;
+    this.room = room;
     this.listens = listens;
     this.dropped = dropped;
   }
@@ -40,6 +45,26 @@ public final class ErlangDoor implements Doorkeeper, NodeListener {
   @Override
   public boolean listens() {
     return listens;
+  }
+
+  @Override
+  public @Nullable Callers callers() {
+    return listens && RightsAccess.of(permissions.rights()).hasRestricted() ? this : null;
+  }
+
+  @Override
+  public boolean includes(String node) {
+    return permissions.screens(node);
+  }
+
+  @Override
+  public int sparedHandshakes() {
+    return room.sparedHandshakes();
+  }
+
+  @Override
+  public int maxSockets() {
+    return room.maxSockets();
   }
 
   @Override
