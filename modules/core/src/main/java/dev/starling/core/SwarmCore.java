@@ -637,6 +637,16 @@ public final class SwarmCore implements Timed {
         : punctuality.expectTimer(now, protocols.untilNextNanos(now));
   }
 
+  /**
+   * Reads what has changed for the lists of members and links. Between the inputs of a large fleet,
+   * this keeps the changes from gathering into one long step.
+   */
+  public void prepareSnapshots(Now now) {
+    monitor.members().prepareSnapshot(now);
+    comms.prepareLinks();
+    links.prepareTraffic();
+  }
+
   /** Returns the component that greets connected nodes and receives their messages. */
   public SessionManager sessions() {
     return sessions;

@@ -1,5 +1,6 @@
 package dev.starling.core.api;
 
+import dev.starling.core.slice.LazyList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
@@ -67,7 +68,7 @@ public final class TopologySnapshot {
     this.commander = commander;
     this.untilNanos = untilNanos;
     this.supportUntilNanos = supportUntilNanos.clone();
-    this.members = List.copyOf(members);
+    this.members = members instanceof LazyList ? members : List.copyOf(members);
     this.voters = voters;
     this.safe = safe;
   }

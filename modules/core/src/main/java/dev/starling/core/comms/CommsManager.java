@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
@@ -63,6 +64,9 @@ public final class CommsManager implements Protocol {
   private final CriticalLedger ledger;
   private final MissingListeners listeners;
 
+  /** The destinations of {@link Routes#all} when routes were last applied. */
+  private Set<String> routed = Set.of();
+
   public CommsManager(
       String self,
       long incarnation,
@@ -79,7 +83,7 @@ public final class CommsManager implements Protocol {
     this.config = config;
     this.links = links;
     this.effects = effects;
-    this.peers = new CommsPeers(members::isMember);
+    this.peers = new CommsPeers(members::isMember, connected::isLeaf);
     this.inbound = new Inbound(config, effects::emit);
     this.relays = new Relays(self, peers, links, connected, members, monitoring, effects);
     this.outbound =
@@ -162,13 +166,29 @@ public final class CommsManager implements Protocol {
     return relays.routeTo(node);
   }
 
-  /** Replaces the routes to leaves, or those of this leaf, by destination. */
-  public void setRosterRoutes(Now now, Map<String, Route> routes) {
-    if (!routes.equals(relays.rosterRoutes())) {
-      relays.setRosterRoutes(routes);
+  /**
+   * Replaces some of the routes to leaves, or of those of this leaf.
+   *
+   * @param routes by destination; those of the {@code nodes} that it lacks have no route any more
+   */
+  public void setRosterRoutes(Now now, List<String> nodes, Map<String, Route> routes) {
+    boolean changed = false;
+    for (String node : nodes) {
+      changed |= relays.setRosterRoute(node, routes.get(node));
+    }
+    if (changed) {
       handleRoutesChanged(now);
     }
-    incarnations.remindOutdated(now);
+    if (peers.hasManyLeaves()) {
+      routes.keySet().forEach(peers::member);
+      nodes.forEach(node -> choosePath(now, node));
+    }
+    incarnations.remindOutdated(now, nodes);
+  }
+
+  /** A node has turned out to be a leaf, or to be none. */
+  public void handleLeafChanged(String node) {
+    peers.handleLeafChanged(node);
   }
 
   /** Sets whether a node may close its connection at any moment. Messages to it wait meanwhile. */
@@ -292,7 +312,9 @@ public final class CommsManager implements Protocol {
     relays.handleDisconnected(now, node);
     outbound.handleDisconnected(node);
     outbox.handleDisconnected(node);
-    peers.changed();
+    if (peers.hasManyLeaves() && connected.isLeaf(node)) {
+      choosePath(now, peer);
+    }
   }
 
   @Override
@@ -346,7 +368,7 @@ public final class CommsManager implements Protocol {
     awaited.handleForgotten(node);
     CommsPeer peer = peers.get(node);
     if (peer != null && !peer.connected) {
-      peers.changed();
+      peer.row.changed();
       peer.forgotten = true;
       outbound.releaseIfIdle(peer);
     }
@@ -360,7 +382,7 @@ public final class CommsManager implements Protocol {
     for (CommsPeer peer : outbound.busy()) {
       if (!connected.maySendTo(peer.node)) {
         peer.dropForbidden();
-        peers.changed();
+        peer.row.changed();
       }
     }
   }
@@ -387,7 +409,7 @@ public final class CommsManager implements Protocol {
     peer.rttNanos = rttNanos;
     peer.loss = loss;
     peer.gauge.sample(LinkQuality.of(rttNanos, loss));
-    peers.changed();
+    peer.row.changed();
     if (first) {
       relays.gained(now, node);
     }
@@ -418,7 +440,7 @@ public final class CommsManager implements Protocol {
   }
 
   private void emitQuality(Now now, CommsPeer peer, LinkQuality before) {
-    peers.changed();
+    peer.row.changed();
     if (peer.quality() != before) {
       effects.emit(
           new SwarmEvent.LinkChanged(now.epochMillis(), peer.node, before, peer.quality()));
@@ -439,7 +461,7 @@ public final class CommsManager implements Protocol {
   public void handleAnswered(Now now, String node, PeerKind kind, long sequence) {
     CommsPeer peer = kind == PeerKind.BEAM ? peers.get(node) : null;
     if (peer != null) {
-      peers.changed();
+      peer.row.changed();
       peer.left(peer.plain.answered(sequence));
       outbound.pump(now, peer);
     }
@@ -517,7 +539,7 @@ public final class CommsManager implements Protocol {
     public void handle(CommsMessage.CriticalAck ack) {
       CommsPeer peer = peers.get(from);
       if (peer != null) {
-        peers.changed();
+        peer.row.changed();
         peer.handleAck(now.elapsedNanos(), peer.critical, ack);
         outbound.pump(now, peer);
       }
@@ -635,7 +657,7 @@ public final class CommsManager implements Protocol {
     topics.acknowledge();
     if (relays.advance(now)) {
       handleRoutesChanged(now);
-      incarnations.remindOutdated(now);
+      incarnations.remindOutdated(now, List.of());
     }
     listeners.advance(now);
     outbound.endGathering();
@@ -645,10 +667,11 @@ public final class CommsManager implements Protocol {
         peer.dialing = false;
         peer.unreachable(now.elapsedNanos(), config.highPriorityWait().toNanos());
         handleRoutesChanged(now);
+        choosePath(now, peer);
       }
       peer.advance(now.elapsedNanos());
       if (peer.queuedMessages() != queued) {
-        peers.changed();
+        peer.row.changed();
       }
       outbound.pump(now, peer);
       outbound.releaseIfIdle(peer);
@@ -662,11 +685,27 @@ public final class CommsManager implements Protocol {
 
   /** Applies changed routes to peers without a working connection. */
   public void handleRoutesChanged(Now now) {
-    peers.changed();
+    Set<String> before = routed;
+    routed = relays.routes().all().keySet();
     // Create peers for members that were never connected.
-    relays.routes().all().keySet().forEach(peers::member);
+    routed.forEach(peers::member);
+    if (peers.hasManyLeaves()) {
+      // Only the lists of earlier releases lead to leaves. Rosters name the routes that they
+      // change.
+      before.forEach(node -> choosePath(now, node));
+      routed.forEach(node -> choosePath(now, node));
+      peers.withoutFleet().forEach(peer -> choosePath(now, peer));
+      return;
+    }
     relays.rosterRoutes().keySet().forEach(peers::member);
     for (CommsPeer peer : peers.all()) {
+      choosePath(now, peer);
+    }
+  }
+
+  private void choosePath(Now now, String node) {
+    CommsPeer peer = peers.get(node);
+    if (peer != null) {
       choosePath(now, peer);
     }
   }
@@ -717,6 +756,15 @@ public final class CommsManager implements Protocol {
   /** Returns all links, sorted by node name. Immutable. */
   public List<Link> links() {
     return peers.links();
+  }
+
+  /**
+   * Reads changed links ahead of the next call of {@link #links}, if enough of them have gathered.
+   */
+  public void prepareLinks() {
+    if (peers.areLinksBehind()) {
+      peers.links();
+    }
   }
 
   /** Returns the numbers of messages by priority. Immutable. */

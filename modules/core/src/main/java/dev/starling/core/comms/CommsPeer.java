@@ -8,6 +8,7 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SendOutcome.Reason;
 import dev.starling.core.message.CommsMessage;
+import dev.starling.core.slice.Listing;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -28,6 +29,10 @@ final class CommsPeer {
   private static final long SWEEP_NANOS = 100_000_000;
 
   final String node;
+
+  /** Must learn of each change that {@link #snapshot} shows. */
+  final Listing.Row row;
+
   final LinkGauge gauge = new LinkGauge();
   final CriticalSender critical;
 
@@ -104,7 +109,8 @@ final class CommsPeer {
     long outlived;
   }
 
-  CommsPeer(String node, long firstNumber, QueuedTotal ofAll) {
+  CommsPeer(String node, long firstNumber, QueuedTotal ofAll, Listing.Row row) {
+    this.row = row;
     this.node = node;
     this.ofAll = ofAll;
     this.critical = new CriticalSender(firstNumber);
@@ -334,6 +340,7 @@ final class CommsPeer {
   }
 
   void drop(QueuedMessage message, Reason reason) {
+    row.changed();
     left(message);
     dropped += message.count;
     ofAll.expired += reason == Reason.EXPIRED ? message.count : 0;
@@ -341,6 +348,7 @@ final class CommsPeer {
   }
 
   void close() {
+    row.changed();
     SendOutcome closed = SendOutcome.dropped(Reason.CLOSED);
     critical.close(closed);
     topical.close(closed);

@@ -1,20 +1,24 @@
 package dev.starling.core.comms;
 
 import dev.starling.core.api.Link;
-import java.util.ArrayList;
+import dev.starling.core.slice.Listing;
+import dev.starling.core.slice.Slices;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** All nodes that messages are sent to, and an immutable list of the links to them. */
 final class CommsPeers {
   private final Predicate<String> isMember;
+  private final Predicate<String> isLeaf;
   private final Map<String, CommsPeer> peers = new HashMap<>();
 
-  /** Sorted by name, except for those that were added last. Sorting that takes linear time. */
-  private final List<CommsPeer> inOrder = new ArrayList<>();
+  private final Map<String, CommsPeer> inOrder = new TreeMap<>();
+  private final Map<String, CommsPeer> withoutLeaves = new TreeMap<>();
 
   /** The peers sorted by name; null if the list has to be rebuilt. */
   private @Nullable List<CommsPeer> sorted;
@@ -24,10 +28,11 @@ final class CommsPeers {
   /** Higher than the numbers of all critical messages to removed peers. */
   private long unusedNumber = 1;
 
-  /** Null if the list has to be rebuilt. */
-  private @Nullable List<Link> links = List.of();
+  private final Listing<Link> links = new Listing<>();
+  private final Function<String, @Nullable Link> reader = this::linkTo;
 
-  CommsPeers(Predicate<String> isMember) {
+  CommsPeers(Predicate<String> isMember, Predicate<String> isLeaf) {
+    this.isLeaf = isLeaf;
     this.isMember = isMember;
   }
 
@@ -39,13 +44,23 @@ final class CommsPeers {
   CommsPeer add(String node) {
     CommsPeer peer = peers.get(node);
     if (peer == null) {
-      peer = new CommsPeer(node, unusedNumber, queued);
+      peer = new CommsPeer(node, unusedNumber, queued, links.add(node));
       peers.put(node, peer);
-      inOrder.add(peer);
+      inOrder.put(node, peer);
+      handleLeafChanged(node);
       sorted = null;
     }
-    links = null;
+    peer.row.changed();
     return peer;
+  }
+
+  void handleLeafChanged(String node) {
+    CommsPeer peer = peers.get(node);
+    if (peer == null || isLeaf.test(node)) {
+      withoutLeaves.remove(node);
+    } else {
+      withoutLeaves.put(node, peer);
+    }
   }
 
   /** Returns the peer for a node in the list of members; null if it is not in the list. */
@@ -72,7 +87,9 @@ final class CommsPeers {
   void remove(CommsPeer peer) {
     unusedNumber = Math.max(unusedNumber, Math.max(peer.critical.next(), peer.topical.next()));
     peers.remove(peer.node, peer);
-    inOrder.remove(peer);
+    inOrder.remove(peer.node, peer);
+    withoutLeaves.remove(peer.node, peer);
+    links.remove(peer.row);
     sorted = null;
   }
 
@@ -80,8 +97,7 @@ final class CommsPeers {
   List<CommsPeer> all() {
     List<CommsPeer> current = sorted;
     if (current == null) {
-      inOrder.sort((a, b) -> a.node.compareTo(b.node));
-      current = List.copyOf(inOrder);
+      current = List.copyOf(inOrder.values());
       sorted = current;
     }
     return current;
@@ -100,24 +116,27 @@ final class CommsPeers {
     return queued.expired;
   }
 
-  /** The link to a peer, or the number of its messages, has changed. */
-  void changed() {
-    links = null;
+  /** Returns whether there are too many leaves to visit {@link #all} in one step. */
+  boolean hasManyLeaves() {
+    return peers.size() - withoutLeaves.size() > Slices.FEW;
+  }
+
+  /** Returns {@link #all} peers, but no leaves if there are many. */
+  List<CommsPeer> withoutFleet() {
+    return hasManyLeaves() ? List.copyOf(withoutLeaves.values()) : all();
+  }
+
+  boolean areLinksBehind() {
+    return links.isBehind();
   }
 
   /** Returns all links, sorted by node name. Immutable. */
   List<Link> links() {
-    List<Link> current = links;
-    if (current == null) {
-      List<Link> all = new ArrayList<>();
-      for (CommsPeer peer : all()) {
-        if (!peer.forgotten) {
-          all.add(peer.snapshot());
-        }
-      }
-      current = List.copyOf(all);
-      links = current;
-    }
-    return current;
+    return links.read(reader);
+  }
+
+  private @Nullable Link linkTo(String node) {
+    CommsPeer peer = peers.get(node);
+    return peer == null || peer.forgotten ? null : peer.snapshot();
   }
 }

@@ -79,7 +79,7 @@ final class Outbound implements Source {
   /** A message was added to a queue of the peer. It leaves within this call if there is room. */
   void handleQueued(Now now, CommsPeer peer, Priority priority) {
     busy.add(peer);
-    peers.changed();
+    peer.row.changed();
     if (priority == Priority.CRITICAL && peer.criticalInFlight() >= STREAM_MESSAGES) {
       gathering = true;
       return;
@@ -206,7 +206,7 @@ final class Outbound implements Source {
           case LOW -> pollOrdinary(now, peer, Priority.LOW);
           case SIGNAL, VOTES, MEMBERS, STATE -> null;
         };
-    peers.changed();
+    peer.row.changed();
     return message;
   }
 
@@ -269,7 +269,7 @@ final class Outbound implements Source {
         if (next == null) {
           break;
         }
-        peers.changed();
+        peer.row.changed();
         Message message = release(now, peer, next);
         if (message != null) {
           return message;

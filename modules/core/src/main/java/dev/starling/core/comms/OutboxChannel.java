@@ -84,7 +84,7 @@ public final class OutboxChannel implements Source {
       message.deadlineNanos = isAlone() ? now.elapsedNanos() : message.deadlineNanos;
       peer.withdrawn = message;
       peer.dropWithdrawn();
-      peers.changed();
+      peer.row.changed();
     }
 
     private boolean isAlone() {

@@ -7,9 +7,13 @@ import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.problem.Problems;
+import dev.starling.core.slice.Slices;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.ObjLongConsumer;
 import java.util.function.ToLongFunction;
 
@@ -69,12 +73,28 @@ final class RelayedIncarnations {
     raiseAbove = action;
   }
 
-  /** Reminds the nodes that relays report with a lower incarnation than this node has known. */
-  void remindOutdated(Now now) {
+  /**
+   * Reminds the nodes that relays report with a lower incarnation than this node has known.
+   *
+   * @param visited the nodes whose entries in rosters may have changed
+   */
+  void remindOutdated(Now now, List<String> visited) {
     Map<String, Reminders> before = new HashMap<>(outdated);
     outdated.clear();
     Map<String, Route> routes = new LinkedHashMap<>(relays.routes().all());
-    routes.putAll(relays.rosterRoutes());
+    if (relays.rosterRoutes().size() <= Slices.FEW) {
+      routes.putAll(relays.rosterRoutes());
+    } else {
+      Set<String> nodes = new TreeSet<>(visited);
+      nodes.addAll(before.keySet());
+      nodes.addAll(routes.keySet());
+      for (String node : nodes) {
+        Route listed = relays.rosterRoutes().get(node);
+        if (listed != null) {
+          routes.put(node, listed);
+        }
+      }
+    }
     for (Route route : routes.values()) {
       String node = route.node();
       long seen = Math.max(ofSessions.applyAsLong(node), members.incarnation(node).orElse(0));

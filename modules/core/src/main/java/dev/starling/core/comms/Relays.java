@@ -110,7 +110,7 @@ final class Relays {
   private final Map<String, CommsMessage.LinksPull> unanswered = new LinkedHashMap<>();
 
   private DistantMembers distant = DistantMembers.NONE;
-  private Map<String, Route> rosterRoutes = Map.of();
+  private final Map<String, Route> rosterRoutes = new LinkedHashMap<>();
   private boolean active;
   private boolean overdue;
   private boolean updated;
@@ -183,8 +183,10 @@ final class Relays {
     return rosterRoutes;
   }
 
-  void setRosterRoutes(Map<String, Route> byNode) {
-    rosterRoutes = byNode;
+  /** Sets or removes the route to a node. Returns whether that is a change. */
+  boolean setRosterRoute(String node, @Nullable Route route) {
+    return !Objects.equals(
+        route, route == null ? rosterRoutes.remove(node) : rosterRoutes.put(node, route));
   }
 
   /** Returns the route to a node without a working connection; null if there is none. */
@@ -234,7 +236,9 @@ final class Relays {
     }
   }
 
-  /** Rosters carry the routes to restricted leaves, and each update here visits all of them. */
+  /**
+   * Rosters carry the routes to restricted leaves, so many of their changes can share an update.
+   */
   private boolean mayWait(String node) {
     return sessions.grantsOf(node) != null;
   }
@@ -245,7 +249,9 @@ final class Relays {
       lossNanos = now.nanos();
     }
     routes.handleDisconnected(node);
-    lostNeighbors.add(now, node);
+    if (!(peers.hasManyLeaves() && mayWait(node))) {
+      lostNeighbors.add(now, node);
+    }
     forwarding.handleDisconnected(node);
     uninformed.remove(node);
     toldNews.remove(node);
@@ -323,7 +329,7 @@ final class Relays {
     routes.all().values().forEach(route -> monitoring.reachableVia(now, route));
     boolean more = !uninformed.isEmpty() || asking || !routes.all().isEmpty() || outdated;
     // Nothing reports that late answers have become timely.
-    more |= !isCrowd() && peers.all().stream().anyMatch(peer -> answersLate(now, peer));
+    more |= !isCrowd() && peers.withoutFleet().stream().anyMatch(peer -> answersLate(now, peer));
     active = more || !askers.isEmpty();
     nextNanos = now.nanos() + (more ? INTERVAL_NANOS : RTT_INTERVAL_NANOS);
     long untilAskNanos = untilAfterLossNanos(now, ASK_AFTER_LOSS_NANOS);
@@ -386,7 +392,7 @@ final class Relays {
       // Round-trip times and routes only matter to neighbors that have other links. A member
       // with a partial view has, even if it has never asked.
       boolean forAll = digest != routes.digest().digest();
-      for (CommsPeer peer : peers.all()) {
+      for (CommsPeer peer : peers.withoutFleet()) {
         if (isNeighbor(peer)
             && getsLists(peer.node)
             && (forAll || askers.contains(peer.node) || distant.contains(peer.node))) {
@@ -437,10 +443,10 @@ final class Relays {
   private List<Neighbor> links(Now now) {
     // Earlier releases read no rosters.
     boolean withLeaves =
-        peers.all().stream()
+        peers.withoutFleet().stream()
             .anyMatch(peer -> isNeighbor(peer) && !sessions.supports(peer.node, Feature.LEAVES));
     List<Neighbor> links = new ArrayList<>();
-    for (CommsPeer peer : peers.all()) {
+    for (CommsPeer peer : withLeaves ? peers.all() : peers.withoutFleet()) {
       if (answers(peer)
           && (withLeaves || !sessions.isLeaf(peer.node))
           && peer.gauge.isMeasured()

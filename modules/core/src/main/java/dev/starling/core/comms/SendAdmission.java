@@ -189,7 +189,7 @@ final class SendAdmission {
       @Nullable CommsPeer peer, int count, SendOutcome outcome, Completion last) {
     if (peer != null) {
       peer.dropped += count;
-      peers.changed();
+      peer.row.changed();
     }
     last.complete(outcome);
     return outcome;

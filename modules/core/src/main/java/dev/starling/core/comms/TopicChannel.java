@@ -140,7 +140,7 @@ public final class TopicChannel {
     } else if (message instanceof CommsMessage.CriticalAck ack) {
       CommsPeer peer = peers.get(from);
       if (peer != null) {
-        peers.changed();
+        peer.row.changed();
         peer.handleAck(now.elapsedNanos(), peer.topical, ack);
         outbound.pump(now, peer);
       }

@@ -2,7 +2,6 @@ package dev.starling.core.label;
 
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeHealth;
-import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.message.Feature;
@@ -16,16 +15,18 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.slice.Fanout;
+import dev.starling.core.slice.Slices;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +47,7 @@ public final class LabelExchange implements Protocol {
   private static final long LOOK_NANOS = 500_000_000;
 
   /** Rounds of sending have a limited rate. Changes in between are combined. */
-  private static final MemberGap ROUNDS = new MemberGap(10_000_000, 100_000);
+  private static final MemberGap ROUNDS = new MemberGap(10_000_000, 100_000, 420_000_000);
 
   private static final long GAP_NANOS_PER_OWN_BYTE = 10_000;
   private static final long BURST_NANOS = 100_000_000;
@@ -58,7 +59,6 @@ public final class LabelExchange implements Protocol {
   /** Receivers still copy the labels that a change leaves out, so a part of them counts. */
   private static final int PARTS_OF_UNCHANGED = 16;
 
-  private static final long RIGHTS_PAUSE_NANOS = 1_000_000;
   private static final int MAX_MISSING = 1_024;
 
   private static final class Peer {
@@ -93,10 +93,29 @@ public final class LabelExchange implements Protocol {
   private final ProtocolEffects effects;
   private final long patienceNanos;
   private final Map<String, Peer> peers = new LinkedHashMap<>();
+
+  /**
+   * The peers are divided into these two. Restricted leaves get only the records of ordinary nodes.
+   */
+  private final Map<String, Peer> unrestricted = new LinkedHashMap<>();
+
+  private final Fanout restricted = new Fanout();
+
+  /** The peers that are not {@link Peer#greeted}. */
+  private int ungreeted;
+
+  private final Comparisons comparisons;
   private final List<Consumer<LabelSnapshot>> listeners = new ArrayList<>();
 
   /** The nodes whose records the next round sends. */
-  private final Set<String> unsent = new LinkedHashSet<>();
+  private Set<String> unsent = new TreeSet<>();
+
+  /**
+   * Those that the current round has yet to send, and the records from which their changes start.
+   */
+  private Set<String> sending = new TreeSet<>();
+
+  private LabelSnapshot sentBefore;
 
   /** The records as of the last round, from which the changes of the next one start. */
   private LabelSnapshot sent;
@@ -128,6 +147,8 @@ public final class LabelExchange implements Protocol {
     this.table = new LabelTable(LabelRecord.empty(self, creation), members, sessions);
     this.sessions = sessions;
     this.sent = table.snapshot();
+    this.sentBefore = sent;
+    this.comparisons = new Comparisons(table, (node, records) -> send(peer(node), records));
     this.effects = effects;
     this.ofLeaves = new LeafLabels(sessions, effects);
     // A member behind a relay is listed after suspect-after.
@@ -200,11 +221,16 @@ public final class LabelExchange implements Protocol {
 
   /** The program sends to a node, or to a pattern of names. Call it before the message leaves. */
   public void handleSending(Now now, String to) {
+    restricted.catchUp(to);
     HeldTags tags = held;
     if (tags == null || (peers.containsKey(to) && tags.areShownTo(to))) {
       return;
     }
-    List<Peer> blind = peers.values().stream().filter(peer -> !tags.areShownTo(peer.node)).toList();
+    Collection<Peer> concerned =
+        peers.containsKey(to)
+            ? List.of(peer(to))
+            : to.indexOf('*') < 0 ? unrestricted.values() : peers.values();
+    List<Peer> blind = concerned.stream().filter(peer -> !tags.areShownTo(peer.node)).toList();
     tags.showTo(to);
     NodeHealth member = peers.containsKey(to) ? null : members.health(now, to);
     String via = member == null ? null : member.via();
@@ -218,7 +244,7 @@ public final class LabelExchange implements Protocol {
 
   /** The same for the subscribers of a topic. */
   public void handlePublishing(Now now, String topic) {
-    if (held != null) {
+    if (held != null || restricted.isBusy()) {
       snapshot().holders(LabelKind.TOPIC, topic).keySet().forEach(to -> handleSending(now, to));
     }
   }
@@ -259,15 +285,31 @@ public final class LabelExchange implements Protocol {
       table.put(now, record);
       wantRound(now);
     }
-    greet(
-        now,
-        peers.computeIfAbsent(node, name -> new Peer(name, forwards && !sessions.isLeaf(name))));
+    if (!peers.containsKey(node)) {
+      Peer peer = new Peer(node, forwards && !sessions.isLeaf(node));
+      peers.put(node, peer);
+      ungreeted++;
+      if (sessions.grantsOf(node) == null) {
+        unrestricted.put(node, peer);
+      } else {
+        restricted.add(node);
+      }
+    }
+    greet(now, peer(node));
+  }
+
+  private Peer peer(String node) {
+    return Objects.requireNonNull(peers.get(node));
   }
 
   /** A connection ended. */
   @Override
   public void handleDisconnected(Now now, String node) {
     Peer ended = peers.remove(node);
+    unrestricted.remove(node);
+    restricted.remove(node);
+    comparisons.cancel(node);
+    ungreeted -= ended == null || ended.greeted ? 0 : 1;
     ofLeaves.handleDisconnected(node);
     if (ended != null && ended.heard && ownGrants() != null) {
       peers.values().forEach(this::askAgain);
@@ -284,6 +326,7 @@ public final class LabelExchange implements Protocol {
 
   /** Called before a message is relayed, so that its target knows the tags of its origin. */
   public void handleRelayed(String origin, String target) {
+    restricted.catchUp(target);
     ofLeaves.handleRelayed(origin, target);
   }
 
@@ -292,13 +335,26 @@ public final class LabelExchange implements Protocol {
   public void handleMemberChanged(Now now, SwarmEvent event) {
     if (event instanceof SwarmEvent.NodeUp up) {
       table.handleUp(now, up.node());
+      if (table.lost.take(up.node()) && !peers.containsKey(up.node())) {
+        askFor(up.node());
+      }
       memberCameUp = true;
       roundWanted |= inUse;
-    } else if (event instanceof SwarmEvent.NodeDown down) {
-      table.touch(down.node());
+    } else if (event instanceof SwarmEvent.StatusChange change) {
+      table.touch(change.node());
     } else if (event instanceof SwarmEvent.NodeForgotten forgotten) {
       table.touch(forgotten.node());
       ofLeaves.handleGone(forgotten.node());
+    }
+  }
+
+  private void askFor(String node) {
+    for (Peer peer : unrestricted.values()) {
+      if (peer.followed && sessions.supports(peer.node, Feature.RELABEL)) {
+        effects.send(peer.node, new LabelMessage.Missing(node));
+      } else if (peer.followed) {
+        table.lost.addUnnamed();
+      }
     }
   }
 
@@ -308,6 +364,7 @@ public final class LabelExchange implements Protocol {
     if (peer == null) {
       return;
     }
+    restricted.catchUp(from);
     if (message instanceof LabelMessage.Records records) {
       handleRecords(now, peer, records);
     } else if (message instanceof LabelMessage.Change change) {
@@ -319,9 +376,19 @@ public final class LabelExchange implements Protocol {
       }
     } else if (message instanceof LabelMessage.Follow follow) {
       peer.follows = true;
-      send(peer, table.differing(follow.known()));
+      compare(now, peer, table.differingGroups(follow.known()));
     } else {
       peer.follows = false;
+    }
+  }
+
+  private void compare(Now now, Peer peer, long groups) {
+    if (restricted.contains(peer.node)) {
+      send(peer, table.inGroups(table.ordinary(now), groups));
+    } else if (members.hasManyLeaves()) {
+      comparisons.start(peer.node, groups);
+    } else {
+      send(peer, table.inGroups(snapshot().others().keySet(), groups));
     }
   }
 
@@ -372,13 +439,13 @@ public final class LabelExchange implements Protocol {
       return;
     }
     LabelSnapshot before = snapshot();
-    List<String> fresh = table.refresh(now);
+    List<String> fresh = table.refresh();
     roundWanted |=
         (!fresh.isEmpty() && unsent.addAll(fresh)) || now.nanos() - lookedNanos >= LOOK_NANOS;
-    if (roundWanted && allowedNanos - now.nanos() <= 0) {
+    if (roundWanted && allowedNanos - now.nanos() <= 0 && sending.isEmpty()) {
       round(now);
     }
-    if (!before.equals(snapshot())) {
+    if (!fresh.isEmpty() || before.others().size() != snapshot().others().size()) {
       report();
     }
   }
@@ -386,15 +453,24 @@ public final class LabelExchange implements Protocol {
   @Override
   public void advance(Now now) {
     ofLeaves.advance(now);
+    if (inUse && isBusy()) {
+      table.advance();
+      comparisons.advance();
+      restricted.advance();
+      if (!sending.isEmpty()) {
+        allowedNanos += sendSlice(now);
+      }
+    }
+  }
+
+  private boolean isBusy() {
+    return !sending.isEmpty() || restricted.isBusy() || comparisons.isBusy() || table.isBusy();
   }
 
   /** Returns the nanoseconds until there is something to send. */
   @Override
   public long untilNextNanos(Now now) {
-    long heldNanos = ofLeaves.untilNextNanos(now);
-    if (table.isApplyingRights() && inUse) {
-      heldNanos = Math.min(heldNanos, RIGHTS_PAUSE_NANOS);
-    }
+    long heldNanos = inUse && isBusy() ? 0 : ofLeaves.untilNextNanos(now);
     return roundWanted ? Math.min(heldNanos, allowedNanos - now.nanos()) : heldNanos;
   }
 
@@ -403,34 +479,56 @@ public final class LabelExchange implements Protocol {
   }
 
   private void round(Now now) {
-    LabelRecord own = snapshot().own();
-    List<LabelRecord> all =
-        snapshot().all().stream().filter(record -> unsent.contains(record.node())).toList();
-    List<LabelRecord> onlyOwn = unsent.contains(own.node()) ? List.of(own) : List.of();
+    Set<String> empty = sending;
+    sending = unsent;
+    unsent = empty;
+    sentBefore = sent;
+    sent = snapshot();
+    long pauseNanos = sending.isEmpty() ? 0 : sendSlice(now);
+    follow();
+    roundWanted = false;
+    lookedNanos = now.nanos();
+    allowedNanos = ROUNDS.nextNanos(now, allowedNanos, BURST_NANOS, members.size()) + pauseNanos;
+  }
+
+  /** Sends the next records of a round. Returns the pause that they add before the next round. */
+  private long sendSlice(Now now) {
+    List<LabelRecord> onlyOwn = sending.remove(sent.own().node()) ? List.of(sent.own()) : List.of();
+    List<LabelRecord> all = new ArrayList<>(onlyOwn);
+    do {
+      for (String node : Slices.take(sending)) {
+        LabelRecord record = sent.of(node);
+        if (record != null) {
+          all.add(record);
+        }
+      }
+    } while (!sending.isEmpty() && !members.hasManyLeaves());
+    Collection<Peer> prompt = (restricted.isImmediate() ? peers : unrestricted).values();
     Map<String, LabelMessage.Change> changes =
-        changesOf(peers.values().stream().anyMatch(peer -> peer.follows) ? all : onlyOwn);
-    all.forEach(record -> ofLeaves.handleChanged(now, sent.of(record.node()), record));
+        changesOf(
+            !restricted.isImmediate() || prompt.stream().anyMatch(peer -> peer.follows)
+                ? all
+                : onlyOwn);
+    all.forEach(record -> ofLeaves.handleChanged(now, sentBefore.of(record.node()), record));
     List<LabelRecord> ofOrdinary =
         sessions.hasRestricted()
             ? all.stream().filter(record -> sessions.isOrdinary(record.node())).toList()
             : all;
-    sent = snapshot();
-    for (Peer peer : peers.values()) {
-      if (peer.greeted) {
-        List<LabelRecord> visible = sessions.grantsOf(peer.node) == null ? all : ofOrdinary;
-        sendNews(now, peer, peer.follows ? visible : onlyOwn, changes);
-      } else if (!unsent.isEmpty()) {
-        greet(now, peer);
-      }
+    Consumer<Peer> tell =
+        peer -> {
+          if (peer.greeted) {
+            List<LabelRecord> visible = sessions.grantsOf(peer.node) == null ? all : ofOrdinary;
+            sendNews(now, peer, peer.follows ? visible : onlyOwn, changes);
+          } else {
+            greet(now, peer);
+          }
+        };
+    prompt.forEach(tell);
+    if (!restricted.isImmediate()
+        && (!ofOrdinary.isEmpty() || (ungreeted > 0 && !restricted.isBusy()))) {
+      restricted.announce(node -> tell.accept(peer(node)));
     }
-    List<NodeHealth> listed = members.snapshot(now);
-    follow(listed);
-    unsent.clear();
-    roundWanted = false;
-    lookedNanos = now.nanos();
-    allowedNanos =
-        ROUNDS.nextNanos(now, allowedNanos, BURST_NANOS, listed.size())
-            + weightOfRound(all, changes) * GAP_NANOS_PER_OWN_BYTE;
+    return weightOfRound(all, changes) * GAP_NANOS_PER_OWN_BYTE;
   }
 
   /**
@@ -452,7 +550,7 @@ public final class LabelExchange implements Protocol {
   }
 
   private boolean needsWholeRecords(boolean own) {
-    return peers.values().stream()
+    return unrestricted.values().stream()
         .anyMatch(peer -> (own || peer.follows) && !sessions.supports(peer.node, Feature.RELABEL));
   }
 
@@ -464,6 +562,7 @@ public final class LabelExchange implements Protocol {
     int others = snapshot().others().size() - (snapshot().others().containsKey(peer.node) ? 1 : 0);
     if (!peer.greeted && (own.version() > 0 || (others > 0 && !sessions.isLeaf()))) {
       peer.greeted = true;
+      ungreeted--;
       effects.send(
           peer.node,
           new LabelMessage.Records(
@@ -472,20 +571,15 @@ public final class LabelExchange implements Protocol {
   }
 
   /** Follows peers for as long as this node knows a member only through others. */
-  private void follow(List<NodeHealth> listed) {
-    Set<String> firstHops = new HashSet<>();
-    for (NodeHealth member : listed) {
-      String via = member.via();
-      if (via != null && member.status() != NodeStatus.DOWN) {
-        firstHops.add(via);
-      }
-    }
+  private void follow() {
+    Set<String> firstHops = members.relays();
+
     // The record of a new member may have arrived before that member was listed.
-    boolean again = memberCameUp && table.takeDiscarded();
+    boolean again = memberCameUp && table.lost.takeUnnamed();
     memberCameUp = false;
     LabelMessage.Follow follow = null;
     int count = 0;
-    for (Peer peer : peers.values()) {
+    for (Peer peer : unrestricted.values()) {
       boolean wanted =
           !firstHops.isEmpty()
               && peer.heard
@@ -505,7 +599,7 @@ public final class LabelExchange implements Protocol {
   private Map<String, LabelMessage.Change> changesOf(List<LabelRecord> records) {
     Map<String, LabelMessage.Change> changes = new HashMap<>();
     for (LabelRecord record : records) {
-      LabelMessage.Change change = LabelChanges.between(sent.of(record.node()), record);
+      LabelMessage.Change change = LabelChanges.between(sentBefore.of(record.node()), record);
       if (change != null) {
         changes.put(record.node(), change);
       }

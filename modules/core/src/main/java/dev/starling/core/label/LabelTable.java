@@ -1,7 +1,6 @@
 package dev.starling.core.label;
 
 import dev.starling.core.api.NodeHealth;
-import dev.starling.core.api.NodeStatus;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.message.LabelMessage;
 import dev.starling.core.message.LabelRecord;
@@ -10,17 +9,19 @@ import dev.starling.core.message.NameHash;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
+import dev.starling.core.slice.NameMap;
+import dev.starling.core.slice.Walk;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class LabelTable {
   private static final int MAX_EARLY = 256;
-
-  /** After an edit of the rights, each refresh applies them to so many records. */
-  private static final int RIGHTS_SLICE = 32;
 
   private final Membership members;
   private final boolean isLeaf;
@@ -45,18 +43,25 @@ final class LabelTable {
   private final Map<String, LabelRecord> early = new HashMap<>();
 
   /** Includes members that are down, since they may return. */
-  private final Map<String, LabelRecord> records = new HashMap<>();
+  private final NavigableMap<String, LabelRecord> records = new TreeMap<>();
+
+  /** Filters the records again after a change of rights. */
+  private final Walk regranting = new Walk(records.navigableKeySet());
+
+  /** The records of the snapshot, and those of their nodes that are suspect. */
+  private NameMap<LabelRecord> live = new NameMap<>();
+
+  private final Set<String> suspect = new HashSet<>();
+
+  /** The {@link #hashes} of {@link #live}. */
+  private final long[] liveHashes = new long[LabelMessage.GROUPS];
 
   /** The nodes whose entry in the snapshot may be outdated. */
   private final Set<String> touched = new LinkedHashSet<>();
 
-  /** The nodes whose entry still follows earlier rights. Those that are down have no entry. */
-  private @Nullable Iterator<String> unchecked;
-
   private LabelSnapshot snapshot;
 
-  /** Whether a record was ignored or dropped that followed peers will not send again unasked. */
-  private boolean discarded;
+  final LostRecords lost = new LostRecords();
 
   /** How often the labels of a member have appeared. */
   private long appearances;
@@ -65,7 +70,7 @@ final class LabelTable {
     this.peers = peers;
     this.isLeaf = peers.isLeaf();
     this.members = members;
-    this.snapshot = new LabelSnapshot(own, Collections.emptySortedMap());
+    this.snapshot = new LabelSnapshot(own, live);
   }
 
   LabelSnapshot snapshot() {
@@ -90,8 +95,8 @@ final class LabelTable {
     if (member == null || member.creation() != record.creation()) {
       if (isLeaf) {
         keepEarly(record);
-      } else {
-        discarded |= !record.node().equals(snapshot.own().node());
+      } else if (!record.node().equals(snapshot.own().node())) {
+        lose(record.node());
       }
       return;
     }
@@ -114,16 +119,31 @@ final class LabelTable {
     touched.add(record.node());
   }
 
-  void handleRightsChanged() {
-    unchecked = snapshot.others().isEmpty() ? null : snapshot.others().keySet().iterator();
+  private void lose(String node) {
+    if (members.hasManyLeaves()) {
+      lost.add(node);
+    } else {
+      lost.addUnnamed();
+    }
   }
 
-  boolean isApplyingRights() {
-    return unchecked != null;
+  void handleRightsChanged() {
+    if (!records.isEmpty()) {
+      regranting.start();
+      advance();
+    }
   }
 
   @Nullable LabelRecord announcedBy(String node) {
     return records.get(node);
+  }
+
+  boolean isBusy() {
+    return regranting.isRunning();
+  }
+
+  void advance() {
+    touched.addAll(regranting.next());
   }
 
   private LabelRecord granted(LabelRecord record) {
@@ -154,11 +174,13 @@ final class LabelTable {
   private void keepEarly(LabelRecord record) {
     if (early.size() >= MAX_EARLY) {
       early.clear();
-      discarded = true;
+      lost.addUnnamed();
     }
     LabelRecord before = early.get(record.node());
     boolean isSameProcess = before != null && before.creation() == record.creation();
-    discarded |= before != null && !isSameProcess;
+    if (before != null && !isSameProcess) {
+      lost.addUnnamed();
+    }
     if (before == null || !isSameProcess || before.version() < record.version()) {
       early.put(record.node(), record);
     }
@@ -172,7 +194,7 @@ final class LabelTable {
     touch(node);
   }
 
-  /** A member is down or forgotten. */
+  /** A member has another status, or is forgotten. */
   void touch(String node) {
     if (records.containsKey(node)) {
       touched.add(node);
@@ -180,85 +202,117 @@ final class LabelTable {
   }
 
   /** Updates the snapshot. Returns the nodes whose records are new in it. */
-  List<String> refresh(Now now) {
-    for (int i = 0; unchecked != null && i < RIGHTS_SLICE; i++) {
-      touch(unchecked.next());
-      unchecked = unchecked.hasNext() ? unchecked : null;
-    }
+  List<String> refresh() {
     if (touched.isEmpty()) {
       return List.of();
     }
-    SortedMap<String, LabelRecord> live = new TreeMap<>(snapshot.others());
     List<String> fresh = new ArrayList<>();
     for (String node : touched) {
       LabelRecord record = granted(Objects.requireNonNull(records.get(node)));
-      NodeHealth member = members.health(now, node);
-      if (member == null || member.creation() != record.creation()) {
+      suspect.remove(node);
+      if (!members.hasProcess(node, record.creation())) {
         records.remove(node);
-        live.remove(node);
-        discarded |= !isLeaf;
-      } else if (member.status() == NodeStatus.DOWN) {
-        live.remove(node);
+        show(node, null);
+        if (!isLeaf) {
+          lose(node);
+        }
+      } else if (!members.isLive(node)) {
+        show(node, null);
       } else {
-        LabelRecord before = live.put(node, record);
-        appearances += before == null ? 1 : 0;
-        if (!record.equals(before)) {
+        if (members.isSuspect(node)) {
+          suspect.add(node);
+        }
+        if (show(node, record)) {
           fresh.add(node);
         }
       }
     }
     touched.clear();
     if (!fresh.isEmpty() || live.size() != snapshot.others().size()) {
-      snapshot = new LabelSnapshot(snapshot.own(), Collections.unmodifiableSortedMap(live));
+      snapshot = new LabelSnapshot(snapshot.own(), live);
     }
     return fresh;
   }
 
-  /** Returns whether a record was discarded since the last call. */
-  boolean takeDiscarded() {
-    boolean result = discarded;
-    discarded = false;
-    return result;
+  /** Sets or removes the live record of a node. Returns whether that is a change. */
+  private boolean show(String node, @Nullable LabelRecord record) {
+    LabelRecord before = live.get(node);
+    if (Objects.equals(record, before)) {
+      return false;
+    }
+    appearances += before == null ? 1 : 0;
+    live = live.with(node, record);
+    long name = NameHash.of(node);
+    liveHashes[group(name)] += hash(name, record) - hash(name, before);
+    return true;
   }
 
   /** Returns the number of healthy members with a record, with this node and without a peer. */
   long countHealthy(Now now, String peer) {
     long count = snapshot.own().version() > 0 ? 1 : 0;
-    for (String node : snapshot.others().keySet()) {
-      NodeHealth member = members.health(now, node);
-      if (member != null
-          && member.status() == NodeStatus.HEALTHY
-          && !node.equals(peer)
-          && (peers.grantsOf(peer) == null || peers.isOrdinary(node))) {
-        count++;
+    if (peers.grantsOf(peer) != null) {
+      return count + ordinary(now).stream().filter(node -> !suspect.contains(node)).count();
+    }
+    return count
+        + live.size()
+        - suspect.size()
+        - (live.containsKey(peer) && !suspect.contains(peer) ? 1 : 0);
+  }
+
+  /** Returns the other members whose records restricted leaves see. */
+  List<String> ordinary(Now now) {
+    List<String> all = new ArrayList<>();
+    for (NodeHealth member : members.withoutLeaves(now)) {
+      if (live.containsKey(member.node()) && peers.isOrdinary(member.node())) {
+        all.add(member.node());
       }
     }
-    return count;
+    return all;
+  }
+
+  /** Returns a new walk through the nodes that have a record. */
+  Walk walk() {
+    return new Walk(records.navigableKeySet());
   }
 
   /** Returns a hash of the processes and versions for each group of names. */
   LongList hashes() {
-    long[] hashes = new long[LabelMessage.GROUPS];
-    for (LabelRecord record : snapshot.all()) {
-      if (record.version() > 0) {
-        long process = NameHash.ofProcess(NameHash.of(record.node()), record.creation());
-        hashes[group(record)] += NameHash.mix(NameHash.mix(process + record.version()));
-      }
-    }
+    long[] hashes = liveHashes.clone();
+    long name = NameHash.of(snapshot.own().node());
+    hashes[group(name)] += hash(name, snapshot.own());
     return LongList.wrap(hashes);
   }
 
-  /** Returns the records of other members in all groups with another hash. */
-  List<LabelRecord> differing(LongList known) {
-    LongList own = hashes();
-    return snapshot.others().values().stream()
-        .filter(
-            record ->
-                group(record) >= known.size() || own.get(group(record)) != known.get(group(record)))
-        .toList();
+  private static long hash(long name, @Nullable LabelRecord record) {
+    return record == null || record.version() <= 0
+        ? 0
+        : NameHash.mix(
+            NameHash.mix(NameHash.ofProcess(name, record.creation()) + record.version()));
   }
 
-  private static int group(LabelRecord record) {
-    return Math.floorMod(NameHash.of(record.node()), LabelMessage.GROUPS);
+  /** Returns a bit for each group that has another hash here. */
+  long differingGroups(LongList known) {
+    LongList own = hashes();
+    long groups = 0;
+    for (int group = 0; group < LabelMessage.GROUPS; group++) {
+      groups |= group >= known.size() || own.get(group) != known.get(group) ? 1L << group : 0;
+    }
+    return groups;
+  }
+
+  /** Returns the live records of those nodes that are in the {@link #differingGroups}. */
+  List<LabelRecord> inGroups(Collection<String> nodes, long groups) {
+    List<LabelRecord> found = new ArrayList<>();
+    for (String node : nodes) {
+      LabelRecord record = ((groups >>> group(NameHash.of(node))) & 1) == 0 ? null : live.get(node);
+      if (record != null) {
+        found.add(record);
+      }
+    }
+    return found;
+  }
+
+  private static int group(long name) {
+    return Math.floorMod(name, LabelMessage.GROUPS);
   }
 }

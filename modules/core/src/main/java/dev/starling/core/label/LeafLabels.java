@@ -78,6 +78,9 @@ final class LeafLabels {
   private final Map<String, Owner> owners = new HashMap<>();
   private final Map<String, Waiting> waiting = new LinkedHashMap<>();
 
+  /** The connected leaves that have been in any {@link Owner#addressed}. No restricted leaf has. */
+  private final Set<String> addressees = new HashSet<>();
+
   /** Nothing that waits is due before this time. */
   private long dueNanos;
 
@@ -136,6 +139,7 @@ final class LeafLabels {
     Owner owner = owners.get(origin);
     if (owner != null && peers.leafPace(target) != null) {
       owner.addressed.add(target);
+      addressees.add(target);
       News news = remove(target, origin);
       if (news != null) {
         send(target, news);
@@ -151,7 +155,9 @@ final class LeafLabels {
 
   void handleDisconnected(String node) {
     waiting.remove(node);
-    owners.values().forEach(owner -> owner.addressed.remove(node));
+    if (addressees.remove(node)) {
+      owners.values().forEach(owner -> owner.addressed.remove(node));
+    }
   }
 
   long untilNextNanos(Now now) {

@@ -1,10 +1,11 @@
 package dev.starling.core.leaf;
 
 import dev.starling.core.port.SwarmSize;
+import dev.starling.core.slice.NameMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,11 +18,20 @@ public final class KnownLeaves {
 
   private final Map<String, Long> creations = new LinkedHashMap<>();
   private final @Nullable String self;
-  private @Nullable Set<String> names;
+  private NameMap<Boolean> names = new NameMap<>();
+  private Consumer<String> watcher = node -> {};
 
   /** Creates a table that always has {@code self}, which is null unless this node is a leaf. */
   public KnownLeaves(@Nullable String self) {
     this.self = self;
+    if (self != null) {
+      names = names.with(self, true);
+    }
+  }
+
+  /** Sets who learns each name that enters or leaves this table. */
+  void watch(Consumer<String> next) {
+    watcher = next;
   }
 
   /** Notes whether a process is a leaf. */
@@ -31,9 +41,12 @@ public final class KnownLeaves {
       creations.put(node, creation);
     }
     if (creations.size() > MAX) {
-      creations.remove(creations.keySet().iterator().next());
+      set(creations.keySet().iterator().next(), 0, false);
     }
-    names = wasLeaf == isLeaf ? names : null;
+    if (wasLeaf != isLeaf) {
+      names = names.with(node, contains(node) ? true : null);
+      watcher.accept(node);
+    }
   }
 
   /** A process is a member. It is no leaf just because an earlier one with its name was. */
@@ -49,10 +62,6 @@ public final class KnownLeaves {
 
   /** Returns an immutable copy. */
   Set<String> names() {
-    if (names == null) {
-      names =
-          Set.copyOf(Stream.concat(creations.keySet().stream(), Stream.ofNullable(self)).toList());
-    }
-    return names;
+    return names.keySet();
   }
 }

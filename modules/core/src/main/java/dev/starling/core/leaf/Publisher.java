@@ -6,16 +6,20 @@ import dev.starling.core.api.NodeStatus;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.RosterEntry;
 import dev.starling.core.message.RosterEntry.State;
+import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.MemberGap;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.slice.Slices;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +36,21 @@ final class Publisher {
   private final String self;
   private final PeerView peers;
 
+  private final Membership membership;
   private final Predicate<String> answers;
+
+  /** Learns the name of each leaf for which {@link #isBaseOf} has become true. */
+  private final Consumer<String> adopted;
+
+  /** The nodes whose entries in {@link #own} may be outdated, and those in {@link #members}. */
+  private final Set<String> outdatedOwn = new TreeSet<>();
+
+  private final Set<String> outdatedMembers = new TreeSet<>();
+
+  /** Whether the last slice has left some of these. */
+  private boolean continuesOwn;
+
+  private boolean continuesMembers;
 
   /** All members, for the leaves of this node. */
   private final SentRoster members;
@@ -57,7 +75,15 @@ final class Publisher {
   /** When a member has connected with a new process, whose hello is due; otherwise null. */
   private @Nullable Long restartNanos;
 
-  Publisher(String self, PeerView peers, Predicate<String> answers, ProtocolEffects effects) {
+  Publisher(
+      String self,
+      PeerView peers,
+      Membership membership,
+      Predicate<String> answers,
+      Consumer<String> adopted,
+      ProtocolEffects effects) {
+    this.membership = membership;
+    this.adopted = adopted;
     this.self = self;
     this.peers = peers;
     this.answers = answers;
@@ -78,7 +104,7 @@ final class Publisher {
   }
 
   void addFollower(String node) {
-    foreign.addReader(node);
+    foreign.addPatientReader(node);
   }
 
   void handleDisconnected(String node) {
@@ -100,42 +126,93 @@ final class Publisher {
     return leaf != null && leaf.creation() == creation;
   }
 
-  /** Sends what has changed. */
-  void publish(Now now, List<NodeHealth> listed, List<Report> reports) {
-    List<NodeHealth> live =
-        listed.stream()
-            .filter(
-                member -> member.status() != NodeStatus.DOWN && member.incarnation().isPresent())
-            .toList();
-    own.publish(ownEntries(live));
-    foreign.publish(
-        reports.stream().map(Report::entry).filter(entry -> entry.state() != State.GONE).toList());
-    if (!ownLeaves.isEmpty() || !reports.isEmpty()) {
-      uninformed.forEach(own::addReader);
-      uninformed.clear();
-    }
-    publishMembers(now, live);
+  /** The entries of a node may have changed. */
+  void touch(String node) {
+    outdatedOwn.add(node);
+    outdatedMembers.add(node);
   }
 
-  private void publishMembers(Now now, List<NodeHealth> live) {
-    if (restartNanos != null
+  /** Returns whether {@link #publish} has slices left. */
+  boolean isBusy() {
+    return continuesOwn
+        || continuesMembers
+        || members.isBusy()
+        || ordinary.isBusy()
+        || own.isBusy()
+        || foreign.isBusy();
+  }
+
+  /**
+   * Sends a slice of what has changed.
+   *
+   * @param reports all that this node believes of the {@code visited} nodes
+   */
+  void publish(Now now, List<String> visited, List<Report> reports) {
+    List.of(members, ordinary, own, foreign).forEach(SentRoster::advance);
+    List<String> nodes = take(outdatedOwn);
+    continuesOwn = !outdatedOwn.isEmpty();
+    own.publish(nodes, ownEntries(live(now, nodes)));
+    foreign.publish(
+        visited,
+        reports.stream().map(Report::entry).filter(entry -> entry.state() != State.GONE).toList());
+    if (!ownLeaves.isEmpty() || !reports.isEmpty() || !foreign.nodes().isEmpty()) {
+      uninformed.forEach(own::addPatientReader);
+      uninformed.clear();
+    }
+    publishMembers(now);
+  }
+
+  private List<String> take(Set<String> outdated) {
+    List<String> nodes = Slices.take(outdated);
+    if (!membership.hasManyLeaves()) {
+      nodes.addAll(outdated);
+      outdated.clear();
+    }
+    return nodes;
+  }
+
+  private List<NodeHealth> live(Now now, List<String> nodes) {
+    List<NodeHealth> live = new ArrayList<>();
+    for (String node : nodes) {
+      NodeHealth member = membership.health(now, node);
+      if (member != null && hasEntry(member)) {
+        live.add(member);
+      }
+    }
+    return live;
+  }
+
+  private static boolean hasEntry(NodeHealth member) {
+    return member.status() != NodeStatus.DOWN && member.incarnation().isPresent();
+  }
+
+  private void publishMembers(Now now) {
+    if (!continuesMembers
+        && restartNanos != null
         && now.nanos() - restartNanos < HELLO_NANOS
         && peers.isAnyoneJoining()) {
       return; // One entry can tell both the end and the start.
     }
     restartNanos = null;
     ordinary.publish(
+        List.copyOf(ordinary.nodes()),
         peers.hasRestricted()
-            ? live.stream()
-                .filter(member -> peers.isOrdinary(member.node()))
+            ? membership.withoutLeaves(now).stream()
+                .filter(member -> hasEntry(member) && peers.isOrdinary(member.node()))
                 .map(member -> entry(member, "", State.HEALTHY))
                 .toList()
             : List.of());
     long allowed = allowedNanos == null ? now.nanos() - BURST_NANOS : allowedNanos;
-    if (allowed - now.nanos() <= 0
-        && members.publish(
-            live.stream().map(member -> entry(member, "", State.HEALTHY)).toList())) {
-      allowedNanos = TO_LEAVES.nextNanos(now, allowed, BURST_NANOS, members.readers());
+    boolean isAllowed = allowed - now.nanos() <= 0;
+    if ((isAllowed || continuesMembers) && !members.isBusy()) {
+      List<String> nodes = take(outdatedMembers);
+      continuesMembers = !outdatedMembers.isEmpty();
+      if (members.publish(
+              nodes,
+              live(now, nodes).stream().map(member -> entry(member, "", State.HEALTHY)).toList())
+          && isAllowed) {
+        allowedNanos = TO_LEAVES.nextNanos(now, allowed, BURST_NANOS, members.readers());
+      }
     }
   }
 
@@ -145,6 +222,7 @@ final class Publisher {
       LeafPace pace = peers.leafPace(member.node());
       if (member.connected() && pace != null) {
         ownLeaves.put(member.node(), new OwnLeaf(member.creation(), pace));
+        adopted.accept(member.node());
       }
       if (isBaseOf(member.node(), member.creation())) {
         entries.add(

@@ -5,10 +5,14 @@ import dev.starling.core.message.RosterEntry;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.SwarmSize;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -18,18 +22,61 @@ final class ReceivedRosters {
   /** Further entries of one neighbor are ignored. */
   static final int MAX_ENTRIES = SwarmSize.LEAVES * 4;
 
-  private record Received(RosterEntry entry, long nanos, long listedNanos) {
-    Received followedBy(Received next) {
-      return next.entry.creation() == entry.creation()
-          ? new Received(next.entry, next.nanos, listedNanos)
-          : next;
+  /** The roster on one connection. */
+  private static final class Roster {
+    final String neighbor;
+    final long number;
+    final Map<String, Base> bases = new HashMap<>();
+    int size;
+    boolean hasEnded;
+
+    Roster(String neighbor, long number) {
+      this.neighbor = neighbor;
+      this.number = number;
     }
   }
+
+  /** The entries of a roster that name one base. */
+  private static final class Base {
+    final Roster roster;
+    int size;
+
+    /** The last result of {@link ReceivedRosters#linksTo}; negative if there is none. */
+    int links = -1;
+
+    Base(Roster roster) {
+      this.roster = roster;
+    }
+  }
+
+  private record Received(Base base, long number, RosterEntry entry, long nanos, long listedNanos) {
+    Received followedBy(Now now, RosterEntry next) {
+      return new Received(
+          base,
+          number,
+          next,
+          now.nanos(),
+          next.creation() == entry.creation() ? listedNanos : now.nanos());
+    }
+  }
+
+  /** Of equally good reports the first one counts, so this order keeps routes steady. */
+  private static final Comparator<Received> OLDEST_FIRST =
+      (a, b) ->
+          a.base.roster.number == b.base.roster.number
+              ? Long.compare(a.number, b.number)
+              : Long.compare(a.base.roster.number, b.base.roster.number);
 
   private final String self;
   private final Predicate<String> answers;
   private final Function<String, @Nullable Route> routes;
-  private final Map<String, Map<RosterEntry.Key, Received>> rosters = new LinkedHashMap<>();
+  private final Map<String, Roster> rosters = new HashMap<>();
+
+  /** The entries of an ended roster stay until their node is visited. */
+  private final NavigableMap<String, List<Received>> byNode = new TreeMap<>();
+
+  private long numbers;
+  private boolean hasLostRoster;
 
   /**
    * Creates a table without neighbors.
@@ -45,20 +92,38 @@ final class ReceivedRosters {
   }
 
   void handleChanges(Now now, String from, List<RosterEntry> changes) {
-    Map<RosterEntry.Key, Received> roster =
-        rosters.computeIfAbsent(from, first -> new LinkedHashMap<>());
+    Roster roster = rosters.computeIfAbsent(from, first -> new Roster(from, ++numbers));
     for (RosterEntry entry : changes) {
-      if (!entry.node().equals(self)
-          && !entry.node().equals(from)
-          && (roster.size() < MAX_ENTRIES || roster.containsKey(entry.key()))) {
-        roster.merge(
-            entry.key(), new Received(entry, now.nanos(), now.nanos()), Received::followedBy);
+      if (!entry.node().equals(self) && !entry.node().equals(from)) {
+        put(now, roster, entry);
       }
     }
   }
 
+  private void put(Now now, Roster roster, RosterEntry entry) {
+    List<Received> known = byNode.getOrDefault(entry.node(), List.of());
+    for (int i = 0; i < known.size(); i++) {
+      if (known.get(i).base.equals(roster.bases.get(entry.base()))) {
+        known.set(i, known.get(i).followedBy(now, entry));
+        return;
+      }
+    }
+    if (roster.size < MAX_ENTRIES) {
+      Base base = roster.bases.computeIfAbsent(entry.base(), first -> new Base(roster));
+      base.size++;
+      roster.size++;
+      byNode
+          .computeIfAbsent(entry.node(), first -> new ArrayList<>(1))
+          .add(new Received(base, ++numbers, entry, now.nanos(), now.nanos()));
+    }
+  }
+
   void handleDisconnected(String node) {
-    rosters.remove(node);
+    Roster ended = rosters.remove(node);
+    if (ended != null) {
+      ended.hasEnded = true;
+      hasLostRoster |= ended.size > 0;
+    }
   }
 
   /** Returns whether a neighbor has sent a roster on its present connection. */
@@ -66,22 +131,64 @@ final class ReceivedRosters {
     return rosters.containsKey(node);
   }
 
-  /** Returns the entries that have come along the path to their base. Each removal counts once. */
-  List<Report> takeReports() {
-    List<Report> reports = new ArrayList<>();
-    rosters.forEach(
-        (neighbor, roster) -> {
-          Map<String, Integer> distances = new HashMap<>();
-          for (Received each : roster.values()) {
-            String base = each.entry().base().isEmpty() ? neighbor : each.entry().base();
-            int links = distances.computeIfAbsent(base, first -> linksTo(base, neighbor));
-            if (links > 0) {
-              reports.add(
-                  new Report(each.entry(), neighbor, links + 1, each.nanos(), each.listedNanos()));
-            }
+  /** Returns a view of the nodes that have an entry. */
+  NavigableSet<String> nodes() {
+    return byNode.navigableKeySet();
+  }
+
+  /** Looks at the path to each base. Returns whether that may change the reports of any node. */
+  boolean updatePaths() {
+    boolean changed = hasLostRoster;
+    hasLostRoster = false;
+    for (Roster roster : rosters.values()) {
+      for (Map.Entry<String, Base> each : roster.bases.entrySet()) {
+        Base base = each.getValue();
+        int links =
+            linksTo(each.getKey().isEmpty() ? roster.neighbor : each.getKey(), roster.neighbor);
+        changed |= base.links >= 0 && base.links != links;
+        base.links = links;
+      }
+    }
+    return changed;
+  }
+
+  /**
+   * Returns the entries of some nodes that have come along the path to their base, as of {@link
+   * #updatePaths}. Each removal counts once.
+   */
+  List<Report> takeReports(Collection<String> nodes) {
+    List<Received> believed = new ArrayList<>();
+    for (String node : nodes) {
+      List<Received> known = byNode.getOrDefault(node, List.of());
+      for (int i = known.size() - 1; i >= 0; i--) {
+        Received each = known.get(i);
+        Roster roster = each.base.roster;
+        if (!roster.hasEnded && each.base.links > 0) {
+          believed.add(each);
+        }
+        if (roster.hasEnded || each.entry.state() == RosterEntry.State.GONE) {
+          known.remove(i);
+          roster.size--;
+          if (--each.base.size == 0) {
+            roster.bases.remove(each.entry.base());
           }
-          roster.values().removeIf(each -> each.entry().state() == RosterEntry.State.GONE);
-        });
+        }
+      }
+      if (known.isEmpty()) {
+        byNode.remove(node);
+      }
+    }
+    believed.sort(OLDEST_FIRST);
+    List<Report> reports = new ArrayList<>(believed.size());
+    for (Received each : believed) {
+      reports.add(
+          new Report(
+              each.entry,
+              each.base.roster.neighbor,
+              each.base.links + 1,
+              each.nanos,
+              each.listedNanos));
+    }
     return reports;
   }
 

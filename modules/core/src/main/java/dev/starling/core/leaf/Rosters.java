@@ -11,7 +11,9 @@ import dev.starling.core.message.Feature;
 import dev.starling.core.message.RosterEntry;
 import dev.starling.core.message.RosterEntry.State;
 import dev.starling.core.message.RosterMessage;
+import dev.starling.core.monitor.ListedHealth;
 import dev.starling.core.monitor.NodeMonitor;
+import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Contact;
 import dev.starling.core.port.Greeting;
 import dev.starling.core.port.MemberGap;
@@ -19,10 +21,10 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * published. In a swarm without leaves it does nothing. Not thread-safe.
  */
 public final class Rosters implements Protocol {
-  private static final MemberGap ROUNDS = new MemberGap(5_000_000, 200_000);
+  private static final MemberGap ROUNDS = new MemberGap(5_000_000, 200_000, 825_000_000);
   private static final long BURST_NANOS = 100_000_000;
 
   /** Paths change without an event. A leaf has none but its own links, and looks less often. */
@@ -51,21 +53,28 @@ public final class Rosters implements Protocol {
   private final ProtocolEffects effects;
   private final ReceivedRosters received;
   private final Publisher publisher;
+  private final Visits visits;
   private final Set<String> followed = new HashSet<>();
 
   /** The creation of each member that has said in its hello that it is no leaf. */
   private final Map<String, Long> ordinary = new HashMap<>();
 
   /** The members whose health the rosters decide. */
-  private Set<String> reported = Set.of();
+  private final Set<String> reported = new HashSet<>();
 
   /** When the next round is due; null until a leaf is known to exist. */
   private @Nullable Long dueNanos;
 
   private long allowedNanos;
 
+  /** Whether slices are left of a round, or of sending. */
+  private boolean isBusy;
+
   /** What a round in the current input has found; null if there was none. */
   private @Nullable List<Report> unpublished;
+
+  /** The nodes that it has visited. */
+  private final List<String> visited = new ArrayList<>();
 
   /** Creates the rosters of a node that starts. */
   public Rosters(
@@ -84,7 +93,30 @@ public final class Rosters implements Protocol {
     this.effects = effects;
     this.received = new ReceivedRosters(self, this::answers, comms::routeTo);
 
-    this.publisher = new Publisher(self, peers, this::answers, effects);
+    this.visits = new Visits(received.nodes());
+    this.publisher =
+        new Publisher(self, peers, monitor.members(), this::answers, visits::add, effects);
+    monitor.watch(this::touch);
+    leaves.watch(
+        node -> {
+          monitor.handleLeafChanged(node);
+          comms.handleLeafChanged(node);
+        });
+  }
+
+  /** The next round looks at a node. */
+  private void touch(String node) {
+    if (dueNanos != null) {
+      visits.add(node);
+      if (!peers.isLeaf()) {
+        publisher.touch(node);
+      }
+    }
+  }
+
+  @Override
+  public void handleConnected(Now now, ConnectedPeer peer) {
+    touch(peer.node());
   }
 
   /** Returns the nodes that are known to be leaves, including this one. Immutable. */
@@ -109,6 +141,7 @@ public final class Rosters implements Protocol {
       hurry(now);
     }
     publisher.addReader(greeting.node());
+    isBusy |= publisher.isBusy();
     changed();
   }
 
@@ -120,9 +153,11 @@ public final class Rosters implements Protocol {
     if (message instanceof RosterMessage.Changes changes) {
       received.handleChanges(
           now, from, changes.entries().stream().filter(this::isForThisNode).toList());
+      changes.entries().forEach(entry -> visits.add(entry.node()));
       hurry(now);
     } else if (!peers.isLeaf()) {
       publisher.addFollower(from);
+      isBusy |= publisher.isBusy();
     }
   }
 
@@ -135,6 +170,7 @@ public final class Rosters implements Protocol {
     received.handleDisconnected(node);
     publisher.handleDisconnected(node);
     followed.remove(node);
+    touch(node);
     changed();
   }
 
@@ -168,6 +204,7 @@ public final class Rosters implements Protocol {
       connector.handleHeard(now, up.node()); // It may be a base that is back.
     } else if (event instanceof SwarmEvent.NodeDown down && !peers.isLeaf()) {
       publisher.handleDown(now, down.node(), down.reason());
+      touch(down.node());
     }
   }
 
@@ -181,38 +218,71 @@ public final class Rosters implements Protocol {
   private void hurry(Now now) {
     if (dueNanos == null) {
       allowedNanos = now.nanos() - BURST_NANOS;
+      dueNanos = allowedNanos;
+      monitor.members().names().forEach(this::touch);
     }
     dueNanos = allowedNanos;
-    advance(now);
+    if (!isBusy) {
+      advance(now);
+    }
   }
 
   @Override
   public long untilNextNanos(Now now) {
-    return dueNanos == null ? Long.MAX_VALUE : Math.max(0, dueNanos - now.nanos());
+    return dueNanos == null ? Long.MAX_VALUE : isBusy ? 0 : Math.max(0, dueNanos - now.nanos());
   }
 
   @Override
   public void advance(Now now) {
-    if (untilNextNanos(now) > 0) {
+    if (dueNanos == null || untilNextNanos(now) > 0) {
       return;
     }
-    List<Report> reports = received.takeReports();
-    reports.removeIf(report -> !peers.isLeaf() && isAboutOrdinaryMember(now, report.entry()));
-    apply(now, reports);
-    List<NodeHealth> listed = monitor.members().snapshot(now);
+    if (dueNanos - now.nanos() <= 0 && !visits.isBusy()) {
+      visits.beginRound(now);
+      visitSlice(now);
+      if (!peers.isLeaf()) {
+        follow(monitor.members().withoutLeaves(now));
+      }
+      allowedNanos = ROUNDS.nextNanos(now, allowedNanos, BURST_NANOS, monitor.members().size());
+      dueNanos = now.nanos() + (peers.isLeaf() ? LEAF_LOOK_NANOS : LOOK_NANOS);
+    } else {
+      visitSlice(now);
+    }
+    isBusy = visits.isBusy();
+  }
+
+  private void visitSlice(Now now) {
+    if (received.updatePaths()) {
+      visits.addAll();
+    }
+    List<String> nodes = visits.nextSlice();
+    List<Report> reports = received.takeReports(nodes);
+    List<String> doubted = new ArrayList<>();
+    reports.removeIf(
+        report ->
+            !peers.isLeaf()
+                && isAboutOrdinaryMember(now, report.entry())
+                && doubted.add(report.entry().node()));
+    apply(now, nodes, reports);
+    doubted.forEach(node -> visits.addLater(now, node, 0));
     if (!peers.isLeaf()) {
-      follow(listed);
+      if (unpublished != null) {
+        unpublished.stream()
+            .filter(each -> !nodes.contains(each.entry().node()))
+            .forEach(reports::add);
+      }
+      visited.addAll(nodes);
       unpublished = reports;
     }
-    allowedNanos = ROUNDS.nextNanos(now, allowedNanos, BURST_NANOS, listed.size());
-    dueNanos = now.nanos() + (peers.isLeaf() ? LEAF_LOOK_NANOS : LOOK_NANOS);
   }
 
   /** Only now has the publisher been told why members have gone down in this input. */
   @Override
   public void settle(Now now) {
     if (unpublished != null) {
-      publisher.publish(now, monitor.members().snapshot(now), unpublished);
+      publisher.publish(now, visited, unpublished);
+      visited.clear();
+      isBusy |= publisher.isBusy();
       unpublished = null;
     }
   }
@@ -230,13 +300,17 @@ public final class Rosters implements Protocol {
         || (member.status() == NodeStatus.HEALTHY && connector.selection().isUnneeded(node));
   }
 
-  private void apply(Now now, List<Report> reports) {
+  private void apply(Now now, List<String> nodes, List<Report> reports) {
     Map<String, Report> best = new LinkedHashMap<>();
     reports.forEach(
         report ->
             best.merge(report.entry().node(), report, BinaryOperator.minBy(Report.BEST_FIRST)));
-    Set<String> before = reported;
-    reported = new LinkedHashSet<>();
+    List<String> before = new ArrayList<>();
+    for (String node : nodes) {
+      if (reported.remove(node)) {
+        before.add(node);
+      }
+    }
     Map<String, Route> routes = new LinkedHashMap<>();
     best.forEach(
         (node, report) -> {
@@ -252,7 +326,7 @@ public final class Rosters implements Protocol {
         .filter(node -> !reported.contains(node))
         .forEach(node -> monitor.indirect().handlePathLost(now, node));
     reports.forEach(report -> endIfDown(now, report.entry()));
-    comms.setRosterRoutes(now, routes);
+    comms.setRosterRoutes(now, nodes, routes);
   }
 
   /** Lets a report decide the health of its node. Returns false if this node knows better. */
@@ -262,12 +336,18 @@ public final class Rosters implements Protocol {
         peers.isLeaf()
             ? peers.isConnected(entry.node())
             : entry.state() != State.HEALTHY && publisher.isBaseOf(entry.node(), entry.creation());
-    if (judgesItself
-        || !monitor
-            .indirect()
-            .listed()
-            .handleEntry(now, entry, report.via(), report.receivedNanos(), report.listedNanos())) {
+    if (judgesItself) {
       return false;
+    }
+    ListedHealth listed = monitor.indirect().listed();
+    if (!listed.handleEntry(
+        now, entry, report.via(), report.receivedNanos(), report.listedNanos())) {
+      // The news that contradict it lose their weight with time, and a full list may get room.
+      visits.addLater(now, entry.node(), 0);
+      return false;
+    }
+    if (entry.state() == State.HEALTHY) {
+      visits.addLater(now, entry.node(), listed.untilRenewalNanos(now, entry.node()));
     }
     if (!peers.isConnected(entry.node())) {
       leaves.set(entry.node(), entry.creation(), entry.leaf());

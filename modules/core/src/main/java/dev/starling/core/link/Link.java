@@ -8,6 +8,7 @@ import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.LinkWriter;
 import dev.starling.core.port.LinkWriter.Format;
 import dev.starling.core.port.Now;
+import dev.starling.core.slice.Listing;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,9 @@ final class Link {
 
   /** Whether the scheduler will look at this link after the current input. */
   boolean touched;
+
+  /** Its place in the list of {@link LinkScheduler#traffic}. */
+  final Listing.Row row;
 
   private final LinkPeer peer;
   private final LinkWriter writer;
@@ -75,7 +79,8 @@ final class Link {
     void pingBeam(String node, long sequence);
   }
 
-  Link(Now now, LinkPeer peer, LinkWriter writer, Shared shared) {
+  Link(Now now, LinkPeer peer, LinkWriter writer, Shared shared, Listing.Row row) {
+    this.row = row;
     this.node = peer.node();
     this.format = peer.format();
     this.lanes = new Lanes(peer, writer, shared::source);

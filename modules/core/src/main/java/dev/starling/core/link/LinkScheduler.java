@@ -13,6 +13,8 @@ import dev.starling.core.port.Pace;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.Transport;
 import dev.starling.core.problem.Problems;
+import dev.starling.core.slice.LazyList;
+import dev.starling.core.slice.Listing;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -21,6 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -59,6 +62,7 @@ public final class LinkScheduler implements Protocol, Links {
   private @Nullable List<LinkTraffic> traffic = List.of();
 
   private long trafficNanos;
+  private final Listing<TrafficReading> readings = new Listing<>();
 
   /**
    * Creates a scheduler without links.
@@ -93,7 +97,7 @@ public final class LinkScheduler implements Protocol, Links {
     if (peer.readsShortFrames()) {
       writer.shortenFrames();
     }
-    Link link = new Link(now, peer, writer, shared);
+    Link link = new Link(now, peer, writer, shared, readings.add(peer.node()));
     links.put(peer.node(), link);
     if (link.format != Format.BEAM) {
       link.handleConfirms(now);
@@ -110,6 +114,7 @@ public final class LinkScheduler implements Protocol, Links {
     traffic = null;
     if (link != null) {
       touched.remove(link);
+      readings.remove(link.row);
       timed.remove(link);
       problems.solved(OVERLOADED, node);
     }
@@ -161,6 +166,7 @@ public final class LinkScheduler implements Protocol, Links {
     Link link = links.get(node);
     if (link != null && !link.touched) {
       link.touched = true;
+      link.row.changed();
       touched.add(link);
     }
     return link;
@@ -314,6 +320,7 @@ public final class LinkScheduler implements Protocol, Links {
       link.path.outages.handlePings(pingNanos, link.path.delay.leastBaseNanos());
       if (!pauses.isLoaded(now)) {
         link.path.handleIdleRoundTrip(now, pingNanos);
+        link.row.changed();
       }
     }
   }
@@ -396,15 +403,27 @@ public final class LinkScheduler implements Protocol, Links {
   public List<LinkTraffic> traffic(Now now) {
     List<LinkTraffic> current = traffic;
     if (current == null || now.nanos() - trafficNanos >= TRAFFIC_NANOS) {
+      List<TrafficReading> all = readings.read(this::read);
       current =
-          links.values().stream()
-              .map(link -> link.path.traffic(now))
-              .sorted(Comparator.comparing(LinkTraffic::node))
-              .toList();
+          new LazyList<>(all.size(), () -> all.stream().map(each -> each.at(now.nanos())).toList());
       traffic = current;
       trafficNanos = now.nanos();
     }
     return current;
+  }
+
+  /**
+   * Reads changed links ahead of the next call of {@link #traffic}, if enough of them have
+   * gathered.
+   */
+  public void prepareTraffic() {
+    if (readings.isBehind()) {
+      readings.read(this::read);
+    }
+  }
+
+  private TrafficReading read(String node) {
+    return Objects.requireNonNull(links.get(node)).path.traffic();
   }
 
   /**

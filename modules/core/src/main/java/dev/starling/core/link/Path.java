@@ -424,13 +424,17 @@ final class Path {
     return oldest == null ? 0 : now.nanos() - oldest.sentNanos() - delay.baseNanos();
   }
 
-  LinkTraffic traffic(Now now) {
+  TrafficReading traffic() {
+    Flight.Mark oldest = flight.oldest();
     double rate = usage.capacityBytesPerSecond();
-    return new LinkTraffic(
-        node,
-        Math.round(8 * usage.bytesPerSecond()),
-        rate == 0 ? OptionalLong.empty() : OptionalLong.of(Math.round(8 * rate)),
-        Math.max(isDelayFresh(now) ? delay.queueNanos() : 0, overdueNanos(now)),
-        usage.isOverloaded());
+    return new TrafficReading(
+        new LinkTraffic(
+            node,
+            Math.round(8 * usage.bytesPerSecond()),
+            rate == 0 ? OptionalLong.empty() : OptionalLong.of(Math.round(8 * rate)),
+            delay.queueNanos(),
+            usage.isOverloaded()),
+        confirmedNanos + 2 * MARK_AGAIN_NANOS,
+        oldest == null ? null : oldest.sentNanos() + delay.baseNanos());
   }
 }

@@ -3,20 +3,29 @@ package dev.starling.core.monitor;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.SessionMessage.Crowd;
+import dev.starling.core.monitor.LinkGroups.Group;
+import dev.starling.core.monitor.LinkGroups.Kind;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.SlownessView;
+import dev.starling.core.slice.Slices;
+import dev.starling.core.slice.Walk;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out from the pings whether the links of this node share a {@link Channel}, and whether that
- * is jammed. It tells {@link Paces} and the budget of dials. Not thread-safe.
+ * is jammed. It tells {@link Paces} and the budget of dials.
+ *
+ * <p>In a large fleet, each answer updates the {@link LinkGroups}. All links are visited, in
+ * slices, only while there is a crowd or a jam to tell them of. Not thread-safe.
  */
 public final class Crowding implements Protocol {
-  /** So short a round trip shows a link on which pings do not count. */
-  private static final long LOCAL_NANOS = 8_000_000;
 
   /** A ping that takes so much longer than the fastest one has waited. */
   private static final long NARROW_QUEUE_NANOS = 100_000_000;
@@ -33,6 +42,17 @@ public final class Crowding implements Protocol {
 
   private static final long LOOK_NANOS = 1_000_000_000;
 
+  /**
+   * What the members on a channel are told, if pings can take more than {@code leastShare} of it.
+   */
+  private record Verdict(Crowd crowd, boolean jammed, double leastShare) {
+    static final Verdict CALM = new Verdict(Crowd.NONE, false, 0);
+
+    boolean isCalm() {
+      return crowd.links() == 0 && !jammed;
+    }
+  }
+
   private final NodeMonitor monitor;
   private final Paces paces;
   private final ChannelListener dials;
@@ -41,6 +61,17 @@ public final class Crowding implements Protocol {
   private final Capacities capacities;
   private final Channel narrow = new Channel();
   private final Channel wide = new Channel();
+  private final LinkGroups groups;
+
+  /** The links of a large fleet that are new or very slow, and so change without an answer. */
+  private final NavigableSet<String> unsettled = new TreeSet<>();
+
+  private final Walk ofUnsettled = new Walk(unsettled);
+  private final Walk ofAll;
+  private Verdict ofNarrow = Verdict.CALM;
+  private Verdict ofWide = Verdict.CALM;
+  private boolean areWideOutdated;
+  private boolean isFleet;
   private @Nullable Long lookedNanos;
 
   /** Creates an instance that has found no channel. */
@@ -56,6 +87,8 @@ public final class Crowding implements Protocol {
     this.links = links;
     this.slowness = slowness;
     this.capacities = new Capacities(links);
+    this.groups = new LinkGroups(capacities);
+    this.ofAll = new Walk(monitor.list().connectedNames());
   }
 
   /** A member says how crowded its channel is. */
@@ -67,11 +100,64 @@ public final class Crowding implements Protocol {
   @Override
   public void advance(Now now) {
     look(now);
+    if (isBusy()) {
+      (ofAll.isRunning() ? ofAll : ofUnsettled).next().forEach(node -> visit(now, node));
+    }
+  }
+
+  @Override
+  public long untilNextNanos(Now now) {
+    return isBusy() ? 0 : Long.MAX_VALUE;
+  }
+
+  private boolean isBusy() {
+    return isFleet && (ofAll.isRunning() || ofUnsettled.isRunning());
+  }
+
+  @Override
+  public void handleJoined(String node) {
+    if (isFleet) {
+      unsettled.add(node);
+    }
+  }
+
+  @Override
+  public void handleDisconnected(Now now, String node) {
+    unsettled.remove(node);
+    groups.remove(node);
   }
 
   @Override
   public void handleAnswered(Now now, String node, PeerKind kind, long sequence) {
+    MonitoredNode member = isFleet ? monitor.list().get(node) : null;
+    if (member != null && member.isConnected()) {
+      place(now, member);
+    }
     look(now);
+  }
+
+  private Kind place(Now now, MonitoredNode member) {
+    if (!member.pings.isMeasured()
+        || member.pings.isJammed()
+        || member.pings.lastRttNanos() >= JAM_NANOS) {
+      unsettled.add(member.node);
+    } else {
+      unsettled.remove(member.node);
+    }
+    return groups.place(now, member);
+  }
+
+  private void visit(Now now, String node) {
+    MonitoredNode member = monitor.list().get(node);
+    if (member == null || !member.isConnected()) {
+      handleDisconnected(now, node);
+      return;
+    }
+    Kind kind = place(now, member);
+    if (kind == Kind.WIDE && areWideOutdated) {
+      links.forgetLine(node);
+    }
+    offer(now, member, kind == Kind.LOCAL ? Verdict.CALM : kind == Kind.NARROW ? ofNarrow : ofWide);
   }
 
   private void look(Now now) {
@@ -79,71 +165,123 @@ public final class Crowding implements Protocol {
       return;
     }
     lookedNanos = now.nanos();
+    boolean wasFleet = isFleet;
+    isFleet = monitor.members().hasManyLeaves() && monitor.connected().size() > Slices.FEW;
+    if (!isFleet) {
+      lookAtAll(now);
+    } else if (wasFleet) {
+      lookAtSamples(now);
+    } else {
+      ofAll.start();
+    }
+  }
+
+  private void lookAtAll(Now now) {
     List<MonitoredNode> far = new ArrayList<>();
     for (MonitoredNode member : monitor.connected()) {
-      if (member.pings.currentRttNanos(now.nanos()) <= LOCAL_NANOS) {
+      if (LinkGroups.isLocal(now, member)) {
         paces.offer(now, member, Crowd.NONE, false);
       } else {
         far.add(member);
       }
     }
-    double border = far.isEmpty() ? 0 : Capacities.border(capacities.median(far));
+    groups.drawBorder(far);
     List<MonitoredNode> onNarrow = new ArrayList<>();
     List<MonitoredNode> onWide = new ArrayList<>();
-    far.forEach(member -> (capacities.of(member) < border ? onNarrow : onWide).add(member));
-    if (onWide.size() >= LINKS_OF_A_FLEET && mostWait(now, onWide, OUTDATING_NANOS)) {
-      onWide.forEach(member -> links.forgetLine(member.node));
+    far.forEach(
+        member -> (groups.kindOf(now, member) == Kind.NARROW ? onNarrow : onWide).add(member));
+    judge(now, new Group(onNarrow.size(), onNarrow), new Group(onWide.size(), onWide));
+    paces.report(now, monitor.connected());
+  }
+
+  private void lookAtSamples(Now now) {
+    boolean wasCalm = isCalm();
+    boolean hasMoved = groups.drawBorder(groups.far());
+    Group onNarrow = groups.narrow();
+    Group onWide = groups.wide();
+    judge(now, onNarrow, onWide);
+    paces.report(now, Stream.concat(onNarrow.sample().stream(), onWide.sample().stream()).toList());
+    if (hasMoved || !wasCalm || !isCalm()) {
+      ofAll.start();
+    } else if (!unsettled.isEmpty()) {
+      ofUnsettled.start();
     }
-    judge(now, narrow, onNarrow, NARROW_QUEUE_NANOS, Paces.BUDGET);
-    if (!onWide.isEmpty() && capacities.median(onWide) < Capacities.MEASURABLE_BYTES_PER_SECOND) {
-      judge(now, wide, onWide, NARROW_QUEUE_NANOS, 1.5 * Paces.BUDGET);
+  }
+
+  private boolean isCalm() {
+    return ofNarrow.isCalm() && ofWide.isCalm() && !areWideOutdated;
+  }
+
+  private void judge(Now now, Group onNarrow, Group onWide) {
+    areWideOutdated =
+        onWide.size() >= LINKS_OF_A_FLEET && mostWait(now, onWide.sample(), OUTDATING_NANOS);
+    if (areWideOutdated) {
+      onWide.sample().forEach(member -> links.forgetLine(member.node));
+    }
+    ofNarrow = judgeChannel(now, narrow, onNarrow, NARROW_QUEUE_NANOS, Paces.BUDGET);
+    if (onWide.size() > 0
+        && capacities.median(onWide.sample()) < Capacities.MEASURABLE_BYTES_PER_SECOND) {
+      ofWide = judgeChannel(now, wide, onWide, NARROW_QUEUE_NANOS, 1.5 * Paces.BUDGET);
     } else {
-      judge(now, wide, onWide, WIDE_QUEUE_NANOS, 3 * Paces.BUDGET);
+      ofWide = judgeChannel(now, wide, onWide, WIDE_QUEUE_NANOS, 3 * Paces.BUDGET);
     }
     // After a fade, the new connections say nothing against what the old ones have shown.
     long narrowLinks = onNarrow.size();
     if (narrow.sharing(now) > 0) {
       narrowLinks +=
-          monitor.connected().stream().filter(this::isUnknown).count()
-              - onNarrow.stream().filter(this::isUnknown).count();
+          isFleet
+              ? onWide.count(this::isUnknown)
+              : monitor.connected().stream().filter(this::isUnknown).count()
+                  - onNarrow.count(this::isUnknown);
     }
-    if (2 * narrowLinks < monitor.connected().size() && wide.sharing(now) == 0) {
+    int connected = monitor.connected().size();
+    if (2 * narrowLinks < connected && wide.sharing(now) == 0) {
       dials.handleRoom();
     }
-    if (!monitor.connected().isEmpty()) {
-      long stretched = far.stream().filter(each -> each.deadlines().isStretched()).count();
+    if (connected > 0) {
+      Predicate<MonitoredNode> isStretched = each -> each.deadlines().isStretched();
       dials.handleLinks(
-          2 * stretched > monitor.connected().size(),
-          narrow.sharing(now) > 0 && 2 * narrowLinks > monitor.connected().size());
+          2 * (onNarrow.count(isStretched) + onWide.count(isStretched)) > connected,
+          narrow.sharing(now) > 0 && 2 * narrowLinks > connected);
     }
-    paces.report(now);
   }
 
   private boolean isUnknown(MonitoredNode member) {
     long nanos = member.pings.lastRttNanos();
-    return links.lineBytesPerSecond(member.node) == 0 && (nanos == 0 || nanos > LOCAL_NANOS);
+    return links.lineBytesPerSecond(member.node) == 0
+        && (nanos == 0 || nanos > LinkGroups.LOCAL_NANOS);
   }
 
   /** Tells the members on a channel of it, if pings can take more than {@code leastShare} of it. */
-  private void judge(
-      Now now, Channel channel, List<MonitoredNode> members, long queueNanos, double leastShare) {
+  private Verdict judgeChannel(
+      Now now, Channel channel, Group group, long queueNanos, double leastShare) {
+    List<MonitoredNode> members = group.sample();
     channel.observe(now, mostWait(now, members, queueNanos), links.isLoaded(now));
-    Crowd crowd = crowd(members, channel.sharing(now));
+    Crowd crowd = crowd(members, group.size(), channel.sharing(now));
     boolean mayBeOurs = members.stream().anyMatch(paces::isAgreed) || dials.isBackingOff(now);
     if (mayBeOurs && mostWait(now, members, JAM_NANOS)) {
       channel.handleJam(now);
       dials.handleJam(now);
     }
-    for (MonitoredNode member : members) {
-      // The center of a star knows of more links than its ends.
-      Crowd other = new Crowd(Math.max(crowd.links(), paces.linksOf(member)), crowd.share());
-      boolean mayStretch = !monitor.votesWith(member.node);
-      paces.offer(
-          now,
-          member,
-          mayStretch && Paces.share(crowd, other) > leastShare ? crowd : Crowd.NONE,
-          mayStretch && channel.wasJammedLately(now));
+    Verdict verdict = new Verdict(crowd, channel.wasJammedLately(now), leastShare);
+    if (!isFleet) {
+      for (MonitoredNode member : members) {
+        offer(now, member, verdict);
+      }
     }
+    return verdict;
+  }
+
+  private void offer(Now now, MonitoredNode member, Verdict verdict) {
+    Crowd crowd = verdict.crowd();
+    // The center of a star knows of more links than its ends.
+    Crowd other = new Crowd(Math.max(crowd.links(), paces.linksOf(member)), crowd.share());
+    boolean mayStretch = !monitor.votesWith(member.node);
+    paces.offer(
+        now,
+        member,
+        mayStretch && Paces.share(crowd, other) > verdict.leastShare() ? crowd : Crowd.NONE,
+        mayStretch && verdict.jammed());
   }
 
   private boolean mostWait(Now now, List<MonitoredNode> members, long queueNanos) {
@@ -158,7 +296,7 @@ public final class Crowding implements Protocol {
     return 2 * waiting > members.size();
   }
 
-  private Crowd crowd(List<MonitoredNode> members, double sharing) {
+  private Crowd crowd(List<MonitoredNode> members, int size, double sharing) {
     if (members.isEmpty() || sharing == 0) {
       return Crowd.NONE;
     }
@@ -167,7 +305,7 @@ public final class Crowding implements Protocol {
     double share =
         sharing * Paces.PAIR_BYTES * pingsPerSecond / members.size() / capacities.median(members);
     // With partial views, the members that this node has no link to have as many among themselves.
-    double count = members.size() * Math.sqrt(monitor.membersForEachLink());
+    double count = size * Math.sqrt(monitor.membersForEachLink());
     return new Crowd(
         (long) Math.min(count, Crowd.MAX_LINKS),
         (long) Math.min(share * Crowd.WHOLE, Crowd.MAX_SHARE));

@@ -1,5 +1,6 @@
 package dev.starling.core.monitor;
 
+import dev.starling.core.slice.Slices;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -58,11 +59,17 @@ final class DeadlineQueue {
     }
   }
 
-  /** Returns the earliest deadline; null if the queue is empty. */
+  /**
+   * Returns the earliest deadline, or an earlier time if very many have moved back; null if the
+   * queue is empty.
+   */
   @Nullable Long firstNanos() {
     settle();
-    while (!byPlace.isEmpty()) {
+    for (int moved = 0; !byPlace.isEmpty(); moved++) {
       MonitoredNode first = byPlace.first();
+      if (moved > sliceSize()) {
+        return first.place.nanos;
+      }
       long due = dueNanos.applyAsLong(first);
       if (due - first.place.nanos <= 0) {
         return due;
@@ -72,15 +79,22 @@ final class DeadlineQueue {
     return null;
   }
 
-  /** Returns the members for which something is due now, sorted by name. They count as touched. */
+  /**
+   * Returns a slice of the members for which something is due now, sorted by name. They count as
+   * touched.
+   */
   List<MonitoredNode> due(long nowNanos) {
     settle();
     List<MonitoredNode> due = new ArrayList<>();
     for (MonitoredNode member : byPlace) {
-      if (member.place.nanos - nowNanos > 0) {
+      if (member.place.nanos - nowNanos > 0 || due.size() == sliceSize()) {
         break;
       }
       due.add(member);
+    }
+    if (byPlace.size() > Slices.FEW) {
+      // Those whose deadlines have moved back must make way for the next slice.
+      due.forEach(member -> place(member, dueNanos.applyAsLong(member)));
     }
     due.forEach(this::touch);
     due.removeIf(member -> dueNanos.applyAsLong(member) - nowNanos > 0);
@@ -109,5 +123,9 @@ final class DeadlineQueue {
     member.place.placed = true;
     member.place.nanos = due;
     byPlace.add(member);
+  }
+
+  private int sliceSize() {
+    return byPlace.size() > Slices.FEW ? Slices.SIZE : Slices.FEW;
   }
 }

@@ -7,6 +7,7 @@ import dev.starling.core.api.PeerKind;
 import dev.starling.core.message.MemberRecord;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,7 +151,11 @@ public final class IndirectHealth {
     }
     member.setFirstHop(firstHop);
     if (!member.isConnected()) {
+      boolean isRaised = !member.highestIncarnation().equals(OptionalLong.of(record.incarnation()));
       member.identified(record.incarnation());
+      if (isRaised) {
+        members.identityChanged(member);
+      }
     }
     relyOnPath(now, member);
     monitor.changed(member);

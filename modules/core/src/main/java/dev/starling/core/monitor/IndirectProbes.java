@@ -65,8 +65,9 @@ final class IndirectProbes {
 
   private void ask(Now now, MonitoredNode silent, int most) {
     List<String> helpers = new ArrayList<>();
-    for (MonitoredNode other : members.connected()) {
+    for (MonitoredNode other : members.withoutLeaves()) {
       if (other != silent
+          && other.isConnected()
           && !isClogged(now, other)
           && peers.probesForOthers(other.node)
           && other.kind() == PeerKind.STARLING

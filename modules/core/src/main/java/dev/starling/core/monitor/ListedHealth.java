@@ -55,6 +55,18 @@ public final class ListedHealth {
     return true;
   }
 
+  /**
+   * Returns when a healthy entry has to be passed again, to renew when its member was last seen.
+   */
+  public long untilRenewalNanos(Now now, String node) {
+    MonitoredNode member = members.get(node);
+    long ageMillis =
+        member == null || member.isConnected()
+            ? 0
+            : Math.abs(now.epochMillis() - member.silence.lastSeenMillis());
+    return Math.max(0, SEEN_MILLIS - ageMillis) * 1_000_000;
+  }
+
   /** Outdated news can revive an ended process on a base, which must not end its successor here. */
   private boolean isPredecessor(RosterEntry entry, long listedNanos) {
     MonitoredNode known = members.get(entry.node());

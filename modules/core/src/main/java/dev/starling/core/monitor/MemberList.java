@@ -1,48 +1,65 @@
 package dev.starling.core.monitor;
 
 import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
+import dev.starling.core.port.Contact;
 import dev.starling.core.port.Now;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.BitSet;
-import java.util.Collections;
+import dev.starling.core.slice.Listing;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** All members by name, and an immutable list of them that is rebuilt only after a change. */
+/**
+ * All members by name, and what others would otherwise have to visit all of them for. Each index
+ * follows the calls of {@link #changed}.
+ */
 final class MemberList {
-  /** The position of a member in the last snapshot. */
+  /** What the indexes have last noted of a member. Pings change none of it. */
   static final class Position {
-    private int index;
+    /** Null unless the member is in the list. */
+    private Listing.@Nullable Row row;
+
+    private NodeStatus status = NodeStatus.DOWN;
+    private Contact contact = Contact.NONE;
+    private @Nullable String via;
+    private @Nullable String firstHop;
   }
 
   private final Map<String, MonitoredNode> members = new HashMap<>();
+  private final NavigableMap<String, MonitoredNode> sorted = new TreeMap<>();
+  private final NavigableMap<String, MonitoredNode> connected = new TreeMap<>();
+  private final NavigableMap<String, MonitoredNode> withoutLeaves = new TreeMap<>();
 
-  /** Sorted by name, except for those that were added last. Sorting that takes linear time. */
-  private final List<MonitoredNode> inOrder = new ArrayList<>();
+  private final Set<MonitoredNode> down = new HashSet<>();
 
-  /** The members sorted by name; null if the list has to be rebuilt. */
-  private @Nullable List<MonitoredNode> sorted;
+  /** For each relay, how many members that are not down it has heard last. */
+  private final Map<String, Integer> relays = new HashMap<>();
 
-  /** The connected members sorted by name; null if the list has to be rebuilt. */
-  private @Nullable List<MonitoredNode> connected;
-
-  private @Nullable List<NodeHealth> snapshot = List.of();
-
-  /** The entries of the last snapshot; null if members were added or removed since then. */
-  private NodeHealth @Nullable [] entries;
-
-  /** The positions of the members that have changed since the last snapshot. */
-  private final BitSet outdated = new BitSet();
-
+  private final Listing<NodeHealth> listing = new Listing<>();
   private final Predicate<String> isLeaf;
+  private Consumer<String> watcher = node -> {};
+
+  /** Null if a member has changed. */
+  private @Nullable List<NodeHealth> snapshot;
 
   MemberList(Predicate<String> isLeaf) {
     this.isLeaf = isLeaf;
+  }
+
+  /** See {@link NodeMonitor#watch}. */
+  void watch(Consumer<String> next) {
+    watcher = next;
   }
 
   /** Leaves come and go. They are not missed, and replace nobody. */
@@ -60,83 +77,141 @@ final class MemberList {
 
   /** Adds a member. It replaces one with the same name. */
   void put(MonitoredNode member) {
-    connected = null;
-    MonitoredNode replaced = members.put(member.node, member);
+    MonitoredNode replaced = members.get(member.node);
     if (replaced != null) {
-      inOrder.remove(replaced);
+      remove(replaced);
     }
-    inOrder.add(member);
-    entries = null;
-    sorted = null;
-    snapshot = null;
+    members.put(member.node, member);
+    sorted.put(member.node, member);
+    member.position.row = listing.add(member.node);
+    identityChanged(member);
   }
 
   void remove(MonitoredNode member) {
-    inOrder.remove(members.remove(member.node));
-    entries = null;
-    connected = null;
-    sorted = null;
+    Listing.Row row = member.position.row;
+    if (row == null) {
+      return;
+    }
+    listing.remove(row);
+    member.position.row = null;
+    members.remove(member.node);
+    sorted.remove(member.node);
+    connected.remove(member.node);
+    withoutLeaves.remove(member.node);
+    down.remove(member);
+    countRelay(member.position, -1);
     snapshot = null;
+    watcher.accept(member.node);
+  }
+
+  /** A member is new, has another incarnation, or has turned out to be a leaf or none. */
+  void identityChanged(MonitoredNode member) {
+    if (isLeaf.test(member.node)) {
+      withoutLeaves.remove(member.node);
+    } else {
+      withoutLeaves.put(member.node, member);
+    }
+    changed(member);
+    watcher.accept(member.node);
   }
 
   /** The state of a member has changed. */
   void changed(MonitoredNode member) {
     member.changed();
-    outdated.set(member.position.index);
+    Position noted = member.position;
+    if (noted.row == null) {
+      return;
+    }
+    noted.row.changed();
     snapshot = null;
-  }
-
-  List<MonitoredNode> sorted() {
-    List<MonitoredNode> current = sorted;
-    if (current == null) {
-      inOrder.sort((a, b) -> a.node.compareTo(b.node));
-      current = List.copyOf(inOrder);
-      sorted = current;
+    if (noted.status != member.status()
+        || noted.contact != member.contact()
+        || !Objects.equals(noted.via, member.via())
+        || !Objects.equals(noted.firstHop, member.firstHop())) {
+      index(member, noted);
     }
-    return current;
   }
 
-  /** A member was connected or disconnected. */
-  void connectionChanged() {
-    connected = null;
-  }
-
-  List<MonitoredNode> connected() {
-    if (connected == null) {
-      connected = sorted().stream().filter(member -> member.isConnected()).toList();
+  private void index(MonitoredNode member, Position noted) {
+    if (member.isConnected()) {
+      connected.put(member.node, member);
+    } else {
+      connected.remove(member.node);
     }
-    return connected;
+    if (member.isDown()) {
+      down.add(member);
+    } else {
+      down.remove(member);
+    }
+    countRelay(noted, -1);
+    noted.status = member.status();
+    noted.contact = member.contact();
+    noted.via = member.via();
+    noted.firstHop = member.firstHop();
+    countRelay(noted, 1);
+    watcher.accept(member.node);
   }
 
-  /** Returns the number of members of a kind that are not down. */
+  private void countRelay(Position noted, int change) {
+    if (noted.via != null && noted.status != NodeStatus.DOWN) {
+      relays.merge(noted.via, change, Integer::sum);
+      relays.remove(noted.via, 0);
+    }
+  }
+
+  /** Returns a view of all members, sorted by name. So do the following methods. */
+  Collection<MonitoredNode> sorted() {
+    return sorted.values();
+  }
+
+  Collection<MonitoredNode> withoutLeaves() {
+    return withoutLeaves.values();
+  }
+
+  Collection<MonitoredNode> connected() {
+    return connected.values();
+  }
+
+  NavigableSet<String> names() {
+    return sorted.navigableKeySet();
+  }
+
+  NavigableSet<String> connectedNames() {
+    return connected.navigableKeySet();
+  }
+
+  Set<String> relays() {
+    return relays.keySet();
+  }
+
+  /** Returns the number of leaves, including those that are down. */
+  int leaves() {
+    return members.size() - withoutLeaves.size();
+  }
+
+  /** Returns the number of members that are not down. */
+  int live() {
+    return members.size() - down.size();
+  }
+
+  /** The same for one kind, without leaves. */
   int live(PeerKind kind) {
     int live = 0;
-    for (MonitoredNode member : inOrder) {
+    for (MonitoredNode member : withoutLeaves()) {
       live += counts(member, kind) && !member.isDown() ? 1 : 0;
     }
     return live;
   }
 
+  boolean isSnapshotBehind() {
+    return listing.isBehind();
+  }
+
   List<NodeHealth> snapshot(Now now) {
-    List<NodeHealth> current = snapshot;
-    if (current == null) {
-      List<MonitoredNode> all = sorted();
-      NodeHealth[] next = entries == null ? new NodeHealth[all.size()] : entries.clone();
-      if (entries == null) {
-        outdated.set(0, next.length);
-      }
-      for (int i = outdated.nextSetBit(0);
-          i >= 0 && i < next.length;
-          i = outdated.nextSetBit(i + 1)) {
-        MonitoredNode member = all.get(i);
-        member.position.index = i;
-        next[i] = member.snapshot(now.nanos());
-      }
-      outdated.clear();
-      entries = next;
-      current = Collections.unmodifiableList(Arrays.asList(next));
-      snapshot = current;
+    if (snapshot == null) {
+      snapshot =
+          listing.read(node -> Objects.requireNonNull(members.get(node)).snapshot(now.nanos()));
     }
-    return current;
+    return snapshot;
   }
 }

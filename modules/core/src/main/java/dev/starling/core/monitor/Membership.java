@@ -5,8 +5,13 @@ import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Pace;
+import dev.starling.core.slice.Slices;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** A read-only view of the members of a {@link NodeMonitor}. Not thread-safe. */
@@ -111,7 +116,7 @@ public final class Membership implements MembershipView {
    */
   public long missing() {
     long missing = 0;
-    for (MonitoredNode each : members.sorted()) {
+    for (MonitoredNode each : members.withoutLeaves()) {
       missing +=
           members.counts(each, PeerKind.STARLING) && each.isDown() && !isReplaced(each) ? 1 : 0;
     }
@@ -154,5 +159,49 @@ public final class Membership implements MembershipView {
   @Override
   public List<NodeHealth> snapshot(Now now) {
     return members.snapshot(now);
+  }
+
+  /** Reads changed members ahead of the next {@link #snapshot}, if enough of them have gathered. */
+  public void prepareSnapshot(Now now) {
+    if (members.isSnapshotBehind()) {
+      members.snapshot(now);
+    }
+  }
+
+  @Override
+  public List<NodeHealth> withoutLeaves(Now now) {
+    if (members.leaves() == 0) {
+      return snapshot(now);
+    }
+    List<NodeHealth> all = new ArrayList<>();
+    for (MonitoredNode member : members.withoutLeaves()) {
+      all.add(member.snapshot(now.nanos()));
+    }
+    return all;
+  }
+
+  @Override
+  public boolean hasManyLeaves() {
+    return members.leaves() > Slices.FEW;
+  }
+
+  @Override
+  public int countLive(Now now) {
+    return members.live();
+  }
+
+  /** Returns the number of members, including those that are down. */
+  public int size() {
+    return members.size();
+  }
+
+  /** Returns a view of the names of all members. */
+  public NavigableSet<String> names() {
+    return Collections.unmodifiableNavigableSet(members.names());
+  }
+
+  /** Returns a view of the nodes through which members that are not down were last heard. */
+  public Set<String> relays() {
+    return Collections.unmodifiableSet(members.relays());
   }
 }

@@ -1,6 +1,7 @@
 package dev.starling.core.monitor;
 
 import dev.starling.core.api.NodeHealth;
+import dev.starling.core.api.NodeStatus;
 import dev.starling.core.port.Now;
 import java.util.List;
 import java.util.OptionalLong;
@@ -20,6 +21,24 @@ public interface MembershipView {
 
   /** Returns all other members, sorted by name, including those that are down. */
   List<NodeHealth> snapshot(Now now);
+
+  /**
+   * Returns the members of {@link #snapshot} that are no leaves, and takes no time for the others.
+   */
+  default List<NodeHealth> withoutLeaves(Now now) {
+    return snapshot(now);
+  }
+
+  /** Returns whether there are too many leaves to visit all members in one step. */
+  default boolean hasManyLeaves() {
+    return false;
+  }
+
+  /** Returns the number of members that are not down. */
+  default int countLive(Now now) {
+    return (int)
+        snapshot(now).stream().filter(member -> member.status() != NodeStatus.DOWN).count();
+  }
 
   /** Returns whether the node is in the list of members. */
   boolean isMember(String node);

@@ -18,10 +18,12 @@ import dev.starling.core.port.PeerView;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.port.SlownessView;
 import dev.starling.core.port.Timed;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -164,7 +166,7 @@ public final class NodeMonitor implements PeerListener, Timed {
     MonitoredNode known = members.get(peer.node());
     if (known != null && known.creation == peer.creation()) {
       known.connected();
-      members.connectionChanged();
+      members.changed(known);
       schedule.memberChanged(known);
       if (known.isDown()) {
         // Its silence is measured from now on. If it does not answer, the connection is closed
@@ -214,8 +216,25 @@ public final class NodeMonitor implements PeerListener, Timed {
         schedule.memberChanged(member);
       }
       member.identified(incarnation);
-      changed(member);
+      members.identityChanged(member);
+      schedule.touch(member);
     }
+  }
+
+  /** A node has turned out to be a leaf, or to be none. */
+  public void handleLeafChanged(String node) {
+    MonitoredNode member = members.get(node);
+    if (member != null) {
+      members.identityChanged(member);
+    }
+  }
+
+  /**
+   * Sets who learns the name of each member that comes or goes, or whose status, contact, path or
+   * incarnation changes. It is called in the middle of the change, so it must only note the name.
+   */
+  public void watch(Consumer<String> watcher) {
+    members.watch(watcher);
   }
 
   @Override
@@ -330,6 +349,7 @@ public final class NodeMonitor implements PeerListener, Timed {
     alive(now, member);
     probes.handleAnswered(member);
     if (member.changeContact(Contact.ANSWERING)) {
+      members.changed(member);
       listener.handleContact(now, node, Contact.ANSWERING);
     }
   }
@@ -410,7 +430,11 @@ public final class NodeMonitor implements PeerListener, Timed {
     return deadlines;
   }
 
-  List<MonitoredNode> connected() {
+  MemberList list() {
+    return members;
+  }
+
+  Collection<MonitoredNode> connected() {
     return members.connected();
   }
 
@@ -517,10 +541,10 @@ public final class NodeMonitor implements PeerListener, Timed {
   void subtractOwnDelay(Now now) {
     long lateNanos = schedule.takeDelayNanos(now);
     if (lateNanos > 0) {
+      // Deadlines only move back, which the schedule finds out when it reaches them.
       for (MonitoredNode member : members.sorted()) {
         member.silence.excuse(lateNanos);
         member.pings.excuse(lateNanos);
-        schedule.touch(member);
       }
     }
   }
@@ -673,7 +697,6 @@ public final class NodeMonitor implements PeerListener, Timed {
 
   private void disconnected(MonitoredNode member) {
     member.disconnected();
-    members.connectionChanged();
     schedule.memberChanged(member);
     changed(member);
   }

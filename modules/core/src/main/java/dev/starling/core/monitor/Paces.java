@@ -11,6 +11,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerListener;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.problem.Problems;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -182,11 +183,11 @@ public final class Paces implements PeerListener {
     monitor.setPace(now, node, stretches ? agreement.usual.stretched(factor) : agreement.usual);
   }
 
-  /** Lets the slowest link set the problem, and the time that relays get. */
-  void report(Now now) {
+  /** Lets the slowest of these links set the problem, and the time that relays get. */
+  void report(Now now, Collection<MonitoredNode> members) {
     Deadlines slowest = null;
     long addedNanos = 0;
-    for (MonitoredNode member : monitor.connected()) {
+    for (MonitoredNode member : members) {
       Deadlines pace = member.deadlines();
       if (pace.intervalNanos >= 2 * usual(member).intervalNanos
           && (slowest == null || pace.intervalNanos > slowest.intervalNanos)) {

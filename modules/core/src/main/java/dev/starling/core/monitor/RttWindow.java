@@ -71,6 +71,10 @@ final class RttWindow {
   }
 
   long leastNanos() {
-    return Arrays.stream(ring, 0, size).min().orElse(Long.MAX_VALUE);
+    long least = Long.MAX_VALUE;
+    for (int i = 0; i < size; i++) {
+      least = Math.min(least, ring[i]);
+    }
+    return least;
   }
 }

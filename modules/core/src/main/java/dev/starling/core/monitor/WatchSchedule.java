@@ -3,6 +3,7 @@ package dev.starling.core.monitor;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.port.Contact;
 import dev.starling.core.port.Now;
+import dev.starling.core.slice.Slices;
 import java.util.List;
 import java.util.Set;
 
@@ -242,7 +243,8 @@ final class WatchSchedule {
         }
       }
     } else if (wasSparse) {
-      members.sorted().forEach(member -> watch(now, member));
+      (members.leaves() > Slices.FEW ? members.withoutLeaves() : members.sorted())
+          .forEach(member -> watch(now, member));
     }
   }
 

@@ -142,7 +142,7 @@ public final class WriteMajority implements PeerListener, Majority {
 
   @Override
   public boolean isEveryMember(Now now, Predicate<String> has) {
-    return members.snapshot(now).stream()
+    return members.withoutLeaves(now).stream()
         .allMatch(
             member ->
                 member.kind() != PeerKind.STARLING

@@ -1,13 +1,14 @@
 package dev.starling.core.topology;
 
+import dev.starling.core.slice.Fanout;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /** The connected members with the feature {@code topology}. */
 final class ConnectedMembers {
@@ -24,7 +25,7 @@ final class ConnectedMembers {
   /** Those that have not sent a state with a final birth. */
   private final Set<String> unsettled = new LinkedHashSet<>();
 
-  private final Set<String> leaves = new LinkedHashSet<>();
+  private final Fanout leaves = new Fanout();
 
   ConnectedMembers(PeerStates states, RandomGenerator random) {
     this.states = states;
@@ -73,12 +74,14 @@ final class ConnectedMembers {
   }
 
   /** Returns the leaves, for changing. They are told the result, and count nowhere else. */
-  Set<String> leaves() {
+  Fanout leaves() {
     return leaves;
   }
 
-  Collection<String> withLeaves() {
-    return Stream.concat(nodes.stream(), leaves.stream()).toList();
+  /** Calls an action for all members and leaves. For many leaves, that takes several steps. */
+  void tellAll(Consumer<String> tell) {
+    nodes.forEach(tell);
+    leaves.announce(tell);
   }
 
   /** Returns a few random members if there are many, and otherwise all. */

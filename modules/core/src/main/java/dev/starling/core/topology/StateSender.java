@@ -7,6 +7,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.port.SlownessView;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the state of this node to the members when it has changed. */
@@ -74,8 +75,11 @@ final class StateSender {
     }
     sent = current;
     sentNanos = now.nanos();
-    for (String node : known ? members.some() : members.withLeaves()) {
-      effects.send(node, current);
+    Consumer<String> tell = node -> effects.send(node, current);
+    if (known) {
+      members.some().forEach(tell);
+    } else {
+      members.tellAll(tell);
     }
     return Long.MAX_VALUE;
   }

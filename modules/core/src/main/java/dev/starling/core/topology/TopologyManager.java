@@ -33,7 +33,6 @@ import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.port.SlownessView;
 import dev.starling.core.port.VoteStore;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -429,10 +428,13 @@ public final class TopologyManager implements Protocol, ElectionView {
   }
 
   private void spread(List<RoleAssignment> news, String except) {
-    for (String node : news.isEmpty() ? Set.<String>of() : connected.withLeaves()) {
-      if (!node.equals(except)) {
-        effects.send(node, new TopologyMessage.Roles(news));
-      }
+    if (!news.isEmpty()) {
+      connected.tellAll(
+          node -> {
+            if (!node.equals(except)) {
+              effects.send(node, new TopologyMessage.Roles(news));
+            }
+          });
     }
   }
 
@@ -563,6 +565,7 @@ public final class TopologyManager implements Protocol, ElectionView {
   public void handleLeave(Now now) {
     Running run = running(now);
     run.participation.enter(now, Profile.Stage.GONE);
+    connected.leaves().finish();
     if (run.election.hasLease()) {
       run.shown.update(now, null);
     }
@@ -647,7 +650,12 @@ public final class TopologyManager implements Protocol, ElectionView {
 
   @Override
   public long untilNextNanos(Now now) {
-    return untilDueNanos(now, running(now));
+    return connected.leaves().isBusy() ? 0 : untilDueNanos(now, running(now));
+  }
+
+  @Override
+  public void advance(Now now) {
+    connected.leaves().advance();
   }
 
   private long untilDueNanos(Now now, Running run) {

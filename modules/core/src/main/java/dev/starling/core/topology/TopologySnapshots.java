@@ -9,9 +9,13 @@ import dev.starling.core.api.TopologyNode;
 import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
+import dev.starling.core.slice.LazyList;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Builds immutable snapshots of the topology. Caches the list of nodes until it changes. */
@@ -55,23 +59,42 @@ final class TopologySnapshots {
   }
 
   private List<TopologyNode> readNodes(Now now) {
+    List<NodeHealth> others = members.snapshot(now);
+    TopologyNode own =
+        new TopologyNode(
+            electorate.self, electorate.selfRole(), OptionalLong.of(electorate.joinOrder.birth()));
+    if (!members.hasManyLeaves()) {
+      return assemble(own, others, this::node);
+    }
+    Map<String, TopologyNode> withState = new HashMap<>();
+    electorate.peers.all().forEach(peer -> withState.put(peer.node, node(peer.node)));
+    return new LazyList<>(
+        members.countLive(now) + 1,
+        () -> assemble(own, others, name -> withState.getOrDefault(name, observer(name))));
+  }
+
+  private static List<TopologyNode> assemble(
+      TopologyNode own, List<NodeHealth> others, Function<String, TopologyNode> byName) {
     List<TopologyNode> all = new ArrayList<>();
     int ownPosition = 0;
-    for (NodeHealth other : members.snapshot(now)) {
+    for (NodeHealth other : others) {
       if (other.status() != NodeStatus.DOWN) {
-        all.add(node(other.node()));
-        ownPosition += other.node().compareTo(electorate.self) < 0 ? 1 : 0;
+        all.add(byName.apply(other.node()));
+        ownPosition += other.node().compareTo(own.node()) < 0 ? 1 : 0;
       }
     }
-    OptionalLong birth = OptionalLong.of(electorate.joinOrder.birth());
-    all.add(ownPosition, new TopologyNode(electorate.self, electorate.selfRole(), birth));
+    all.add(ownPosition, own);
     return List.copyOf(all);
   }
 
   private TopologyNode node(String name) {
     PeerState peer = electorate.peers.get(name);
     return peer == null
-        ? new TopologyNode(name, Role.OBSERVER, OptionalLong.empty())
+        ? observer(name)
         : new TopologyNode(name, electorate.role(peer), OptionalLong.of(peer.state.birth()));
+  }
+
+  private static TopologyNode observer(String name) {
+    return new TopologyNode(name, Role.OBSERVER, OptionalLong.empty());
   }
 }

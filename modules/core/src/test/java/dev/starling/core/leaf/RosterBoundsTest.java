@@ -25,8 +25,9 @@ class RosterBoundsTest {
         NOW, "base", IntStream.rangeClosed(0, most).mapToObj(RosterBoundsTest::leaf).toList());
     rosters.handleChanges(NOW, "base", List.of(leaf(0).gone(null)));
 
-    assertEquals(most, rosters.takeReports().size());
-    assertEquals(most - 1, rosters.takeReports().size());
+    rosters.updatePaths();
+    assertEquals(most, rosters.takeReports(List.copyOf(rosters.nodes())).size());
+    assertEquals(most - 1, rosters.takeReports(List.copyOf(rosters.nodes())).size());
   }
 
   @Test

@@ -23,6 +23,7 @@ final class CoreRules {
   /** The packages in the order of their dependencies. Each may use those before it. */
   private static final List<String> PACKAGES =
       List.of(
+          "dev.starling.core.slice",
           "dev.starling.core.grant",
           "dev.starling.core.mapping",
           "dev.starling.core.api",

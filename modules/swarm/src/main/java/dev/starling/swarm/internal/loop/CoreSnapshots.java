@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Immutable views of the core. The event loop replaces them, and any thread may read them.
  *
- * <p>Replacing all of them takes time for each member. A busy loop therefore does so at a limited
- * rate: every 2 ms among 3 nodes, and every 50 ms among 100 nodes.
+ * <p>Replacing all of them takes time for each member that has changed, and long lists are
+ * assembled by their readers. A busy loop therefore does so at a limited rate: every 2 ms among 3
+ * nodes, and every 50 ms among 100 nodes.
  */
 final class CoreSnapshots {
   private static final MemberGap UPDATES = new MemberGap(1_000_000, 500_000, 100_000_000);
@@ -66,6 +67,7 @@ final class CoreSnapshots {
   private @Nullable Commander commander;
   private long allowedNanos;
   private long updatedNanos;
+  private boolean isFleet;
 
   CoreSnapshots(String self, SwarmCore core, Now now) {
     this.problemLog = new ProblemLog(self, System::nanoTime);
@@ -101,6 +103,9 @@ final class CoreSnapshots {
     readiness = latest;
     unsentWrites = core.unsentWrites();
     knowsSwarm = core.lifecycle().knowsSwarm();
+    if (isFleet) {
+      core.prepareSnapshots(now);
+    }
   }
 
   /** Returns the nanoseconds until the rate allows {@link #update}; 0 or less if it does now. */
@@ -124,6 +129,7 @@ final class CoreSnapshots {
   /** Updates all other views. */
   void update(Now now) {
     updatedNanos = now.nanos();
+    isFleet = core.monitor().members().hasManyLeaves();
     allowedNanos = UPDATES.nextNanos(now, allowedNanos, BURST_NANOS, nodes.size());
     leaves = core.rosters().leaves();
     nodes = core.monitor().members().snapshot(now);
