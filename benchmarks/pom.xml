@@ -26,6 +26,7 @@
     <module>leader</module>
     <module>links</module>
     <module>counter</module>
+    <module>fleet</module>
   </modules>
 
   <properties>

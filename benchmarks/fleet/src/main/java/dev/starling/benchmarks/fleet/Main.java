@@ -1,0 +1,30 @@
+package dev.starling.benchmarks.fleet;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The command {@code benchmarks/fleet/run}. */
+final class Main {
+  private static final String USAGE =
+      "usage: benchmarks/fleet/run operations|restart|load [--bases N] [--vehicles N] [--keys N] [--samples N] [--seconds N] [--tls]";
+
+  private Main() {}
+
+  public static void main(String[] arguments) throws IOException, InterruptedException {
+    List<String> words = Stream.of(arguments).skip(1).toList();
+    try {
+      switch (arguments.length == 0 ? "" : arguments[0]) {
+        case "operations" ->
+            Operations.run(new Options(3, 10_000, 10_000, 1, 20, false).with(words));
+        case "restart" -> Restarts.run(new Options(1, 4_000, 10_000, 5, 20, false).with(words));
+        case "load" -> Load.run(new Options(1, 4_000, 10_000, 5, 20, false).with(words));
+        case "--help" -> System.out.println(USAGE);
+        default -> throw new IllegalArgumentException("name a scenario");
+      }
+    } catch (IllegalArgumentException e) {
+      System.err.println(e.getMessage() + "\n" + USAGE);
+      System.exit(2);
+    }
+  }
+}
