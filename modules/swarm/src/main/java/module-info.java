@@ -7,6 +7,7 @@ module dev.starling.swarm {
   requires transitive dev.starling.core;
   requires dev.starling.erldist;
   requires dev.starling.journal;
+  requires java.logging;
   requires static transitive org.jspecify;
   requires static tools.jackson.databind;
 

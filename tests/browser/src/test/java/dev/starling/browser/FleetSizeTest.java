@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.microsoft.playwright.CDPSession;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
-import com.microsoft.playwright.options.ColorScheme;
 import dev.starling.core.api.LinkQuality;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.server.SwarmServer;
@@ -31,9 +30,8 @@ class FleetSizeTest {
   @AutoClose
   private final SwarmServer server = SwarmServer.builder(swarm).http("127.0.0.1:0").start();
 
-  /** The window is so high that all panels are in view, and polled. */
   private Page open() {
-    return chromium.open(server.url().toString(), 1440, 2600, ColorScheme.LIGHT, 1);
+    return chromium.open(server.url().toString());
   }
 
   @Test
@@ -58,6 +56,8 @@ class FleetSizeTest {
     // Only a stream that is opened from now on is counted.
     page.reload();
     assertThat(page.locator("#topics-rows")).containsText("news");
+    // A panel is polled only while it is in view.
+    page.locator("#topics").scrollIntoViewIfNeeded();
     bytes.set(0);
     urls.clear();
     for (int poll = 0; poll < POLLS; poll++) {

@@ -1,10 +1,16 @@
 package dev.starling.app.cli.log;
 
 import dev.starling.app.cli.options.EnumNames;
+import dev.starling.app.cli.options.WordList;
+import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.input.TypedValues;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.logging.Level;
 import java.util.stream.Stream;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** Options for the log. */
 public final class LogOptions {
@@ -28,6 +34,17 @@ public final class LogOptions {
           "text, or json: one object per line, for programs that collect logs"
               + " (default: ${DEFAULT-VALUE}).")
   private Format format = Format.TEXT;
+
+  @Option(
+      names = "--trace",
+      paramLabel = "NODE",
+      split = ",",
+      preprocessor = WordList.class,
+      converter = NodeConverter.class,
+      description =
+          "Logs the direction, kind and size of each protocol message to or from these nodes,"
+              + " whatever the log level.")
+  private List<String> traced = new ArrayList<>();
 
   /** Levels from the highest to the lowest. */
   enum Verbosity {
@@ -74,8 +91,19 @@ public final class LogOptions {
     }
   }
 
+  static final class NodeConverter implements ITypeConverter<String> {
+    @Override
+    public String convert(String text) {
+      if (!NodeName.isValid(text)) {
+        throw new TypeConversionException("expected the whole name of a node, such as b@10.0.0.2");
+      }
+      return text;
+    }
+  }
+
   public void apply() {
     Logging.configure(verbosity.level(), isJson() ? new JsonLine(null) : new Logging.OneLine());
+    traced.forEach(Logging::traceMessagesOf);
   }
 
   public boolean isJson() {

@@ -7,6 +7,8 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.logging.Formatter;
 import java.util.logging.Handler;
@@ -36,6 +38,11 @@ public final class Logging {
   private static final Logger MEMBERS = Logger.getLogger("dev.starling.changes.members");
 
   private static final Logger CHANGES = Logger.getLogger("dev.starling.changes");
+
+  private static final String TRACE = "dev.starling.trace.";
+
+  /** The loggers of traced nodes, which must not be garbage collected either. */
+  private static final List<Logger> TRACED = new CopyOnWriteArrayList<>();
 
   private Logging() {}
 
@@ -84,6 +91,12 @@ public final class Logging {
                 error));
   }
 
+  static void traceMessagesOf(String node) {
+    Logger logger = Logger.getLogger(TRACE + node);
+    logger.setLevel(Level.FINE);
+    TRACED.add(logger);
+  }
+
   /** Adds the name of this node to all further entries, if the log is JSON. */
   public static void setNode(String name) {
     for (Handler handler : Logger.getLogger("").getHandlers()) {
@@ -125,7 +138,8 @@ public final class Logging {
       StringBuilder line = new StringBuilder();
       line.append(time(entry))
           .append(String.format(" %-7s ", entry.getLevel().getName()))
-          .append(logger.substring(logger.lastIndexOf('.') + 1))
+          .append(
+              logger.startsWith(TRACE) ? "trace" : logger.substring(logger.lastIndexOf('.') + 1))
           .append(": ")
           .append(Printable.of(formatMessage(entry)))
           .append('\n');

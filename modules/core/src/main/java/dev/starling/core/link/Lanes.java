@@ -3,6 +3,7 @@ package dev.starling.core.link;
 import dev.starling.core.message.Lane;
 import dev.starling.core.message.Message;
 import dev.starling.core.port.LinkWriter;
+import dev.starling.core.port.MessageTap;
 import dev.starling.core.port.Now;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
@@ -31,6 +32,7 @@ final class Lanes {
 
   final LanePicker picker = new LanePicker();
 
+  private final MessageTap tap;
   private final LinkPeer peer;
   private final LinkWriter writer;
   private final Function<Lane, @Nullable Source> sources;
@@ -49,9 +51,11 @@ final class Lanes {
   private boolean foreignFirst;
   private long signalBytes;
 
-  Lanes(LinkPeer peer, LinkWriter writer, Function<Lane, @Nullable Source> sources) {
+  Lanes(
+      LinkPeer peer, LinkWriter writer, MessageTap tap, Function<Lane, @Nullable Source> sources) {
     this.peer = peer;
     this.writer = writer;
+    this.tap = tap;
     this.sources = sources;
   }
 
@@ -130,6 +134,7 @@ final class Lanes {
     if (free == lane) {
       write(lane, message, partBytes);
     } else if (peer.readable(message) != null) {
+      tap.sent(message);
       writer.writeIn(free, message);
     }
     return true;
@@ -189,12 +194,16 @@ final class Lanes {
 
   private void write(Lane lane, Message message, int partBytes) {
     Message readable = peer.readable(message);
+    if (readable == null) {
+      return;
+    }
+    tap.sent(readable);
     // Marks must not wait behind the rest of a signal, for the room that their receipts would make.
     int atOnceBytes =
         lane == Lane.SIGNAL ? Integer.MAX_VALUE : lane.isControl() ? CONTROL_BYTES : 0;
     int maxBytes = Math.max(partBytes, atOnceBytes);
     long before = lane == Lane.SIGNAL ? writer.writtenBytes() : 0;
-    if (readable != null && !writer.write(readable, maxBytes)) {
+    if (!writer.write(readable, maxBytes)) {
       unfinished.add(lane);
       begun.put(lane, message);
       picker.add(lane);

@@ -7,6 +7,7 @@ import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.LinkWriter;
 import dev.starling.core.port.LinkWriter.Format;
+import dev.starling.core.port.MessageTap;
 import dev.starling.core.port.Now;
 import dev.starling.core.slice.Listing;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ final class Link {
 
   final String node;
   final Format format;
+  final MessageTap tap;
   final Path path;
 
   /** Whether the scheduler will look at this link after the current input. */
@@ -79,11 +81,12 @@ final class Link {
     void pingBeam(String node, long sequence);
   }
 
-  Link(Now now, LinkPeer peer, LinkWriter writer, Shared shared, Listing.Row row) {
+  Link(Now now, LinkPeer peer, LinkWriter writer, MessageTap tap, Shared shared, Listing.Row row) {
     this.row = row;
     this.node = peer.node();
     this.format = peer.format();
-    this.lanes = new Lanes(peer, writer, shared::source);
+    this.tap = tap;
+    this.lanes = new Lanes(peer, writer, tap, shared::source);
     this.peer = peer;
     this.writer = writer;
     this.shared = shared;

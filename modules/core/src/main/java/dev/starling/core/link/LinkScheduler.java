@@ -97,7 +97,8 @@ public final class LinkScheduler implements Protocol, Links {
     if (peer.readsShortFrames()) {
       writer.shortenFrames();
     }
-    Link link = new Link(now, peer, writer, shared, readings.add(peer.node()));
+    Link link =
+        new Link(now, peer, writer, transport.tap(peer.node()), shared, readings.add(peer.node()));
     links.put(peer.node(), link);
     if (link.format != Format.BEAM) {
       link.handleConfirms(now);
@@ -127,7 +128,11 @@ public final class LinkScheduler implements Protocol, Links {
   public void send(String node, Message message) {
     Link link = touch(node);
     if (link == null) {
-      transport.writer(node, Format.TERMS).write(message, Integer.MAX_VALUE);
+      LinkWriter writer = transport.writer(node, Format.TERMS);
+      writer.write(message, Integer.MAX_VALUE);
+      if (writer.writtenBytes() > 0) {
+        transport.tap(node).sent(message);
+      }
     } else if (left) {
       // Nothing is sent later, and the last message must not overtake the others.
       link.drain();
@@ -143,6 +148,12 @@ public final class LinkScheduler implements Protocol, Links {
     if (kind == PeerKind.BEAM) {
       pingBeam(node, sequence);
     }
+  }
+
+  /** Shows a message that has arrived to the tap of its connection. */
+  public void tapReceived(String from, Message message) {
+    Link link = links.get(from);
+    (link == null ? transport.tap(from) : link.tap).received(message);
   }
 
   /** Pings a plain BEAM node. */

@@ -41,6 +41,11 @@ public interface Transport {
     return Long.MAX_VALUE;
   }
 
+  /** Returns what watches the messages of the current connection to a node. */
+  default MessageTap tap(String node) {
+    return MessageTap.NONE;
+  }
+
   /** Pings a plain BEAM node, as {@code net_adm:ping} does. */
   void pingBeam(String node, long sequence);
 

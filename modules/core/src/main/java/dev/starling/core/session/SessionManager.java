@@ -273,6 +273,7 @@ public final class SessionManager implements Timed, HealthListener {
 
   /** A Starling node sent a message. */
   public void handleMessage(Now now, String from, Message message) {
+    links.tapReceived(from, message);
     Session session = sessions.get(from);
     if (session == null && refusals.isTolerated(from)) {
       refusals.refuse(now, from, Refusals.UNLISTED);

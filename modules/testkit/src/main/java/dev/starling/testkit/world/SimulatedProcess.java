@@ -9,6 +9,7 @@ import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.LinkWriter;
+import dev.starling.core.port.MessageTap;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Pace;
 import dev.starling.core.port.StateJournal;
@@ -16,6 +17,7 @@ import dev.starling.core.port.Transport;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.internal.SwarmSettings;
 import dev.starling.swarm.internal.wire.Compressors;
+import dev.starling.swarm.internal.wire.MessageTrace;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -580,6 +582,12 @@ public final class SimulatedProcess implements Transport {
                     });
               }
             });
+  }
+
+  @Override
+  public MessageTap tap(String peer) {
+    // Virtual time would outrun a logger that writes in the background.
+    return new MessageTrace(node, peer, System::getLogger);
   }
 
   @Override

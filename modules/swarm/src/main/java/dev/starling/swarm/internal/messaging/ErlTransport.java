@@ -2,9 +2,11 @@ package dev.starling.swarm.internal.messaging;
 
 import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.LinkWriter;
+import dev.starling.core.port.MessageTap;
 import dev.starling.core.port.Pace;
 import dev.starling.core.port.Transport;
 import dev.starling.erldist.bytes.BoundedMap;
+import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.connection.ConnectException;
 import dev.starling.erldist.connection.ConnectFailure;
 import dev.starling.erldist.connection.Connection;
@@ -14,6 +16,7 @@ import dev.starling.erldist.internal.PacedConnection;
 import dev.starling.erldist.internal.StalledHandshakes;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.term.Atom;
+import dev.starling.swarm.internal.wire.MessageTrace;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -205,6 +208,11 @@ public final class ErlTransport implements Transport {
     return format == LinkWriter.Format.BUNDLES
         ? bundles.begin(to, senders)
         : new TermWriter(senders, to, format == LinkWriter.Format.BEAM);
+  }
+
+  @Override
+  public MessageTap tap(String peer) {
+    return new MessageTrace(node.name(), peer, BackgroundLogger::of);
   }
 
   @Override
