@@ -58,7 +58,7 @@ final class SimilarNames {
     add(self);
   }
 
-  private void add(String node) {
+  void add(String node) {
     Name name = Name.of(node);
     byLowerCase.put(lower(node), node);
     byNumbers.computeIfAbsent(name.numbers(), any -> new ArrayList<>()).add(name);

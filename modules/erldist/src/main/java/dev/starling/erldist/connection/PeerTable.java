@@ -11,7 +11,9 @@ import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +47,7 @@ final class PeerTable implements TcpConnection.Table {
   }
 
   private static final String NO_ROOM = "this node has reached its connection limit";
+  private static final int TICK_SLICE = 256;
   private static final long FAR_NANOS = 150_000_000;
   private static final int FAR_LOOKUP_ROUND_TRIPS = 40;
 
@@ -524,14 +527,28 @@ final class PeerTable implements TcpConnection.Table {
     return connections.containsKey(node) || connections.size() < settings.maxConnections();
   }
 
-  /** Runs one tick for all connections. */
+  /** Runs one tick for all connections, in slices between which the event loop does other work. */
   void tick() {
     if (tls != null) {
-      Map<String, Channel> channels = new HashMap<>();
-      connections.forEach((node, connection) -> channels.put(node, connection.channel()));
-      tls.refresh(channels, node -> settings.eventLoop().execute(() -> revoked(node)));
+      tls.refresh();
     }
-    List.copyOf(connections.values()).forEach(TcpConnection::tick);
+    tick(connections.values().iterator());
+  }
+
+  private void tick(Iterator<TcpConnection> rest) {
+    List<TcpConnection> slice = new ArrayList<>();
+    while (slice.size() < TICK_SLICE && rest.hasNext()) {
+      slice.add(rest.next());
+    }
+    if (tls != null && !closed) {
+      Map<String, Channel> channels = new HashMap<>();
+      slice.forEach(each -> channels.put(each.peer().node(), each.channel()));
+      tls.findRevoked(channels, node -> settings.eventLoop().execute(() -> revoked(node)));
+    }
+    slice.forEach(TcpConnection::tick);
+    if (rest.hasNext()) {
+      nextTurn(() -> tick(rest));
+    }
   }
 
   private void revoked(String node) {

@@ -131,16 +131,17 @@ final class TlsHandlers {
     }
   }
 
+  /** Reads the files of the identity again, off the event loop. */
+  void refresh() {
+    thread.execute(identity::refresh);
+  }
+
   /**
-   * Reads changed certificates.
-   *
-   * @param revoked called on any thread for each of {@code connections} whose peer has a revoked
-   *     certificate
+   * Reports the nodes whose certificates are revoked, on the same thread and so after a refresh.
    */
-  void refresh(Map<String, Channel> connections, Consumer<String> revoked) {
+  void findRevoked(Map<String, Channel> connections, Consumer<String> revoked) {
     thread.execute(
         () -> {
-          identity.refresh();
           connections.forEach(
               (node, channel) -> {
                 SslHandler tls = channel.pipeline().get(SslHandler.class);

@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.SortedSet;
@@ -32,6 +34,11 @@ public final class CertificateWatch {
   /** Tools that renew certificates do so earlier, after about two thirds of the lifetime. */
   private static final int SHARE_OF_LIFETIME = 5;
 
+  private static final int SLICE = 128;
+
+  /** No more problems of one cause are shown, and a whole fleet may be due on the same day. */
+  private static final int MAX_REPORTED = 64;
+
   private static final String SUBJECT = "certificate of this node";
   private static final Problems.Cause OF_LEAF =
       new Problems.Cause(Problem.Kind.CERTIFICATE, "leaf-certificate");
@@ -39,7 +46,13 @@ public final class CertificateWatch {
   private final WatchedIdentity certificates;
   private final CoreLoop loop;
   private final UnboundLeaves unbound;
-  private Set<String> reported = Set.of();
+  private final Set<String> reported = new HashSet<>();
+
+  /** The rest of the present check, and what it has found so far. */
+  private final Deque<String> unchecked = new ArrayDeque<>(0);
+
+  private final Set<String> due = new HashSet<>();
+  private final SortedSet<String> unboundNames = new TreeSet<>();
 
   public CertificateWatch(WatchedIdentity certificates, CoreLoop loop, boolean strict) {
     this.certificates = certificates;
@@ -50,10 +63,13 @@ public final class CertificateWatch {
   public void start(EventExecutor eventLoop) {
     var unused =
         eventLoop.scheduleWithFixedDelay(
-            () -> loop.input(this::check), 0, CHECK_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+            () -> loop.input((core, now) -> check(core, now, eventLoop)),
+            0,
+            CHECK_INTERVAL.toSeconds(),
+            TimeUnit.SECONDS);
   }
 
-  private void check(SwarmCore core, Now now) {
+  private void check(SwarmCore core, Now now, EventExecutor eventLoop) {
     Instant time = Instant.ofEpochMilli(now.epochMillis());
     String own = describe(certificates.files.certificate(), time);
     if (own == null) {
@@ -63,32 +79,51 @@ public final class CertificateWatch {
     }
     WatchedFile.CERTIFICATES.show(
         core.problems(), now.epochMillis(), TlsAccess.failure(certificates.files));
-    Set<String> due = new HashSet<>();
-    SortedSet<String> unboundNames = new TreeSet<>();
-    certificates.peers.forEach(
-        (node, shown) -> {
-          shown.isOfLeaf |= core.peers().isLeaf(node);
-          if (!shown.bindsName
-              && core.peers().grantsOf(node) != null
-              && core.monitor().members().isMember(node)) {
-            unboundNames.add(node);
-          }
-          // A vehicle that is out of service must not be listed for ever.
-          if (shown.isOfLeaf
-              && isDue(shown.start, shown.end, time)
-              && time.isBefore(shown.end.plus(MAX_NOTICE))) {
-            due.add(node);
-            String text =
-                ("its certificate expires at " + shown.end)
-                    + "; renew it before, or this leaf cannot connect any more. A new one is seen"
-                    + " here when the leaf connects again";
-            core.problems().report(now.epochMillis(), OF_LEAF, node, text);
-          }
-        });
+    if (unchecked.isEmpty()) {
+      unchecked.addAll(certificates.peers.keySet());
+      due.clear();
+      unboundNames.clear();
+    }
+    checkSlice(core, now, eventLoop);
+  }
+
+  private void checkSlice(SwarmCore core, Now now, EventExecutor eventLoop) {
+    Instant time = Instant.ofEpochMilli(now.epochMillis());
+    for (int i = 0; i < SLICE && !unchecked.isEmpty(); i++) {
+      String node = unchecked.remove();
+      WatchedIdentity.Shown shown = certificates.peers.get(node);
+      if (shown == null) {
+        continue;
+      }
+      shown.isOfLeaf |= core.peers().isLeaf(node);
+      if (!shown.bindsName
+          && core.peers().grantsOf(node) != null
+          && core.monitor().members().isMember(node)) {
+        unboundNames.add(node);
+      }
+      // A vehicle that is out of service must not be listed for ever.
+      if (shown.isOfLeaf
+          && (reported.size() < MAX_REPORTED || reported.contains(node))
+          && time.isAfter(shown.renewal)
+          && time.isBefore(shown.end.plus(MAX_NOTICE))) {
+        due.add(node);
+        reported.add(node);
+        String text =
+            ("its certificate expires at " + shown.end)
+                + "; renew it before, or this leaf cannot connect any more. A new one is seen"
+                + " here when the leaf connects again";
+        core.problems().report(now.epochMillis(), OF_LEAF, node, text);
+      }
+    }
+    if (!unchecked.isEmpty()) {
+      Runnable next = () -> loop.input((same, then) -> checkSlice(same, then, eventLoop));
+      var unused = eventLoop.schedule(next, 1, TimeUnit.MILLISECONDS);
+      return;
+    }
     reported.stream()
         .filter(node -> !due.contains(node))
         .forEach(node -> core.problems().solved(OF_LEAF, node));
-    reported = due;
+    reported.retainAll(due);
     unbound.show(core.problems(), now.epochMillis(), unboundNames);
   }
 
@@ -115,8 +150,12 @@ public final class CertificateWatch {
 
   /** Returns whether a certificate should have been renewed by now. */
   static boolean isDue(Instant start, Instant end, Instant now) {
+    return now.isAfter(renewal(start, end));
+  }
+
+  static Instant renewal(Instant start, Instant end) {
     Duration share = Duration.between(start, end).dividedBy(SHARE_OF_LIFETIME);
     Duration notice = share.compareTo(MAX_NOTICE) < 0 ? share : MAX_NOTICE;
-    return now.isAfter(end.minus(notice));
+    return end.minus(notice);
   }
 }

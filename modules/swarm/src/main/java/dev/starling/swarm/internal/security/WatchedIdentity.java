@@ -28,7 +28,7 @@ public final class WatchedIdentity implements TlsIdentity {
 
   /** The certificate with which a peer has connected. */
   static final class Shown {
-    final Instant start;
+    final Instant renewal;
     final Instant end;
 
     /** Whether it is valid for one node only, and not for all names on its hosts. */
@@ -38,8 +38,8 @@ public final class WatchedIdentity implements TlsIdentity {
     boolean isOfLeaf;
 
     Shown(X509Certificate certificate) {
-      this.start = NominalStart.of(certificate);
       this.end = certificate.getNotAfter().toInstant();
+      this.renewal = CertificateWatch.renewal(NominalStart.of(certificate), end);
       this.bindsName = CertifiedNames.of(certificate).node() != null;
     }
   }
