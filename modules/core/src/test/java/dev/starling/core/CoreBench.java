@@ -55,6 +55,9 @@ final class CoreBench implements Transport, EventSink {
    */
   DialFailure dialsFail;
 
+  /** More is a busy loop, unless a large fleet is visited in slices. */
+  int maxWakesAtOneMoment = 100;
+
   private static final long ORIGIN_NANOS = Long.MAX_VALUE - Duration.ofMinutes(1).toNanos() - 7;
   private long elapsedNanos;
 
@@ -156,7 +159,7 @@ final class CoreBench implements Transport, EventSink {
         break;
       }
       wakesAtOneMoment = waitNanos > 0 ? 0 : wakesAtOneMoment + 1;
-      if (wakesAtOneMoment > 100) {
+      if (wakesAtOneMoment > maxWakesAtOneMoment) {
         throw new AssertionError("the core repeatedly requests a wake-up at the same time");
       }
       elapsedNanos += waitNanos;

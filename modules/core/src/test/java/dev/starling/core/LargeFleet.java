@@ -19,6 +19,7 @@ final class LargeFleet {
 
   LargeFleet(Rights rights) {
     base = new CoreBench(rights);
+    base.maxWakesAtOneMoment = 2_000;
   }
 
   static Rights rights(String lines) {

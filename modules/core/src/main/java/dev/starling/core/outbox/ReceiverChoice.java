@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which node gets the messages for a pattern. */
@@ -83,8 +84,11 @@ final class ReceiverChoice {
 
   /** Returns the members that may receive for a pattern, with or without a path. */
   List<String> matching(Now now, String pattern) {
-    return candidates(now).stream()
-        .filter(node -> mayReceive(pattern, node) && NamePattern.matches(pattern, node))
+    Stream<String> all = candidates(now).stream();
+    if (peers.isLeaf(pattern) && members.isMember(pattern)) {
+      all = Stream.concat(all, Stream.of(pattern));
+    }
+    return all.filter(node -> mayReceive(pattern, node) && NamePattern.matches(pattern, node))
         .toList();
   }
 
@@ -101,7 +105,7 @@ final class ReceiverChoice {
       listed = now;
       candidates.clear();
       candidates.add(self);
-      for (NodeHealth member : members.snapshot(now)) {
+      for (NodeHealth member : members.withoutLeaves(now)) {
         if (member.kind() == PeerKind.STARLING || NamePattern.isPattern(member.node())) {
           candidates.add(member.node());
         }
