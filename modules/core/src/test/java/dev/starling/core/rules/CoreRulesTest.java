@@ -13,6 +13,10 @@ import com.tngtech.archunit.lang.ArchRule;
 import dev.starling.core.api.UsesLaterPackages;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -94,6 +98,60 @@ class CoreRulesTest {
             method.getName() + " is not among " + violations);
       }
     }
+  }
+
+  /** Before you add one, see whether the later protocol can tell the earlier one instead. */
+  @Test
+  void theseAreTheReferencesToLaterProtocols() {
+    Map<String, Set<String>> used = new TreeMap<>();
+    for (var method : CORE.get("dev.starling.core.LaterProtocols").getMethods()) {
+      for (var access : method.getAccessesToSelf()) {
+        var user = access.getOriginOwner();
+        String layer = user.getEnclosingClass().orElse(user).getSimpleName();
+        used.computeIfAbsent(layer, first -> new TreeSet<>()).add(method.getName());
+      }
+    }
+    assertEquals(
+        Map.of(
+            "CoordinationLayer",
+            Set.of(
+                "connect",
+                "isDiskRefusing",
+                "isRelay",
+                "isViewIncomplete",
+                "lacksData",
+                "lockKeeper",
+                "raiseIncarnation",
+                "usesPartialView"),
+            "DataLayer",
+            Set.of(
+                "completeness",
+                "countPending",
+                "decideMove",
+                "election",
+                "holdsAnyLock",
+                "image",
+                "isMoveHolding",
+                "mayServeLeaves",
+                "raiseIncarnation",
+                "restoredSeries",
+                "usesPartialView"),
+            "DeliveryLayer",
+            Set.of("knowsSwarm"),
+            "MembershipLayer",
+            Set.of("closeUnneeded", "isMoveHolding"),
+            "NetworkLayer",
+            Set.of("election", "isSlow", "usesPartialView")),
+        used);
+  }
+
+  @Test
+  void nothingElseReachesTheWholeCore() {
+    assertEquals(
+        Set.of("LaterProtocols"),
+        CORE.get("dev.starling.core.SwarmCore").getDirectDependenciesToSelf().stream()
+            .map(use -> use.getOriginClass().getSimpleName())
+            .collect(Collectors.toSet()));
   }
 
   @Test
