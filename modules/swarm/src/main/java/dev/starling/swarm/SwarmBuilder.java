@@ -731,46 +731,32 @@ public final class SwarmBuilder {
       checkDurableAcks();
     }
     return new SwarmSettings(
-        name,
-        cookie,
-        cookieFile,
-        formerCookie,
-        tls,
-        hidden,
-        busyPolling,
-        pacing,
-        leaf,
-        bases,
-        mesh,
-        listen,
-        distPort,
-        epmd,
-        epmdPort,
-        List.copyOf(strategies),
-        List.copyOf(namedStrategies),
+        new SwarmSettings.Identity(name, hidden, leaf, tags),
+        new SwarmSettings.Security(cookie, cookieFile, formerCookie, tls, rights, rightsFile),
+        new SwarmSettings.Network(listen, distPort, epmd, epmdPort, mesh, pacing),
+        new SwarmSettings.Discovery(bases, List.copyOf(strategies), List.copyOf(namedStrategies)),
         new HealthConfig(
             pingInterval, suspectAfter, downAfter, forgetAfter, HealthConfig.DEFAULT.maxMembers()),
-        OverlayConfig.DEFAULT
-            .withMemory(OverlayMemory.of(storeMemory))
-            .withIntervals(syncInterval, antiEntropyInterval)
-            .withReplicaRetention(replicaRetention),
-        CommsConfig.DEFAULT.withCriticalDeadline(criticalDeadline),
-        waitForAbsent,
-        redeliverOnFailure == null ? strict : redeliverOnFailure,
-        outboxLimitBytes,
-        new TopologyConfig(votes, role, discoveryGrace, TopologyConfig.DEFAULT.claimTimeout()),
-        rights,
-        rightsFile,
-        dataDirectory,
-        fsync,
-        durableAcks,
-        listenerExecutor,
-        bufferMemory,
-        tags,
+        new SwarmSettings.Storage(
+            OverlayConfig.DEFAULT
+                .withMemory(OverlayMemory.of(storeMemory))
+                .withIntervals(syncInterval, antiEntropyInterval)
+                .withReplicaRetention(replicaRetention),
+            dataDirectory,
+            fsync,
+            durableAcks),
+        new SwarmSettings.Messaging(
+            CommsConfig.DEFAULT.withCriticalDeadline(criticalDeadline),
+            waitForAbsent,
+            redeliverOnFailure == null ? strict : redeliverOnFailure,
+            outboxLimitBytes),
+        new SwarmSettings.Election(
+            new TopologyConfig(votes, role, discoveryGrace, TopologyConfig.DEFAULT.claimTimeout()),
+            quorum != null),
+        new SwarmSettings.Resources(listenerExecutor, busyPolling, bufferMemory),
         new SwarmSettings.Deployment(
             swarmName, lease, leases, joinOnly, leaveTimeout, handOverOnShutdown, grantsCarryData),
-        strict,
-        quorum != null);
+        strict);
   }
 
   private void checkDurableAcks() {

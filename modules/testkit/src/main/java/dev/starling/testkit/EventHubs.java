@@ -79,7 +79,7 @@ final class EventHubs {
           new MessageInbox.Host(
               this::after,
               new InboxProblems(new ProcessAccess(process, hubs)::input),
-              process.has(SwarmSettings::redeliverOnFailure));
+              process.has(settings -> settings.messaging().redeliverOnFailure()));
       this.inbox =
           new MessageInbox(
               Runnable::run, Long.MAX_VALUE, new Ignored(), Duration.ofDays(1), () -> 0, host);

@@ -131,7 +131,8 @@ public final class DoctorCommand extends AppCommand {
     }
     String name = uniqueName() + identity.hostPart();
     builder.name(name).hidden(true).mesh(Mesh.PARTIAL).role(Role.OBSERVER);
-    RightsAccess<Rights> rights = RightsAccess.of(BuilderAccess.settingsOf(builder).rights());
+    RightsAccess<Rights> rights =
+        RightsAccess.of(BuilderAccess.settingsOf(builder).security().rights());
     // The doctor is no restricted leaf, and could not work under rights that suit only one.
     return rights.onlyRestricts() || rights.isRestricted(name)
         ? builder.rights(Rights.ALL)

@@ -51,8 +51,8 @@ final class DiscoveryRunner implements AutoCloseable {
 
   /** Returns the strategies of the settings, including those given by name. */
   static List<DiscoveryStrategy> strategies(SwarmSettings settings) {
-    List<DiscoveryStrategy> strategies = new ArrayList<>(settings.strategies());
-    for (SwarmSettings.NamedStrategy wanted : settings.namedStrategies()) {
+    List<DiscoveryStrategy> strategies = new ArrayList<>(settings.discovery().strategies());
+    for (SwarmSettings.NamedStrategy wanted : settings.discovery().namedStrategies()) {
       strategies.addAll(named(wanted.name(), wanted.options()));
     }
     return strategies;

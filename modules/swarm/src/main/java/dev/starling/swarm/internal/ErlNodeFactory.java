@@ -46,7 +46,10 @@ final class ErlNodeFactory {
    * @throws IllegalArgumentException if a setting is invalid
    */
   static ErlNodeBuilder builder(SwarmSettings settings, @Nullable CookieInFile cookieFile) {
-    return builder(settings.name() == null ? DEFAULT_NAME : settings.name(), settings, cookieFile);
+    return builder(
+        settings.identity().name() == null ? DEFAULT_NAME : settings.identity().name(),
+        settings,
+        cookieFile);
   }
 
   /** Returns a builder with these settings, but another name. */
@@ -56,20 +59,20 @@ final class ErlNodeFactory {
     ErlNodeBuilder builder =
         ErlNode.builder(name, cookies.get().get(0))
             .cookies(cookies)
-            .hidden(settings.hidden())
-            .busyPolling(settings.busyPolling())
-            .distPort(settings.distPort())
+            .hidden(settings.identity().hidden())
+            .busyPolling(settings.resources().busyPolling())
+            .distPort(settings.network().distPort())
             .epmd(epmdMode(settings))
             .connections(endpoint -> endpoint.resumeWithin(resumeWithin(settings)));
     if (SocketTransport.best() == SocketTransport.NIO && !TOLD_OF_SOCKETS.getAndSet(true)) {
       BackgroundLogger.of("dev.starling.swarm")
           .log(System.Logger.Level.INFO, NO_NATIVE_TRANSPORT + NativeTransport.cure());
     }
-    if (settings.listen() != null) {
-      builder.listenAddress(address("listen", settings.listen()));
+    if (settings.network().listen() != null) {
+      builder.listenAddress(address("listen", settings.network().listen()));
     }
-    if (settings.epmdPort() != 0) {
-      builder.epmdPort(settings.epmdPort());
+    if (settings.network().epmdPort() != 0) {
+      builder.epmdPort(settings.network().epmdPort());
     }
     return builder;
   }
@@ -86,20 +89,24 @@ final class ErlNodeFactory {
    * @throws SwarmException if the files are not usable
    */
   static @Nullable WatchedIdentity addTls(ErlNodeBuilder builder, SwarmSettings settings) {
-    if (settings.tls() == null) {
+    if (settings.security().tls() == null) {
       return null;
     }
     WatchedIdentity identity =
-        new WatchedIdentity(tlsFiles(builder.name(), settings.tls(), settings.leaf()));
-    boolean plainAllowed = settings.tls().mode() == TlsMode.PREFER;
+        new WatchedIdentity(
+            tlsFiles(builder.name(), settings.security().tls(), settings.identity().leaf()));
+    boolean plainAllowed = settings.security().tls().mode() == TlsMode.PREFER;
     builder.connections(endpoint -> endpoint.tls(identity).plainAllowed(plainAllowed));
     return identity;
   }
 
   /** Describes a started node to discovery strategies. */
   static DiscoveryRunner.LocalNode place(SwarmSettings settings, ErlNode node) {
-    int epmdPort = settings.epmdPort() == 0 ? EpmdService.environmentPort() : settings.epmdPort();
-    return new DiscoveryRunner.LocalNode(node, epmdPort, settings.leaf());
+    int epmdPort =
+        settings.network().epmdPort() == 0
+            ? EpmdService.environmentPort()
+            : settings.network().epmdPort();
+    return new DiscoveryRunner.LocalNode(node, epmdPort, settings.identity().leaf());
   }
 
   private static TlsFiles tlsFiles(NodeName name, SwarmSettings.Tls tls, boolean isLeaf) {
@@ -117,11 +124,11 @@ final class ErlNodeFactory {
    * @throws SwarmException if the file cannot be read
    */
   static @Nullable CookieInFile cookieFile(SwarmSettings settings) {
-    if (settings.cookie() != null) {
+    if (settings.security().cookie() != null) {
       return null;
     }
     try {
-      Path file = settings.cookieFile();
+      Path file = settings.security().cookieFile();
       return new CookieInFile(file == null ? Cookie.fileOfUser() : file, System::nanoTime);
     } catch (IOException e) {
       throw new SwarmException("cookie-file: " + Causes.describe(e), e);
@@ -132,7 +139,7 @@ final class ErlNodeFactory {
   private static Supplier<List<Cookie>> cookies(
       SwarmSettings settings, @Nullable CookieInFile file) {
     List<Cookie> fixed =
-        Stream.of(settings.cookie(), settings.formerCookie())
+        Stream.of(settings.security().cookie(), settings.security().formerCookie())
             .filter(Objects::nonNull)
             .map(Cookie::of)
             .toList();
@@ -142,7 +149,7 @@ final class ErlNodeFactory {
   }
 
   private static EpmdPolicy epmdMode(SwarmSettings settings) {
-    return switch (settings.epmd()) {
+    return switch (settings.network().epmd()) {
       case AUTO -> EpmdPolicy.AUTO;
       case EXTERNAL -> EpmdPolicy.EXTERNAL;
       case NONE -> EpmdPolicy.NONE;

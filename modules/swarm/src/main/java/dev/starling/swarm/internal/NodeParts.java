@@ -129,7 +129,8 @@ final class NodeParts {
     long incarnation = disk == null ? Incarnations.next() : disk.incarnation();
     this.cookieFile = ErlNodeFactory.cookieFile(settings);
     ErlNodeBuilder builder = ErlNodeFactory.builder(settings, cookieFile);
-    CoreConfig.checkRestriction(builder.name().toString(), settings.rights(), settings.leaf());
+    CoreConfig.checkRestriction(
+        builder.name().toString(), settings.security().rights(), settings.identity().leaf());
     this.certificates = ErlNodeFactory.addTls(builder, settings);
     this.node =
         builder
@@ -138,11 +139,11 @@ final class NodeParts {
             .creation(Incarnations.creation(incarnation))
             .callbackExecutor(Runnable::run)
             .build();
-    this.executor = new ListenerExecutor(settings.listenerExecutor(), node.name());
+    this.executor = new ListenerExecutor(settings.resources().listenerExecutor(), node.name());
     this.bundles =
         new Bundles(node, memory.largestMessageBytes(), new Compressors(memory.compressionBytes()));
     ErlTransport transport =
-        new ErlTransport(node, settings.bases(), bundles, new TransportOutcomes());
+        new ErlTransport(node, settings.discovery().bases(), bundles, new TransportOutcomes());
     this.leases = leaseCalls();
     this.loop =
         new CoreLoop(
@@ -150,7 +151,8 @@ final class NodeParts {
     TagHold ofHost = TagHold.current();
     this.tagHold = ofHost == null && settings.awaitsData() ? new TagHold(System::nanoTime) : ofHost;
     this.startEvents = ofHost != null && settings.awaitsData() ? new StartEvents() : null;
-    this.labels = new Labels(loop, loop.labels(), settings.tags(), tagHold, CoreLoop.now());
+    this.labels =
+        new Labels(loop, loop.labels(), settings.identity().tags(), tagHold, CoreLoop.now());
     this.topics = new TopicHub(loop.topics(), labels, memory.share());
     this.reports = new DiscoveryReports(node, loop);
     this.inboxProblems = new InboxProblems(loop::input);
@@ -159,9 +161,10 @@ final class NodeParts {
             executor.listeners(),
             memory.share(),
             new MessageOutcomes(),
-            settings.comms().criticalDeadline(),
+            settings.messaging().comms().criticalDeadline(),
             System::nanoTime,
-            new MessageInbox.Host(this::after, inboxProblems, settings.redeliverOnFailure()));
+            new MessageInbox.Host(
+                this::after, inboxProblems, settings.messaging().redeliverOnFailure()));
     inbox.setEarly(settings.awaitsData());
     if (!settings.strict()) {
       labels.showToReceivers();
@@ -185,7 +188,7 @@ final class NodeParts {
         .forEach(to -> loop.labels().handleSending(CoreLoop.now(), to));
     this.permissions =
         new Permissions(
-            RightsAccess.of(settings.rights()).appliedBy(node.name()),
+            RightsAccess.of(settings.security().rights()).appliedBy(node.name()),
             settings.strict(),
             (from, right) ->
                 loop.input((core, now) -> core.sessions().handleNotAllowed(now, from, right)));
@@ -202,10 +205,11 @@ final class NodeParts {
     LocalSwarm local = beamViews.toLocalSwarm(node.name(), permissions, executor.beam());
     this.beamServers = new BeamServers(node, this::self, local, loop, beamViews.calls);
     this.counters = startServers();
-    if (settings.rights() != Rights.ALL) {
+    if (settings.security().rights() != Rights.ALL) {
       addDoor();
     }
-    boolean preferTls = settings.tls() != null && settings.tls().mode() == TlsMode.PREFER;
+    boolean preferTls =
+        settings.security().tls() != null && settings.security().tls().mode() == TlsMode.PREFER;
     node.addListener(
         new ConnectionReports(loop, transport, connector, mesh, preferTls, this::emit));
   }
@@ -269,9 +273,9 @@ final class NodeParts {
 
   private SwarmCore core(long incarnation, ErlTransport transport, EventSink events) {
     boolean discovers =
-        !settings.strategies().isEmpty()
-            || !settings.namedStrategies().isEmpty()
-            || !settings.bases().isEmpty();
+        !settings.discovery().strategies().isEmpty()
+            || !settings.discovery().namedStrategies().isEmpty()
+            || !settings.discovery().bases().isEmpty();
     CoreConfig config =
         settings.coreConfig(
             node.name(), Incarnations.creation(incarnation), Build.OWN.text(), discovers, leases);
@@ -324,7 +328,7 @@ final class NodeParts {
                     loop.isLeaf(peer) || RightsAccess.of(permissions.rights()).isRestricted(peer)));
     PlainMessageServer plain =
         new PlainMessageServer(
-            settings.comms().maxMessageBytes(), this::receivedPlain, this::refused);
+            settings.messaging().comms().maxMessageBytes(), this::receivedPlain, this::refused);
     node.spawn(ErlTransport.COMMS, plain).permanent();
     return new NodeCounters(
         node,
@@ -344,7 +348,7 @@ final class NodeParts {
         Build.OWN.version(),
         loop.incarnation(),
         node.creation(),
-        settings.hidden(),
+        settings.identity().hidden(),
         node.port(),
         startedAtMillis);
   }
@@ -423,7 +427,7 @@ final class NodeParts {
             core.connector().handleDialFailed(now, to, counted, detail);
             if (!core.connector().isRequested(to)) {
               connector.handleDialFailed(
-                  to, settings.bases().isEmpty() ? detail : detail + BY_NAME);
+                  to, settings.discovery().bases().isEmpty() ? detail : detail + BY_NAME);
             }
           });
     }

@@ -127,11 +127,11 @@ public final class SwarmNode implements Swarm, HostedNode {
     OutboxThread outbox = null;
     SwarmNode swarm;
     try {
-      Path data = settings.dataDirectory();
+      Path data = settings.storage().dataDirectory();
       outbox =
           data == null
               ? null
-              : OutboxThread.open(data, settings.outboxLimitBytes(), settings.strict());
+              : OutboxThread.open(data, settings.messaging().outboxLimitBytes(), settings.strict());
       swarm = new SwarmNode(settings, disk, outbox);
     } catch (RuntimeException | Error e) {
       if (outbox != null) {
@@ -153,9 +153,10 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   private static @Nullable DiskJournal disk(SwarmSettings settings) {
-    return settings.dataDirectory() == null
+    return settings.storage().dataDirectory() == null
         ? null
-        : DiskJournal.open(settings.dataDirectory(), settings.fsync(), Incarnations.next());
+        : DiskJournal.open(
+            settings.storage().dataDirectory(), settings.storage().fsync(), Incarnations.next());
   }
 
   private SwarmNode(
@@ -203,28 +204,31 @@ public final class SwarmNode implements Swarm, HostedNode {
     if (cookie != null) {
       watch(WatchedFile.COOKIE, cookie::refresh, cookie::failure);
     }
-    if (RightsAccess.of(settings.rights()).hasRestricted()) {
-      checkProofOfNames(settings.rights());
+    if (RightsAccess.of(settings.security().rights()).hasRestricted()) {
+      checkProofOfNames(settings.security().rights());
     }
-    RightsInFile rights = settings.rightsFile();
+    RightsInFile rights = settings.security().rightsFile();
     if (rights != null) {
       watch(WatchedFile.RIGHTS, () -> rights.refresh(this::changeRights), rights::failure);
     } else {
-      ForeignSyntax.warnOf(settings.rights());
+      ForeignSyntax.warnOf(settings.security().rights());
     }
     if (parts.certificates != null) {
       new CertificateWatch(parts.certificates, loop, settings.strict())
           .start(parts.node.eventLoop());
     }
-    if (settings.mesh() != Mesh.PARTIAL && !settings.leaf()) {
+    if (settings.network().mesh() != Mesh.PARTIAL && !settings.identity().leaf()) {
       parts.mesh.start();
-      if (!settings.hidden()) {
+      if (!settings.identity().hidden()) {
         loop.input((core, now) -> core.connector().completeMesh());
       }
     }
     loop.input(
         (core, now) ->
-            settings.bases().forEach(address -> core.connector().addAddress(now, address)));
+            settings
+                .discovery()
+                .bases()
+                .forEach(address -> core.connector().addAddress(now, address)));
     discovery.start(strategies, ErlNodeFactory.place(settings, parts.node), parts.reports);
     loop.input((core, now) -> core.topology().handleDiscoveryStarted(now));
     if (settings.deployment().handOverOnShutdown()) {
@@ -283,7 +287,7 @@ public final class SwarmNode implements Swarm, HostedNode {
 
   /** Returns the addresses at which this leaf looks for bases. */
   public List<String> bases() {
-    return settings.bases();
+    return settings.discovery().bases();
   }
 
   /** Returns the node that has last answered at one of the {@link #bases}, or null. */
@@ -324,12 +328,12 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   private String describeStart() {
-    Quorum quorum = settings.topology().quorum();
+    Quorum quorum = settings.election().topology().quorum();
     String election =
         settings.deployment().leases() != null
             ? "the lease is in a store"
             : quorum.seats() > 0 ? "voters: " + quorum.seats() : "quorum size: " + quorum.size();
-    Path data = settings.dataDirectory();
+    Path data = settings.storage().dataDirectory();
     return ("starts Starling "
             + Build.OWN.describe()
             + (isRestricted() ? " as a restricted leaf" : " on port " + parts.node.port()))
@@ -415,10 +419,11 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   private void checkProofOfNames(Rights rights) {
-    boolean plain = settings.tls() == null || settings.tls().mode() == TlsMode.PREFER;
+    boolean plain =
+        settings.security().tls() == null || settings.security().tls().mode() == TlsMode.PREFER;
     loop.input(
         (core, now) -> {
-          if (plain && RightsAccess.of(rights).hasRestricted() && !settings.leaf()) {
+          if (plain && RightsAccess.of(rights).hasRestricted() && !settings.identity().leaf()) {
             core.problems()
                 .report(
                     now.epochMillis(),

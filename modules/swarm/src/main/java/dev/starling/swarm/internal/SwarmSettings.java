@@ -29,56 +29,34 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of a {@code SwarmBuilder}. Null and 0 mean the default. */
+/** The settings of a {@code SwarmBuilder}, by subject. Null and 0 mean the default. */
 public record SwarmSettings(
-    @Nullable String name,
-    @Nullable String cookie,
-    @Nullable Path cookieFile,
-    @Nullable String formerCookie,
-    @Nullable Tls tls,
-    boolean hidden,
-    boolean busyPolling,
-    boolean pacing,
-    boolean leaf,
-    List<String> bases,
-    Mesh mesh,
-    @Nullable String listen,
-    int distPort,
-    EpmdMode epmd,
-    int epmdPort,
-    List<DiscoveryStrategy> strategies,
-    List<NamedStrategy> namedStrategies,
+    Identity identity,
+    Security security,
+    Network network,
+    Discovery discovery,
     HealthConfig health,
-    OverlayConfig overlay,
-    CommsConfig comms,
-    WaitForAbsent waitForAbsent,
-    boolean redeliverOnFailure,
-    long outboxLimitBytes,
-    TopologyConfig topology,
-    Rights rights,
-    @Nullable RightsInFile rightsFile,
-    @Nullable Path dataDirectory,
-    Fsync fsync,
-    boolean durableAcks,
-    @Nullable Executor listenerExecutor,
-    long bufferBytes,
-    Map<String, String> tags,
+    Storage storage,
+    Messaging messaging,
+    Election election,
+    Resources resources,
     Deployment deployment,
-    boolean strict,
-    boolean choseQuorum) {
+    boolean strict) {
 
   /** Returns whether the start lasts until the node has the shared data. */
   public boolean awaitsData() {
-    return strict && !leaf;
+    return strict && !identity.leaf();
   }
 
   /** Returns whether the first write logs that it is kept only in memory. */
   public boolean warnsOfNoDisk() {
-    return strict && dataDirectory == null;
+    return strict && storage.dataDirectory() == null;
   }
 
   public BufferMemory memory() {
-    return bufferBytes == 0 ? BufferMemory.ofHeap() : new BufferMemory(bufferBytes);
+    return resources.bufferBytes() == 0
+        ? BufferMemory.ofHeap()
+        : new BufferMemory(resources.bufferBytes());
   }
 
   /**
@@ -92,24 +70,24 @@ public record SwarmSettings(
         node,
         creation,
         release,
-        durableAcks ? List.of(Feature.DURABLE_ACKS.wireName()) : List.of(),
+        storage.durableAcks() ? List.of(Feature.DURABLE_ACKS.wireName()) : List.of(),
         health,
-        memory().applyTo(overlay),
-        memory().applyTo(comms),
-        waitForAbsent,
-        topology,
-        mesh == Mesh.AUTO ? ViewConfig.DEFAULT : ViewConfig.OFF,
-        rights,
+        memory().applyTo(storage.overlay()),
+        memory().applyTo(messaging.comms()),
+        messaging.waitForAbsent(),
+        election.topology(),
+        network.mesh() == Mesh.AUTO ? ViewConfig.DEFAULT : ViewConfig.OFF,
+        security.rights(),
         new ElectionOptions(
             deployment.lease(),
             deployment.joinOnly(),
             discovers,
             leases,
-            strict && !choseQuorum,
+            strict && !election.choseQuorum(),
             awaitsData()),
         deployment.swarmName(),
-        pacing,
-        leaf);
+        network.pacing(),
+        identity.leaf());
   }
 
   /** Omits all values, because some are secret. */
@@ -117,6 +95,62 @@ public record SwarmSettings(
   public String toString() {
     return "SwarmSettings";
   }
+
+  /** How the node appears to others. */
+  public record Identity(
+      @Nullable String name, boolean hidden, boolean leaf, Map<String, String> tags) {}
+
+  /** Who may connect, and what each node may do. */
+  public record Security(
+      @Nullable String cookie,
+      @Nullable Path cookieFile,
+      @Nullable String formerCookie,
+      @Nullable Tls tls,
+      Rights rights,
+      @Nullable RightsInFile rightsFile) {
+    /** Omits all values, because cookies are secret. */
+    @Override
+    public String toString() {
+      return "Security";
+    }
+  }
+
+  /** Where the node listens, and how it uses connections. */
+  public record Network(
+      @Nullable String listen,
+      int distPort,
+      EpmdMode epmd,
+      int epmdPort,
+      Mesh mesh,
+      boolean pacing) {}
+
+  /** How the node finds others. */
+  public record Discovery(
+      List<String> bases, List<DiscoveryStrategy> strategies, List<NamedStrategy> namedStrategies) {
+    /** Omits all values, because the options of a strategy can be secret. */
+    @Override
+    public String toString() {
+      return "Discovery";
+    }
+  }
+
+  /** The shared data, and how it reaches the disk. */
+  public record Storage(
+      OverlayConfig overlay, @Nullable Path dataDirectory, Fsync fsync, boolean durableAcks) {}
+
+  /** How messages are sent, stored and repeated. */
+  public record Messaging(
+      CommsConfig comms,
+      WaitForAbsent waitForAbsent,
+      boolean redeliverOnFailure,
+      long outboxLimitBytes) {}
+
+  /** How the leader is chosen. {@code choseQuorum} is false if the quorum is only the default. */
+  public record Election(TopologyConfig topology, boolean choseQuorum) {}
+
+  /** The threads and the memory that the node uses. */
+  public record Resources(
+      @Nullable Executor listenerExecutor, boolean busyPolling, long bufferBytes) {}
 
   /** What {@code SwarmBuilder.tls} describes. */
   public record Tls(Certificates certificates, TlsMode mode) {}

@@ -26,30 +26,36 @@ record NodeSetup(SwarmSettings settings, List<String> seeds, boolean gossips) {
    */
   static NodeSetup of(String node, SwarmBuilder builder) {
     SwarmSettings settings = BuilderAccess.settingsOf(builder);
-    String name = settings.name();
+    String name = settings.identity().name();
     if (name != null && !node.equals(name) && !node.startsWith(name + "@")) {
       throw new IllegalArgumentException(
           "name: " + name + " is not usable for the node that was added as " + node);
     }
-    refuseIf(!settings.bases().isEmpty(), "bases", "name them as the hosts of the strategy epmd");
-    refuseIf(settings.tls() != null, "tls", "leave it out; rights hold without it");
+    refuseIf(
+        !settings.discovery().bases().isEmpty(),
+        "bases",
+        "name them as the hosts of the strategy epmd");
+    refuseIf(settings.security().tls() != null, "tls", "leave it out; rights hold without it");
     refuseIf(settings.deployment().leases() != null, "leases", "use a quorum");
     refuseIf(
-        settings.listenerExecutor() != null,
+        settings.resources().listenerExecutor() != null,
         "listenerExecutor",
         "listeners run on the thread of the test");
-    refuseIf(settings.fsync() != Fsync.ALWAYS, "fsync " + settings.fsync(), "use ALWAYS");
+    refuseIf(
+        settings.storage().fsync() != Fsync.ALWAYS,
+        "fsync " + settings.storage().fsync(),
+        "use ALWAYS");
 
     List<String> seeds = new ArrayList<>();
     boolean gossips = false;
-    for (DiscoveryStrategy strategy : settings.strategies()) {
+    for (DiscoveryStrategy strategy : settings.discovery().strategies()) {
       if (isGossip(strategy.name())) {
         gossips = true;
       } else {
         seeds.addAll(SeedHosts.of(node, strategy));
       }
     }
-    for (SwarmSettings.NamedStrategy strategy : settings.namedStrategies()) {
+    for (SwarmSettings.NamedStrategy strategy : settings.discovery().namedStrategies()) {
       if (isGossip(strategy.name())) {
         gossips = true;
       } else {
@@ -75,14 +81,14 @@ record NodeSetup(SwarmSettings settings, List<String> seeds, boolean gossips) {
 
   /** Simulated handshakes always succeed, so nodes that would refuse each other are an error. */
   void requireCookieOf(NodeSetup other) {
-    String own = settings.cookie();
-    String theirs = other.settings.cookie();
+    String own = settings.security().cookie();
+    String theirs = other.settings.security().cookie();
     refuseIf(
         own != null
             && theirs != null
             && !own.equals(theirs)
-            && !own.equals(other.settings.formerCookie())
-            && !theirs.equals(settings.formerCookie()),
+            && !own.equals(other.settings.security().formerCookie())
+            && !theirs.equals(settings.security().formerCookie()),
         "a second cookie",
         "give all nodes the same, and separate them with swarmName or cut");
   }
@@ -93,7 +99,9 @@ record NodeSetup(SwarmSettings settings, List<String> seeds, boolean gossips) {
   }
 
   boolean completesMesh() {
-    return settings.mesh() != Mesh.PARTIAL && !settings.hidden() && !settings.leaf();
+    return settings.network().mesh() != Mesh.PARTIAL
+        && !settings.identity().hidden()
+        && !settings.identity().leaf();
   }
 
   /** Tells a core what a real node tells it at its start. */

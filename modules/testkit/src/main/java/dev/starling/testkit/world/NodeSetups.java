@@ -48,12 +48,13 @@ final class NodeSetups {
     NodeSetup setup = accepted.get(host);
     return setup == null
         ? ofWorld
-        : ofWorld.withLimit(setup.settings().outboxLimitBytes(), setup.settings().strict());
+        : ofWorld.withLimit(
+            setup.settings().messaging().outboxLimitBytes(), setup.settings().strict());
   }
 
   boolean hasDisk(String host) {
     NodeSetup setup = accepted.get(host);
-    return setup != null && setup.settings().dataDirectory() != null;
+    return setup != null && setup.settings().storage().dataDirectory() != null;
   }
 
   private NodeSetup build(String host, Consumer<SwarmBuilder> change) {

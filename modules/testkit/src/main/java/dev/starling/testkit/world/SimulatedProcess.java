@@ -112,7 +112,7 @@ public final class SimulatedProcess implements Transport {
     this.setup = setup;
     this.compressors =
         new Compressors(setup == null ? 0 : setup.settings().memory().compressionBytes());
-    this.visible = !(setup == null ? world.isHidden(host) : setup.settings().hidden());
+    this.visible = !(setup == null ? world.isHidden(host) : setup.settings().identity().hidden());
     this.creation = creation;
     this.clock = world.clockOf(host);
     this.random = random;
@@ -166,7 +166,7 @@ public final class SimulatedProcess implements Transport {
 
   /** Returns the tags that its builder has. */
   public Map<String, String> configuredTags() {
-    return setup == null ? Map.of() : setup.settings().tags();
+    return setup == null ? Map.of() : setup.settings().identity().tags();
   }
 
   /** Returns whether it has a builder, with a setting that is off by default. */
