@@ -31,7 +31,7 @@ interface TraceSwitch {
   static TraceSwitch of(String peer) {
     String name = ALL_PEERS + "." + peer;
     String springName = DROPPED_BY_SPRING.matcher(name).replaceAll("");
-    return OfJdk.IS_USED ? new OfJdk(name, springName, ALL_PEERS) : OfLibrary.of(name, springName);
+    return OfJdk.IS_USED ? new OfJdk(name, springName) : OfLibrary.of(name, springName);
   }
 
   /** Looks into {@code java.util.logging}, to which Spring Boot copies its levels, too. */
@@ -42,15 +42,17 @@ interface TraceSwitch {
             && LogManager.getLogManager().getLogger(ALL_PEERS + ".@") == null;
 
     private final LogManager manager = LogManager.getLogManager();
-    private final String[] names;
+    private final java.util.logging.Logger all = java.util.logging.Logger.getLogger(ALL_PEERS);
+    private final String own;
+    private final String ofSpring;
 
     /** A logger that a file configures exists only while something refers to it. */
     private final List<java.util.logging.Logger> configured = new ArrayList<>();
 
-    /** The first of these loggers that has a level of its own decides. */
-    private OfJdk(String... names) {
-      this.names = names;
-      for (String name : names) {
+    private OfJdk(String own, String ofSpring) {
+      this.own = own;
+      this.ofSpring = ofSpring;
+      for (String name : List.of(own, ofSpring)) {
         if (manager.getProperty(name + ".level") != null) {
           configured.add(java.util.logging.Logger.getLogger(name));
         }
@@ -59,7 +61,12 @@ interface TraceSwitch {
 
     @Override
     public @Nullable String enabledLogger() {
-      for (String name : names) {
+      if (all.getLevel() == null
+          && manager.getLogger(own) == null
+          && manager.getLogger(ofSpring) == null) {
+        return null; // Every ping of every program comes this way.
+      }
+      for (String name : List.of(own, ofSpring, ALL_PEERS)) {
         java.util.logging.Logger logger = manager.getLogger(name);
         if (logger != null && logger.getLevel() != null) {
           return logger.isLoggable(Level.FINE) ? name : null;
