@@ -160,7 +160,7 @@ final class BaseHistory {
   /** Looks whether a member may have data that this node lacks. Call this periodically. */
   void look(Now now) {
     Set<String> partners = new HashSet<>();
-    for (NodeHealth member : parts.members().snapshot(now)) {
+    for (NodeHealth member : parts.members().withoutLeaves(now)) {
       String node = member.node();
       if (member.kind() == PeerKind.STARLING
           && isOrdinary(node)

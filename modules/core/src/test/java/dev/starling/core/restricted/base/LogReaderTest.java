@@ -1,0 +1,117 @@
+package dev.starling.core.restricted.base;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class LogReaderTest {
+  private final ChangeLogs logs = new ChangeLogs();
+  private final ChangeLog common = new ChangeLog(logs);
+  private final ChangeLog own = new ChangeLog(logs);
+  private final LogReader reader = new LogReader("truck", logs, List.of(common, own));
+  private long stamp;
+
+  LogReaderTest() {
+    logs.storedKeys = 10_000;
+  }
+
+  private static OverlayKey key(String id) {
+    return new OverlayKey(OverlayKind.ENTITY, id);
+  }
+
+  private List<String> write(ChangeLog log, String prefix, int count) {
+    List<String> ids = IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
+    ids.forEach(id -> log.append(key(id), ++stamp, 0));
+    return ids;
+  }
+
+  private static List<String> turn(LogReader reader) {
+    reader.beginTurn(new Slice());
+    return rest(reader);
+  }
+
+  private static List<String> rest(LogReader reader) {
+    List<String> ids = new ArrayList<>();
+    while (reader.isInTurn()) {
+      reader.poll(new Slice(), (key, lastStamp) -> ids.add(key.id()));
+    }
+    return ids;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 255, 256, 257, 1_000})
+  void removalsComeFirstAndTheValuesOfAllLogsInTheirOrder(int count) {
+    for (int i = 0; i < 2; i++) {
+      List<String> expected = new ArrayList<>(List.of("removed"));
+      expected.addAll(write(own, "a", count));
+      expected.addAll(write(common, "b", count));
+      expected.addAll(write(own, "c", 1));
+      expected.addAll(write(common, "d", count));
+      common.append(key("removed"), 0, 7);
+      assertEquals(expected, turn(reader));
+      assertEquals(0, logs.size);
+    }
+  }
+
+  @Test
+  void aKeyThatChangesDuringATurnKeepsItsPlaceAndIsSentOnce() {
+    for (int i = 0; i < 2; i++) {
+      List<String> all = write(common, "k", 1_000);
+      reader.beginTurn(new Slice());
+      write(common, "k", 1_000);
+      write(common, "k", 1_000);
+      assertEquals(2_000, logs.size);
+      assertEquals(all, rest(reader));
+      write(common, "k", 1);
+      assertEquals(List.of("k0"), turn(reader));
+      assertEquals(0, logs.size);
+    }
+  }
+
+  @Test
+  void aWriteGoesToAllButItsAuthorAndALostOneOnlyToIt() {
+    LogReader other = new LogReader("other", logs, List.of(common));
+    write(common, "k", 2);
+    reader.handleKnown(key("k0"));
+    reader.owe(key("k1"), stamp, 1);
+    reader.owe(key("unchanged"), 1, 1);
+    assertEquals(List.of("unchanged", "k1"), turn(reader));
+    assertEquals(List.of("k0", "k1"), turn(other));
+  }
+
+  @Test
+  void onlyTheReaderThatFallsBehindMissesChanges() {
+    logs.storedKeys = 0;
+    for (int i = 0; i < 2; i++) {
+      LogReader slow = new LogReader("slow", logs, List.of(common));
+      for (int round = 0; round < 5; round++) {
+        assertEquals(write(common, round + "/", 500), turn(reader));
+      }
+      assertEquals(1_024, logs.size);
+      slow.beginTurn(new Slice());
+      assertTrue(slow.hasMissed());
+      assertFalse(reader.hasMissed());
+      slow.close();
+      assertEquals(0, logs.size);
+    }
+  }
+
+  @Test
+  void whileAllLogsTogetherAreFullEachKeepsOneMessage() {
+    logs.size = 1 << 20;
+    assertEquals(write(own, "k", 256), turn(reader));
+    assertFalse(reader.hasMissed());
+    write(own, "k", 257);
+    assertEquals(256, turn(reader).size());
+    assertTrue(reader.hasMissed());
+  }
+}
