@@ -92,6 +92,11 @@ part_benchmarks() {
   else
     skipped+=("the benchmarks, because Erlang creates their samples")
   fi
+  if unshare --net --pid --fork true 2>/dev/null; then
+    benchmarks/fleet/run operations --vehicles 300 --keys 1000 || status=1
+  else
+    skipped+=("the reference fleet, because it needs root")
+  fi
 }
 
 # Six real processes with TLS on one radio channel. The row fails on a lost order, and on a node that is reported down.

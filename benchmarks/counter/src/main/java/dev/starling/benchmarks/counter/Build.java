@@ -9,6 +9,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -35,12 +36,23 @@ final class Build extends URLClassLoader {
 
   /** Returns the costs of one operation; empty if this build lacks a function that it needs. */
   Optional<Costs> measure(Operation operation) throws ReflectiveOperationException {
+    return call(Workloads.class, Operation.class, operation).map(Costs.class::cast);
+  }
+
+  /** Returns the result of {@link FleetSteps#measure}; empty if this build has no such leaves. */
+  @SuppressWarnings("unchecked")
+  Map<String, Long> measureSteps(int vehicles) throws ReflectiveOperationException {
+    return (Map<String, Long>) call(FleetSteps.class, int.class, vehicles).orElse(Map.of());
+  }
+
+  private Optional<Object> call(Class<?> workload, Class<?> type, Object argument)
+      throws ReflectiveOperationException {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
     thread.setContextClassLoader(this); // For the strategies of discovery.
     try {
-      Method measure = loadClass(Workloads.class.getName()).getMethod("measure", Operation.class);
-      return Optional.of((Costs) measure.invoke(null, operation));
+      Method measure = loadClass(workload.getName()).getMethod("measure", type);
+      return Optional.of(measure.invoke(null, argument));
     } catch (NoClassDefFoundError e) {
       return Optional.empty();
     } catch (InvocationTargetException e) {

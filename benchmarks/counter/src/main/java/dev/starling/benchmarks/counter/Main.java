@@ -23,6 +23,8 @@ final class Main {
         complete &= other != null;
         System.out.println(Table.row(operation, own, other));
       }
+      System.out.println();
+      System.out.print(Table.steps(now.measureSteps(Table.FEW), now.measureSteps(Table.MANY)));
     }
     if (!complete) {
       System.out.println(

@@ -2,6 +2,7 @@ package dev.starling.benchmarks.counter;
 
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The counters that {@link Probes} makes the measured code call. One thread runs the simulator, so
@@ -15,6 +16,9 @@ public final class Meter {
   private static long syncs;
   private static boolean inProduct;
   private static long allocatedAtEntry;
+  private static @Nullable Object watchedCore;
+  private static long allocatedAtStep;
+  private static long largestStepBytes;
 
   private Meter() {}
 
@@ -40,6 +44,33 @@ public final class Meter {
       inProduct = false;
       allocatedBytes += THREADS.getCurrentThreadAllocatedBytes() - allocatedAtEntry;
     }
+  }
+
+  /** Begins to look for the largest step of one node. */
+  public static void watch(Object core) {
+    watchedCore = core;
+    largestStepBytes = 0;
+  }
+
+  /** A node begins to handle an input. */
+  public static void stepBegins(Object core) {
+    if (core == watchedCore) {
+      inSimulator();
+      allocatedAtStep = allocatedBytes;
+    }
+  }
+
+  public static void stepEnds(Object core) {
+    if (core == watchedCore) {
+      inSimulator();
+      largestStepBytes = Math.max(largestStepBytes, allocatedBytes - allocatedAtStep);
+    }
+  }
+
+  /** Ends the search that {@link #watch} has begun. */
+  public static long largestStepBytes() {
+    watchedCore = null;
+    return largestStepBytes;
   }
 
   /** Returns the totals so far. The caller knows those of the network. */

@@ -13,7 +13,9 @@ public enum Operation {
   WRITE,
   MAJORITY_WRITE,
   UPDATE_UNDER_LOCK,
-  POSITION_OF_A_LEAF;
+  POSITION_OF_A_LEAF,
+  RESTRICTED_WRITE,
+  RESTRICTED_READ;
 
   String title() {
     return name().toLowerCase(Locale.ROOT).replace('_', ' ');

@@ -13,6 +13,7 @@ import org.objectweb.asm.tree.JumpInsnNode;
 import org.objectweb.asm.tree.LdcInsnNode;
 import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
+import org.objectweb.asm.tree.VarInsnNode;
 
 /** Adds calls of the {@link Meter} to a class. */
 final class Probes {
@@ -45,6 +46,9 @@ final class Probes {
         code.insert(call("synced", "()V"));
       }
       markOwner(code, original, isProduct ? "inProduct" : "inSimulator");
+      if (type.name.equals("dev/starling/core/SwarmCore") && method.name.equals("handle")) {
+        markStep(code, original);
+      }
     }
     ClassWriter writer = new ClassWriter(0);
     type.accept(writer);
@@ -84,6 +88,22 @@ final class Probes {
         code.insert(instruction, call(owner, "()V"));
       }
     }
+  }
+
+  private static void markStep(InsnList code, AbstractInsnNode[] original) {
+    code.insert(callWithThis("stepBegins"));
+    for (AbstractInsnNode instruction : original) {
+      if (instruction.getOpcode() == Opcodes.RETURN) {
+        code.insertBefore(instruction, callWithThis("stepEnds"));
+      }
+    }
+  }
+
+  private static InsnList callWithThis(String method) {
+    InsnList probe = new InsnList();
+    probe.add(new VarInsnNode(Opcodes.ALOAD, 0));
+    probe.add(call(method, "(Ljava/lang/Object;)V"));
+    return probe;
   }
 
   private static InsnList executed(int instructions) {

@@ -2,12 +2,19 @@ package dev.starling.benchmarks.counter;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the costs of two builds side by side. */
 final class Table {
+  /** The sizes of the two fleets. */
+  static final int FEW = 200;
+
+  static final int MANY = 10 * FEW;
+
   private static final String MISSING = "-";
 
   private record Column(String title, String format, ToDoubleFunction<Costs> figure) {
@@ -43,6 +50,31 @@ final class Table {
             then == null
                 ? cell(column.text(now), MISSING, MISSING)
                 : cell(column.text(now), column.text(then), column.ratio(now, then)));
+  }
+
+  /** Formats the largest steps of a base in two fleets. */
+  static String steps(Map<String, Long> few, Map<String, Long> many) {
+    StringBuilder text =
+        new StringBuilder(
+            String.format(
+                Locale.ROOT,
+                "%-42s | %5d leaves | %5d leaves | ratio%n",
+                "allocated bytes of a base's largest step",
+                FEW,
+                MANY));
+    few.forEach(
+        (event, bytes) -> {
+          long more = Objects.requireNonNull(many.get(event));
+          text.append(
+              String.format(
+                  Locale.ROOT,
+                  "after %-36s | %12d | %12d | %5.2f%n",
+                  event,
+                  bytes,
+                  more,
+                  (double) more / bytes));
+        });
+    return text.toString();
   }
 
   private static String cell(String now, String then, String ratio) {

@@ -2,7 +2,9 @@ package dev.starling.benchmarks.counter;
 
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.Priority;
+import dev.starling.core.api.Rights;
 import dev.starling.core.api.Value;
+import dev.starling.swarm.SwarmBuilder;
 import dev.starling.testkit.VirtualLink;
 import dev.starling.testkit.VirtualSwarm;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 
 /**
@@ -52,7 +55,9 @@ public final class Workloads {
       case WRITE -> run.writes(false);
       case MAJORITY_WRITE -> run.writes(true);
       case UPDATE_UNDER_LOCK -> run.updatesUnderLock();
-      case POSITION_OF_A_LEAF -> run.positions();
+      case POSITION_OF_A_LEAF -> run.positions(node -> {});
+      case RESTRICTED_WRITE -> run.restricted("write:entities/{name}");
+      case RESTRICTED_READ -> run.restricted("write:entities/{name}", "read:entities/*");
     };
   }
 
@@ -110,14 +115,24 @@ public final class Workloads {
         });
   }
 
-  /** Each leaf writes its position once a second, and follows those of all others. */
-  private Costs positions() {
+  private Costs restricted(String... grants) {
+    Rights rights = Rights.parse(A + " all");
+    for (int i = 0; i < LEAVES; i++) {
+      rights = rights.restrict(leaf(i), grants);
+    }
+    Rights all = rights;
+    return positions(node -> node.rights(all));
+  }
+
+  /** Each leaf writes its position once a second, and follows all others that it may read. */
+  private Costs positions(Consumer<SwarmBuilder> more) {
     swarm.add(A);
-    swarm.configure(A, node -> node.discovery("epmd", Map.of("hosts", A)));
+    swarm.configure(A, node -> more.accept(node.discovery("epmd", Map.of("hosts", A))));
     swarm.start(A);
     for (int i = 0; i < LEAVES; i++) {
       swarm.add(leaf(i));
-      swarm.configure(leaf(i), node -> node.leaf(true).discovery("epmd", Map.of("hosts", A)));
+      swarm.configure(
+          leaf(i), node -> more.accept(node.leaf(true).discovery("epmd", Map.of("hosts", A))));
       link(A, leaf(i));
       swarm.start(leaf(i));
     }
@@ -131,7 +146,7 @@ public final class Workloads {
           swarm
               .node(leaf(i % LEAVES))
               .overlay()
-              .updateEntity("u" + i % LEAVES, Value.from(position))
+              .updateEntity("n" + i % LEAVES, Value.from(position))
               .thenRun(() -> completed++);
         });
   }

@@ -65,6 +65,17 @@ class CounterTest {
   }
 
   @Test
+  @Tag("slow")
+  void findsTheStepsOfABase() throws Exception {
+    String[] classPath = System.getProperty("java.class.path").split(File.pathSeparator, -1);
+    try (Build build = new Build(Stream.of(classPath).map(Path::of).toList())) {
+      var steps = build.measureSteps(3);
+      assertEquals(
+          3, steps.values().stream().filter(bytes -> bytes > 1_000).count(), steps::toString);
+    }
+  }
+
+  @Test
   void aBuildWithoutTheFunctionsHasNoFigures() throws Exception {
     try (Build empty = new Build(List.of())) {
       assertEquals(Optional.empty(), empty.measure(Operation.TOPIC));
