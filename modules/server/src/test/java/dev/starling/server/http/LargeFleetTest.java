@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Value;
+import dev.starling.swarm.Swarm;
+import dev.starling.testkit.support.Await;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -119,6 +121,37 @@ class LargeFleetTest {
       JsonNode plain = base.get("node");
       assertEquals(5, plain.at("/outbox/absent").size());
       assertFalse(plain.has("fleet") || plain.has("topics"));
+    }
+  }
+
+  @Test
+  void aRealLeafIsFoundByItsProblemAndComesFirst(@TempDir Path data) throws Exception {
+    try (ServedNode base = new ServedNode(it -> it.dataDirectory(data));
+        Swarm leaf = base.startPeer(it -> it.leaf(true).redeliverOnFailure(true))) {
+      leaf.setTag("zone", "North");
+      leaf.comms()
+          .onMessage(
+              message -> {
+                throw new IllegalStateException();
+              });
+      for (String to : List.of("a@fleet", ServedNode.PEER)) {
+        base.swarm
+            .outbox()
+            .send(to, Value.of("go"), Duration.ofHours(1))
+            .toCompletableFuture()
+            .join();
+      }
+      for (String search :
+          List.of("zone=north", "with+problems", "IllegalState", "blocked,+handler-retrying")) {
+        Await.until(
+            search,
+            () ->
+                rows(base.get("node?rows=9&search=" + search).path("fleet"))
+                    .equals(ServedNode.PEER));
+      }
+      JsonNode fleet = base.get("node?rows=1").path("fleet");
+      assertEquals(ServedNode.PEER, rows(fleet));
+      assertEquals(1, fleet.at("/totals/problems").asInt());
     }
   }
 
