@@ -31,7 +31,7 @@ final class FeedRounds implements Timed {
   private static final long GAP_NANOS = 100_000_000;
 
   /** Each round waits for the disk, so it takes more writes than one slice would. */
-  private static final int BATCH_UNITS = 4 * Slice.UNITS;
+  private static final int BATCH_UNITS = 2 * Slice.UNITS;
 
   /** What the rounds need of the server. */
   interface Host {

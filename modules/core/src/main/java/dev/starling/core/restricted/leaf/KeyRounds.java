@@ -17,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -312,23 +311,32 @@ final class KeyRounds {
 
   /** Returns one row for each process, with its entries as {@code hash,round[,stamp]}. */
   private List<Value> rowsOf(int note) {
-    Map<Mark, StringJoiner> texts = new LinkedHashMap<>();
+    Map<Mark, StringBuilder> texts = new LinkedHashMap<>();
+    Mark process = withRound(UNKNOWN, 0);
     for (int i = note * PER_NOTE; i < Math.min(entries.size(), (note + 1) * PER_NOTE); i++) {
       Entry entry = entries.get(i);
       Streak streak = streaks.get(entry.hash());
       long round = streak != null && streak.isOpen() ? OPEN : entry.mark().round();
-      texts
-          .computeIfAbsent(withRound(entry.mark(), 0), none -> new StringJoiner(" "))
-          .add(
-              Long.toUnsignedString(entry.hash(), RADIX)
-                  + ","
-                  + Long.toString(round, RADIX)
-                  + (entry.removedStamp() == 0
-                      ? ""
-                      : "," + Long.toString(entry.removedStamp(), RADIX)));
+      process = entry.mark().isOfSameProcess(process) ? process : withRound(entry.mark(), 0);
+      StringBuilder text = texts.computeIfAbsent(process, none -> new StringBuilder(20 * PER_NOTE));
+      appendUnsigned(text.isEmpty() ? text : text.append(' '), entry.hash());
+      appendUnsigned(text.append(','), round);
+      if (entry.removedStamp() != 0) {
+        text.append(',').append(Long.toString(entry.removedStamp(), RADIX));
+      }
     }
-    return texts.entrySet().stream()
-        .map(text -> row(text.getKey(), Value.of(text.getValue().toString())))
-        .toList();
+    List<Value> rows = new ArrayList<>(texts.size());
+    texts.forEach((each, text) -> rows.add(row(each, Value.of(text.toString()))));
+    return rows;
+  }
+
+  /** {@link Long#toUnsignedString(long, int)} would take the way through a big integer. */
+  private static void appendUnsigned(StringBuilder text, long number) {
+    if (number < 0) {
+      text.append(Long.toString(Long.divideUnsigned(number, RADIX), RADIX));
+      text.append(Character.forDigit((int) Long.remainderUnsigned(number, RADIX), RADIX));
+    } else {
+      text.append(Long.toString(number, RADIX));
+    }
   }
 }
