@@ -9,6 +9,7 @@ import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.VersionVector;
+import dev.starling.crdt.Write;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -87,7 +88,11 @@ public sealed interface FeedMessage extends Message {
 
     /** Returns whether a store shows exactly this value, or lacks the key of this removal. */
     public boolean isIn(CausalStore<OverlayKey, Value.Dictionary> store) {
-      var write = store.write(key);
+      return is(store.write(key));
+    }
+
+    /** The same for the newest write of this key, which is null if the key has none. */
+    public boolean is(@Nullable Write<OverlayKey, Value.Dictionary> write) {
       return write == null ? value == null : write.stamp() == stamp && write.value().equals(value);
     }
 

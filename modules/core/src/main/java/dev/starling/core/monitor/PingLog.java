@@ -30,6 +30,11 @@ final class PingLog {
   private int next;
   private int size;
 
+  /**
+   * How many of the kept pings are open or lost. Mostly none, and the loss then needs no search.
+   */
+  private int unanswered;
+
   void sent(long sequence, long nowNanos) {
     if (next == sequences.length) {
       int grown = Math.min(Math.max(2 * next, FIRST_SIZE), KEPT);
@@ -37,6 +42,7 @@ final class PingLog {
       sentNanos = Arrays.copyOf(sentNanos, grown);
       results = Arrays.copyOf(results, grown);
     }
+    unanswered += size < KEPT || results[next] == Result.ANSWERED ? 1 : 0;
     sequences[next] = sequence;
     sentNanos[next] = nowNanos;
     results[next] = Result.OPEN;
@@ -46,10 +52,12 @@ final class PingLog {
 
   /** Returns the round-trip time, or {@link #UNKNOWN} if no open ping has that sequence number. */
   long answered(long sequence, long nowNanos) {
-    for (int i = 0; i < size; i++) {
+    for (int age = 1; age <= size; age++) {
+      int i = Math.floorMod(next - age, KEPT);
       if (sequences[i] == sequence && results[i] == Result.OPEN) {
         long rtt = nowNanos - sentNanos[i];
         results[i] = rtt < LOST_AFTER_NANOS ? Result.ANSWERED : Result.LOST;
+        unanswered -= results[i] == Result.ANSWERED ? 1 : 0;
         return rtt;
       }
     }
@@ -67,6 +75,9 @@ final class PingLog {
 
   /** Returns the share of lost pings among those that are decided, 0 to 1. */
   double loss(long nowNanos) {
+    if (unanswered == 0) {
+      return 0;
+    }
     int lost = 0;
     int decided = 0;
     for (int i = 0; i < size; i++) {
@@ -86,6 +97,9 @@ final class PingLog {
    * as one lost ping of {@value #KEPT}, however long it was.
    */
   double lossOfLink(long nowNanos) {
+    if (unanswered == 0) {
+      return 0;
+    }
     int outages = 0;
     int lostInRow = 0;
     int decided = 0;

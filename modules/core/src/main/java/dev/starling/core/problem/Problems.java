@@ -192,7 +192,9 @@ public final class Problems implements Timed {
 
   /** Removes a problem, if there is one with that cause and subject. */
   public void solved(Cause cause, String subject) {
-    solved(Key.of(cause, subject));
+    if (!problems.isEmpty() || !occurrences.isEmpty()) {
+      solved(Key.of(cause, subject));
+    }
   }
 
   private void solved(Key key) {

@@ -99,6 +99,9 @@ public final class Suppliers {
 
   /** Keeps the supplier until another base is fit and it is not. */
   private void choose(Now now) {
+    if (peers.all().isEmpty()) {
+      return; // A restricted leaf never has any.
+    }
     List<SyncPeer> bases = peers.all().stream().filter(SyncPeer::isBase).toList();
     for (SyncPeer base : bases) {
       if (chosen == null || (!isFit(chosen.node()) && isFit(base.node()))) {

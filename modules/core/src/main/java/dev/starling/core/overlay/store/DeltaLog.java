@@ -125,6 +125,9 @@ public final class DeltaLog {
    * @param before the vector of this node before the delta was applied
    */
   void add(VersionVector before, Delta<OverlayKey, Value.Dictionary> delta) {
+    if (maxRecords == 0) {
+      return;
+    }
     Kept entry = new Kept(delta, added++);
     if (!kept.isEmpty()) {
       kept.getLast().next = entry;

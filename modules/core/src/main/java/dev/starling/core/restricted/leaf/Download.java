@@ -319,7 +319,7 @@ final class Download {
    */
   private boolean takes(Now now, Item item, Set<OverlayKey> aside) {
     var own = parts.store().write(item.key());
-    if (item.isIn(parts.store())) {
+    if (item.is(own)) {
       parts.writes().announceLife(now, prolonged(item));
       return false;
     } else if (own == null && conversion.hadSeen(item)) {

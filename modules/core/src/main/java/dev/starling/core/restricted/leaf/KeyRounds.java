@@ -68,10 +68,20 @@ final class KeyRounds {
   /**
    * What is known of one key.
    *
+   * @param hash boxed once, since it is the key of two maps
+   * @param name the hash as text, which each change of a key in the same note needs again
    * @param removedStamp the timestamp of the value that this leaf has removed; otherwise 0 or
    *     {@link #HIDES}
    */
-  private record Entry(long hash, Mark mark, long removedStamp) {}
+  private record Entry(Long hash, String name, Mark mark, long removedStamp) {
+    Entry(Long hash, Mark mark, long removedStamp) {
+      this(hash, Long.toUnsignedString(hash, RADIX), mark, removedStamp);
+    }
+
+    Entry with(Mark next, long stamp) {
+      return new Entry(hash, name, next, stamp);
+    }
+  }
 
   /** How often a key has changed lately, and the value of {@link #puts} at its last change. */
   private record Streak(int changes, long lastPut) {
@@ -128,7 +138,7 @@ final class KeyRounds {
   }
 
   private static long hash(OverlayKey key) {
-    return NameHash.of(key.kind().name() + key.id());
+    return NameHash.of(key.kind().name().concat(key.id()));
   }
 
   private @Nullable Entry find(OverlayKey key) {
@@ -158,8 +168,12 @@ final class KeyRounds {
    *     {@link #HIDES}
    */
   void put(OverlayKey key, Mark mark, long removedStamp) {
-    Entry entry = new Entry(hash(key), mark, removedStamp);
-    Integer index = indexByHash.get(entry.hash());
+    Long hash = hash(key);
+    Integer index = indexByHash.get(hash);
+    Entry entry =
+        index == null
+            ? new Entry(hash, mark, removedStamp)
+            : entries.get(index).with(mark, removedStamp);
     Streak streak = streaks.get(entry.hash());
     int changes =
         index != null && streak != null && differsOnlyInRound(entries.get(index), entry)
@@ -219,7 +233,7 @@ final class KeyRounds {
   void replace(Predicate<Mark> which, Mark later) {
     for (Entry entry : List.copyOf(entries)) {
       if (which.test(entry.mark())) {
-        put(new Entry(entry.hash(), later, entry.removedStamp()));
+        put(entry.with(later, entry.removedStamp()));
       }
     }
     if (floor.removeIf(which)) {
@@ -319,8 +333,10 @@ final class KeyRounds {
       long round = streak != null && streak.isOpen() ? OPEN : entry.mark().round();
       process = entry.mark().isOfSameProcess(process) ? process : withRound(entry.mark(), 0);
       StringBuilder text = texts.computeIfAbsent(process, none -> new StringBuilder(20 * PER_NOTE));
-      appendUnsigned(text.isEmpty() ? text : text.append(' '), entry.hash());
-      appendUnsigned(text.append(','), round);
+      text.append(text.isEmpty() ? "" : " ")
+          .append(entry.name())
+          .append(',')
+          .append(Long.toString(round, RADIX));
       if (entry.removedStamp() != 0) {
         text.append(',').append(Long.toString(entry.removedStamp(), RADIX));
       }
@@ -328,15 +344,5 @@ final class KeyRounds {
     List<Value> rows = new ArrayList<>(texts.size());
     texts.forEach((each, text) -> rows.add(row(each, Value.of(text.toString()))));
     return rows;
-  }
-
-  /** {@link Long#toUnsignedString(long, int)} would take the way through a big integer. */
-  private static void appendUnsigned(StringBuilder text, long number) {
-    if (number < 0) {
-      text.append(Long.toString(Long.divideUnsigned(number, RADIX), RADIX));
-      text.append(Character.forDigit((int) Long.remainderUnsigned(number, RADIX), RADIX));
-    } else {
-      text.append(Long.toString(number, RADIX));
-    }
   }
 }
