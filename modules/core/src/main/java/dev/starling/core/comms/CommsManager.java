@@ -311,6 +311,7 @@ public final class CommsManager implements Protocol {
     emitQuality(now, peer, before);
     relays.handleDisconnected(now, node);
     outbound.handleDisconnected(node);
+    outbound.wake(peer);
     outbox.handleDisconnected(node);
     if (peers.hasManyLeaves() && connected.isLeaf(node)) {
       choosePath(now, peer);
@@ -660,8 +661,7 @@ public final class CommsManager implements Protocol {
       incarnations.remindOutdated(now, List.of());
     }
     listeners.advance(now);
-    outbound.endGathering();
-    for (CommsPeer peer : outbound.busy()) {
+    for (CommsPeer peer : outbound.due(now)) {
       int queued = peer.queuedMessages();
       if (peer.untilDialEndsNanos(now.elapsedNanos()) <= 0) {
         peer.dialing = false;
@@ -674,7 +674,7 @@ public final class CommsManager implements Protocol {
         peer.row.changed();
       }
       outbound.pump(now, peer);
-      outbound.releaseIfIdle(peer);
+      outbound.handleVisited(now, peer);
     }
   }
 
@@ -721,6 +721,7 @@ public final class CommsManager implements Protocol {
     }
     LinkQuality before = peer.quality();
     peer.via = via;
+    outbound.wake(peer);
     handleQuality(now, peer, before);
     if (via == null && !peer.connected) {
       peer.unreachable(now.elapsedNanos(), config.highPriorityWait().toNanos());

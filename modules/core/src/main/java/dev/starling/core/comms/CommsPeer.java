@@ -85,6 +85,10 @@ final class CommsPeer {
 
   private long sweepNanos;
   boolean forgotten;
+
+  /** Whether messages wait, but {@link Outbound} visits this peer only when something is due. */
+  boolean rests;
+
   private final QueuedTotal ofAll;
   final Tally queued = new Tally();
 
@@ -237,6 +241,10 @@ final class CommsPeer {
 
   int criticalInFlight() {
     return critical.inFlight() + topical.inFlight();
+  }
+
+  boolean hasOnlyCritical() {
+    return queued.downTo(Priority.CRITICAL) == queuedMessages();
   }
 
   boolean hasCritical() {

@@ -8,6 +8,7 @@ import dev.starling.core.problem.Problems;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,10 +107,8 @@ public final class CriticalLedger {
     return lost;
   }
 
-  /** Returns the number of messages without an outcome, by receiver. Topics count their own. */
-  public Map<String, Integer> unconfirmed() {
-    Map<String, Integer> counts = new HashMap<>();
-    unconfirmed.forEach((node, count) -> counts.put(node, count.messages));
-    return counts;
+  /** Tells each receiver with its number of messages without an outcome. Topics count their own. */
+  public void forEachUnconfirmed(ObjIntConsumer<String> action) {
+    unconfirmed.forEach((node, count) -> action.accept(node, count.messages));
   }
 }

@@ -10,12 +10,16 @@ import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Lane;
 import dev.starling.core.message.Message;
 import dev.starling.core.port.Now;
+import dev.starling.core.slice.Agenda;
+import dev.starling.core.slice.Slices;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +37,9 @@ final class Outbound implements Source {
    */
   private static final int STREAM_MESSAGES = 32;
 
+  /** No peer with queued messages goes without a visit for longer. */
+  private static final long REST_NANOS = 1_000_000_000;
+
   private final CommsPeers peers;
   private final Links links;
   private final Relays relays;
@@ -40,6 +47,12 @@ final class Outbound implements Source {
 
   /** Peers with queued messages. */
   private final Set<CommsPeer> busy = new LinkedHashSet<>();
+
+  /**
+   * Each turn of the loop visits all of those. In a large fleet, messages may wait for thousands of
+   * parked vehicles, so a peer rests here until it changes or something is due.
+   */
+  private final Agenda resting = new Agenda();
 
   private final Map<String, Hop> hops = new HashMap<>();
   private long incarnation;
@@ -79,6 +92,7 @@ final class Outbound implements Source {
   /** A message was added to a queue of the peer. It leaves within this call if there is room. */
   void handleQueued(Now now, CommsPeer peer, Priority priority) {
     busy.add(peer);
+    wake(peer);
     peer.row.changed();
     if (priority == Priority.CRITICAL && peer.criticalInFlight() >= STREAM_MESSAGES) {
       gathering = true;
@@ -104,19 +118,55 @@ final class Outbound implements Source {
     hops.remove(node);
   }
 
-  /** All busy peers are about to be {@linkplain #pump pumped}. */
-  void endGathering() {
-    gathering = false;
-  }
-
   /** Returns a copy of the set of peers that may have queued messages. */
   List<CommsPeer> busy() {
+    List<CommsPeer> all = new ArrayList<>(busy);
+    resting.nodes().forEach(node -> all.add(Objects.requireNonNull(peers.get(node))));
+    return all;
+  }
+
+  /** Returns the peers to visit now. Each is then passed to {@link #handleVisited}. */
+  List<CommsPeer> due(Now now) {
+    if (resting.size() > 0) {
+      resting
+          .takeDue(now.elapsedNanos())
+          .forEach(node -> wake(Objects.requireNonNull(peers.get(node))));
+    }
+    if (isCrowd()) {
+      gathering = true;
+      return busy.stream().limit(Slices.SIZE).toList();
+    }
+    gathering = false;
     return List.copyOf(busy);
+  }
+
+  private boolean isCrowd() {
+    return busy.size() > Slices.SIZE && peers.hasManyLeaves();
+  }
+
+  void handleVisited(Now now, CommsPeer peer) {
+    releaseIfIdle(peer);
+    if (peers.hasManyLeaves() && busy.remove(peer)) {
+      peer.rests = true;
+      resting.put(
+          peer.node,
+          now.elapsedNanos() + Math.min(REST_NANOS, peer.untilNextNanos(now.elapsedNanos())));
+    }
+  }
+
+  /** Something may be due for a peer earlier than it seemed. */
+  void wake(CommsPeer peer) {
+    if (peer.rests) {
+      peer.rests = false;
+      resting.remove(peer.node);
+      busy.add(peer);
+    }
   }
 
   /** Removes a peer with empty queues from the busy set. Also deletes it if it was forgotten. */
   void releaseIfIdle(CommsPeer peer) {
     if (peer.isIdle()) {
+      wake(peer);
       busy.remove(peer);
       if (peer.forgotten) {
         peers.remove(peer);
@@ -126,12 +176,14 @@ final class Outbound implements Source {
 
   /** Drops all queued messages. */
   void close() {
+    busy().forEach(this::wake);
     peers.all().forEach(CommsPeer::close);
     busy.clear();
   }
 
   /** A peer may have something to send that it had not, or has another path. */
   void pump(Now now, CommsPeer peer) {
+    wake(peer);
     String hop = takeTurn(peer);
     if (hop != null) {
       for (Priority priority : PRIORITIES) {
@@ -169,9 +221,11 @@ final class Outbound implements Source {
 
   /** Returns the nanoseconds until something is due for any peer. */
   long untilNextNanos(Now now) {
-    long until = gathering ? 0 : Long.MAX_VALUE;
+    long until = gathering ? 0 : resting.untilNextNanos(now.elapsedNanos());
     if (busy.isEmpty()) {
       return until;
+    } else if (isCrowd()) {
+      return 0;
     }
     for (CommsPeer peer : busy) {
       until = Math.min(until, peer.untilNextNanos(now.elapsedNanos()));
@@ -191,6 +245,14 @@ final class Outbound implements Source {
         if (node.equals(hopOf(peer))) {
           hop.turns.add(peer);
           message = poll(now, peer, lane, maxBytes);
+          if (message != null) {
+            wake(peer);
+          } else if (hop.turns.size() > Slices.FEW
+              && lane == Lane.CRITICAL
+              && peer.hasOnlyCritical()) {
+            // It waits for an acknowledgement or a timer, and either gives it a new turn.
+            hop.turns.removeLastOccurrence(peer);
+          }
         }
       }
     }

@@ -84,6 +84,7 @@ public final class OutboxChannel implements Source {
       message.deadlineNanos = isAlone() ? now.elapsedNanos() : message.deadlineNanos;
       peer.withdrawn = message;
       peer.dropWithdrawn();
+      outbound.wake(peer);
       peer.row.changed();
     }
 

@@ -189,6 +189,11 @@ public final class LabelExchange implements Protocol {
     listeners.add(listener);
   }
 
+  /** Sets who learns the name of each member whose record or status may have changed. */
+  public void watch(Consumer<String> watcher) {
+    table.watch(watcher);
+  }
+
   /**
    * Replaces the labels of this process.
    *

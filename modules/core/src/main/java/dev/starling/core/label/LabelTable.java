@@ -23,6 +23,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,7 @@ final class LabelTable {
   private final Set<String> touched = new LinkedHashSet<>();
 
   private LabelSnapshot snapshot;
+  private Consumer<String> watcher = node -> {};
 
   final LostRecords lost = new LostRecords();
 
@@ -79,6 +81,10 @@ final class LabelTable {
 
   Collection<LabelRecord> includingDown() {
     return Collections.unmodifiableCollection(records.values());
+  }
+
+  void watch(Consumer<String> next) {
+    watcher = next;
   }
 
   long appearances() {
@@ -227,10 +233,12 @@ final class LabelTable {
         }
       }
     }
-    touched.clear();
+
     if (!fresh.isEmpty() || live.size() != snapshot.others().size()) {
       snapshot = new LabelSnapshot(snapshot.own(), live);
     }
+    touched.forEach(watcher);
+    touched.clear();
     return fresh;
   }
 

@@ -8,11 +8,15 @@ import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerListener;
 import dev.starling.core.port.Timed;
+import dev.starling.core.slice.NameMap;
+import dev.starling.core.slice.Walk;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,8 +80,9 @@ public final class LeafProblems implements PeerListener, Timed {
 
   private final MembershipView members;
   private final Map<String, Connection> connections = new HashMap<>();
-  private final Map<String, Kept> reports = new HashMap<>();
-  private Map<String, Reported> shown = Map.of();
+  private final NavigableMap<String, Kept> reports = new TreeMap<>();
+  private final Walk walk = new Walk(reports.navigableKeySet());
+  private NameMap<Reported> shown = new NameMap<>();
   private boolean waits;
   private long dueNanos;
 
@@ -94,7 +99,7 @@ public final class LeafProblems implements PeerListener, Timed {
   public void handleGreeted(Now now, Greeting greeting) {
     LeafPace pace = greeting.hello().leaf();
     if (pace == null) {
-      reports.remove(greeting.node());
+      remove(greeting.node());
     } else {
       connections.putIfAbsent(greeting.node(), new Connection(now.nanos(), pace.capped()));
     }
@@ -117,13 +122,13 @@ public final class LeafProblems implements PeerListener, Timed {
     Connection ended = connections.remove(node);
     Kept report = reports.get(node);
     if (ended != null && report != null && !ended.equals(report.connection)) {
-      reports.remove(node); // The contacts of a parked vehicle may all be short.
+      remove(node); // The contacts of a parked vehicle may all be short.
     }
   }
 
   @Override
   public long untilNextNanos(Now now) {
-    return waits ? dueNanos - now.nanos() : Long.MAX_VALUE;
+    return !waits ? Long.MAX_VALUE : walk.isRunning() ? 0 : dueNanos - now.nanos();
   }
 
   @Override
@@ -131,18 +136,31 @@ public final class LeafProblems implements PeerListener, Timed {
     if (untilNextNanos(now) > 0) {
       return;
     }
-    reports.entrySet().removeIf(each -> hasEnded(now, each.getKey(), each.getValue()));
-    Map<String, Reported> next = new HashMap<>();
-    reports.forEach(
-        (node, report) -> {
-          locate(now, node, report);
-          if (!report.isElsewhere) {
-            next.put(node, report.read());
-          }
-        });
-    shown = Collections.unmodifiableMap(next);
+    if (!walk.isRunning()) {
+      walk.start();
+      dueNanos = now.nanos() + GAP_NANOS;
+    }
+    for (String node : walk.next()) {
+      Kept report = Objects.requireNonNull(reports.get(node));
+      if (hasEnded(now, node, report)) {
+        remove(node);
+      } else {
+        locate(now, node, report);
+        show(node, report.isElsewhere ? null : report.read());
+      }
+    }
     waits = !reports.isEmpty();
-    dueNanos = now.nanos() + GAP_NANOS;
+  }
+
+  private void remove(String node) {
+    reports.remove(node);
+    show(node, null);
+  }
+
+  private void show(String node, @Nullable Reported reported) {
+    if (!Objects.equals(shown.get(node), reported)) {
+      shown = shown.with(node, reported);
+    }
   }
 
   private boolean hasEnded(Now now, String node, Kept report) {

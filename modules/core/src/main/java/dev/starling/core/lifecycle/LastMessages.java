@@ -8,7 +8,6 @@ import dev.starling.core.problem.Problems;
 import dev.starling.core.topic.TopicManager;
 import dev.starling.core.topology.Unfinished;
 import java.time.Duration;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +27,25 @@ public final class LastMessages {
     SERVING,
     WAITING,
     GIVEN_UP
+  }
+
+  /** What waits, without a copy for each receiver: it is needed after each input. */
+  private final class Summary {
+    long total;
+    String firstReceiver = "";
+    boolean mayBeConfirmed;
+    boolean isOwed;
+
+    void add(String node, int count) {
+      firstReceiver = total == 0 || node.compareTo(firstReceiver) < 0 ? node : firstReceiver;
+      total += count;
+      mayBeConfirmed = mayBeConfirmed || (comms.hasPathTo(node) && !comms.lacksListener(node));
+    }
+
+    void addOwed(String node, int count) {
+      add(node, count);
+      isOwed = isOwed || !comms.lacksListener(node);
+    }
   }
 
   private final CommsManager comms;
@@ -57,7 +75,7 @@ public final class LastMessages {
     if (phase != Phase.WAITING) {
       return;
     }
-    long count = total(unconfirmed());
+    long count = summarize().total;
     if (count < fewest) {
       fewest = count;
       endNanos = now.nanos() + patienceNanos;
@@ -71,18 +89,14 @@ public final class LastMessages {
   }
 
   @Nullable Unfinished unfinished() {
-    SortedMap<String, Integer> counts = unconfirmed();
-    boolean worthWaiting =
-        phase == Phase.WAITING
-            && counts.keySet().stream()
-                .anyMatch(node -> comms.hasPathTo(node) && !comms.lacksListener(node));
-    if (!worthWaiting
-        && comms.ledger().unconfirmed().keySet().stream().allMatch(comms::lacksListener)) {
+    Summary waiting = summarize();
+    boolean worthWaiting = phase == Phase.WAITING && waiting.mayBeConfirmed;
+    if (!worthWaiting && !waiting.isOwed) {
       return null;
     }
     return new Unfinished(
         "%s of its critical messages, which receivers such as %s have not confirmed. They may be lost"
-            .formatted(total(counts), counts.firstKey()),
+            .formatted(waiting.total, waiting.firstReceiver),
         worthWaiting);
   }
 
@@ -103,12 +117,16 @@ public final class LastMessages {
   }
 
   private SortedMap<String, Integer> unconfirmed() {
-    SortedMap<String, Integer> counts = new TreeMap<>(comms.ledger().unconfirmed());
-    topics.unconfirmed().forEach((node, count) -> counts.merge(node, count, Integer::sum));
+    SortedMap<String, Integer> counts = new TreeMap<>();
+    comms.ledger().forEachUnconfirmed(counts::put);
+    topics.forEachUnconfirmed((node, count) -> counts.merge(node, count, Integer::sum));
     return counts;
   }
 
-  private static long total(Map<String, Integer> counts) {
-    return counts.values().stream().mapToLong(Integer::longValue).sum();
+  private Summary summarize() {
+    Summary summary = new Summary();
+    comms.ledger().forEachUnconfirmed(summary::addOwed);
+    topics.forEachUnconfirmed(summary::add);
+    return summary;
   }
 }

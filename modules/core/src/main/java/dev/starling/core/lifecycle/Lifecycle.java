@@ -164,7 +164,7 @@ public final class Lifecycle implements Protocol {
   }
 
   private boolean mayLook(Now now) {
-    int peers = sessions.all().size();
+    int peers = sessions.unrestricted().size();
     return peers < MANY_PEERS
         || lookedNanos == null
         || now.nanos() - lookedNanos >= LOOKS.gapNanos(peers);
@@ -271,7 +271,7 @@ public final class Lifecycle implements Protocol {
     boolean hasAll = true;
     boolean hasSource = false;
     awaitsElder = false;
-    for (Session session : sessions.all()) {
+    for (Session session : sessions.unrestricted()) {
       if (passesDataOn(session)) {
         String node = session.node();
         Stage stage = own.stageOf(node);
@@ -434,7 +434,7 @@ public final class Lifecycle implements Protocol {
           : null;
     }
     boolean hasHeir = !durable && own.isAnyoneAway();
-    for (Session session : sessions.all()) {
+    for (Session session : sessions.unrestricted()) {
       Stage stage = own.stageOf(session.node());
       if (passesDataOn(session) && stage != Stage.LEAVING && stage != Stage.GONE) {
         if (overlay.isDataHeldBy(session.node())) {
@@ -451,7 +451,7 @@ public final class Lifecycle implements Protocol {
     }
     boolean hasMembers =
         overlay.hasMembers()
-            && sessions.all().stream()
+            && sessions.unrestricted().stream()
                 .anyMatch(each -> each.supports(Feature.OVERLAY) && !sessions.isLeaf(each.node()));
     return overlay.areOwnWritesReceived() || (!hasMembers && !sessions.isAnyoneJoining())
         ? stranded.unfinished()

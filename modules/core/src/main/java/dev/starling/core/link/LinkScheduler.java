@@ -13,19 +13,23 @@ import dev.starling.core.port.Pace;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.Transport;
 import dev.starling.core.problem.Problems;
+import dev.starling.core.slice.Agenda;
 import dev.starling.core.slice.LazyList;
 import dev.starling.core.slice.Listing;
+import dev.starling.core.slice.Slices;
+import dev.starling.core.slice.Walk;
 import java.util.ArrayDeque;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +59,20 @@ public final class LinkScheduler implements Protocol, Links {
 
   /** Links that have a timer. */
   private final Set<Link> timed = new LinkedHashSet<>();
+
+  /** Each turn of the loop visits all of those, so the timers beyond a few are kept here. */
+  private final Agenda furtherTimers = new Agenda();
+
+  /** Whether there have ever been so many links that work is left for later steps. */
+  private boolean hasMany;
+
+  private final NavigableMap<String, Link> sorted = new TreeMap<>();
+
+  /** A pause visits all links twice: to find the longest queue, and to let each drain. */
+  private final Walk measuring = new Walk(sorted.navigableKeySet());
+
+  private final Walk pausing = new Walk(sorted.navigableKeySet());
+  private long longestDrainNanos;
 
   private boolean left;
 
@@ -100,6 +118,8 @@ public final class LinkScheduler implements Protocol, Links {
     Link link =
         new Link(now, peer, writer, transport.tap(peer.node()), shared, readings.add(peer.node()));
     links.put(peer.node(), link);
+    sorted.put(peer.node(), link);
+    hasMany |= links.size() > Slices.FEW;
     if (link.format != Format.BEAM) {
       link.handleConfirms(now);
     }
@@ -116,6 +136,8 @@ public final class LinkScheduler implements Protocol, Links {
     if (link != null) {
       touched.remove(link);
       readings.remove(link.row);
+      sorted.remove(node);
+      furtherTimers.remove(node);
       timed.remove(link);
       problems.solved(OVERLOADED, node);
     }
@@ -434,7 +456,7 @@ public final class LinkScheduler implements Protocol, Links {
   }
 
   private TrafficReading read(String node) {
-    return Objects.requireNonNull(links.get(node)).path.traffic();
+    return link(node).path.traffic();
   }
 
   /**
@@ -456,10 +478,15 @@ public final class LinkScheduler implements Protocol, Links {
   }
 
   private void noteTimer(Now now, Link link) {
-    if (link.path.untilNextNanos(now) != Long.MAX_VALUE) {
+    long untilNanos = link.path.untilNextNanos(now);
+    if (untilNanos == Long.MAX_VALUE) {
+      if (!timed.isEmpty()) {
+        timed.remove(link);
+      }
+    } else if (!hasMany || timed.size() < Slices.SIZE || timed.contains(link)) {
       timed.add(link);
-    } else if (!timed.isEmpty()) {
-      timed.remove(link);
+    } else {
+      furtherTimers.put(link.node, now.nanos() + untilNanos);
     }
   }
 
@@ -481,7 +508,7 @@ public final class LinkScheduler implements Protocol, Links {
   @Override
   public void handleLeave(Now now) {
     left = true;
-    for (Link link : inOrder()) {
+    for (Link link : List.copyOf(sorted.values())) {
       link.handleLeave();
       link.pull(now);
     }
@@ -491,17 +518,18 @@ public final class LinkScheduler implements Protocol, Links {
   @Override
   public void advance(Now now) {
     if (pauses.takePause(now)) {
-      long longestNanos =
-          links.values().stream()
-              .filter(link -> link.path.isPartOfQueue(now))
-              .mapToLong(link -> link.path.drainNanos(now))
-              .max()
-              .orElse(0);
-      for (Link link : inOrder()) {
-        if (!link.sparesMarks(now)) {
-          link.path.letDrain(now, longestNanos);
+      longestDrainNanos = 0;
+      measuring.start();
+      pauseSlice(now);
+    } else if (hasMany) {
+      pauseSlice(now);
+      for (String node : furtherTimers.takeDue(now.nanos())) {
+        Link link = link(node);
+        if (link.path.untilNextNanos(now) <= 0) {
+          touch(node);
+        } else {
+          noteTimer(now, link);
         }
-        noteTimer(now, link);
       }
     }
     for (Link link : timed) {
@@ -514,6 +542,12 @@ public final class LinkScheduler implements Protocol, Links {
   @Override
   public long untilNextNanos(Now now) {
     long until = touched.isEmpty() ? Long.MAX_VALUE : 0;
+    if (hasMany) {
+      until =
+          measuring.isRunning() || pausing.isRunning()
+              ? 0
+              : Math.min(until, furtherTimers.untilNextNanos(now.nanos()));
+    }
     if (pauses.isLoaded(now)) {
       until = Math.min(until, pauses.untilPauseNanos(now));
     }
@@ -526,23 +560,39 @@ public final class LinkScheduler implements Protocol, Links {
     return until;
   }
 
-  private List<Link> inOrder() {
-    return links.values().stream().sorted(Comparator.comparing(link -> link.node)).toList();
+  private void pauseSlice(Now now) {
+    if (measuring.isRunning()) {
+      for (String node : measuring.next()) {
+        Path path = link(node).path;
+        if (path.isPartOfQueue(now)) {
+          longestDrainNanos = Math.max(longestDrainNanos, path.drainNanos(now));
+        }
+      }
+      if (!measuring.isRunning()) {
+        pausing.start();
+      }
+    }
+    for (String node : pausing.next()) {
+      Link link = link(node);
+      if (!link.sparesMarks(now)) {
+        link.path.letDrain(now, longestDrainNanos);
+      }
+      noteTimer(now, link);
+    }
+  }
+
+  private Link link(String node) {
+    return Objects.requireNonNull(links.get(node));
   }
 
   /** All nodes follow the clock of the one with the lowest name that they are connected to. */
   private long commonClockAheadMillis() {
-    String lowest = self;
-    long aheadMillis = 0;
-    for (Link link : links.values()) {
-      if (link.format == Format.BUNDLES
-          && link.path.delay.isMeasured()
-          && link.node.compareTo(lowest) < 0) {
-        lowest = link.node;
-        aheadMillis = link.path.delay.peerClockAheadMillis();
+    for (Link link : sorted.headMap(self).values()) {
+      if (link.format == Format.BUNDLES && link.path.delay.isMeasured()) {
+        return link.path.delay.peerClockAheadMillis();
       }
     }
-    return aheadMillis;
+    return 0;
   }
 
   private final class SharedParts implements Link.Shared {

@@ -5,7 +5,9 @@ import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.port.Contact;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.slice.Listing;
+import dev.starling.core.slice.Walk;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,7 +19,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,14 +48,19 @@ final class MemberList {
   private final Map<String, Integer> relays = new HashMap<>();
 
   private final Listing<NodeHealth> listing = new Listing<>();
-  private final Predicate<String> isLeaf;
+  private final PeerView peers;
+
+  /** The members that the rights do not restrict. It is complete unless the walk is running. */
+  private final Map<String, MonitoredNode> unrestricted = new TreeMap<>();
+
+  private final Walk afterRights = new Walk(sorted.navigableKeySet());
   private Consumer<String> watcher = node -> {};
 
   /** Null if a member has changed. */
   private @Nullable List<NodeHealth> snapshot;
 
-  MemberList(Predicate<String> isLeaf) {
-    this.isLeaf = isLeaf;
+  MemberList(PeerView peers) {
+    this.peers = peers;
   }
 
   /** See {@link NodeMonitor#watch}. */
@@ -64,7 +70,7 @@ final class MemberList {
 
   /** Leaves come and go. They are not missed, and replace nobody. */
   boolean counts(MonitoredNode member, PeerKind kind) {
-    return member.kind() == kind && !isLeaf.test(member.node);
+    return member.kind() == kind && !peers.isLeaf(member.node);
   }
 
   @Nullable MonitoredNode get(String node) {
@@ -83,6 +89,7 @@ final class MemberList {
     }
     members.put(member.node, member);
     sorted.put(member.node, member);
+    applyRights(member.node);
     member.position.row = listing.add(member.node);
     identityChanged(member);
   }
@@ -96,6 +103,7 @@ final class MemberList {
     member.position.row = null;
     members.remove(member.node);
     sorted.remove(member.node);
+    unrestricted.remove(member.node);
     connected.remove(member.node);
     withoutLeaves.remove(member.node);
     down.remove(member);
@@ -106,13 +114,34 @@ final class MemberList {
 
   /** A member is new, has another incarnation, or has turned out to be a leaf or none. */
   void identityChanged(MonitoredNode member) {
-    if (isLeaf.test(member.node)) {
+    if (peers.isLeaf(member.node)) {
       withoutLeaves.remove(member.node);
     } else {
       withoutLeaves.put(member.node, member);
     }
     changed(member);
     watcher.accept(member.node);
+  }
+
+  void handleRightsChanged() {
+    afterRights.start();
+    advance();
+  }
+
+  boolean isBusy() {
+    return afterRights.isRunning();
+  }
+
+  void advance() {
+    afterRights.next().forEach(this::applyRights);
+  }
+
+  private void applyRights(String node) {
+    if (peers.grantsOf(node) == null) {
+      unrestricted.put(node, Objects.requireNonNull(members.get(node)));
+    } else {
+      unrestricted.remove(node);
+    }
   }
 
   /** The state of a member has changed. */
@@ -166,6 +195,10 @@ final class MemberList {
 
   Collection<MonitoredNode> withoutLeaves() {
     return withoutLeaves.values();
+  }
+
+  Collection<MonitoredNode> mayBeUnrestricted() {
+    return isBusy() ? sorted() : unrestricted.values();
   }
 
   Collection<MonitoredNode> connected() {

@@ -181,6 +181,13 @@ public final class Membership implements MembershipView {
   }
 
   @Override
+  public List<NodeHealth> mayBeUnrestricted(Now now) {
+    return hasManyLeaves()
+        ? members.mayBeUnrestricted().stream().map(member -> member.snapshot(now.nanos())).toList()
+        : snapshot(now);
+  }
+
+  @Override
   public boolean hasManyLeaves() {
     return members.leaves() > Slices.FEW;
   }

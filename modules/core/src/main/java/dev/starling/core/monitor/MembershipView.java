@@ -29,6 +29,11 @@ public interface MembershipView {
     return snapshot(now);
   }
 
+  /** Returns at least those of {@link #snapshot} that the rights of this node do not restrict. */
+  default List<NodeHealth> mayBeUnrestricted(Now now) {
+    return snapshot(now);
+  }
+
   /** Returns whether there are too many leaves to visit all members in one step. */
   default boolean hasManyLeaves() {
     return false;

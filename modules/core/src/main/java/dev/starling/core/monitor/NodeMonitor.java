@@ -104,7 +104,7 @@ public final class NodeMonitor implements PeerListener, Timed {
       HealthListener listener,
       ProtocolEffects effects) {
     this.peers = peers;
-    this.members = new MemberList(peers::isLeaf);
+    this.members = new MemberList(peers);
     this.slowness = slowness;
     this.election = election;
     this.hasPartialView = hasPartialView;
@@ -497,12 +497,21 @@ public final class NodeMonitor implements PeerListener, Timed {
 
   @Override
   public long untilNextNanos(Now now) {
-    return schedule.untilNextNanos(now);
+    long untilNanos = schedule.untilNextNanos(now);
+    return members.isBusy() ? 0 : untilNanos;
+  }
+
+  @Override
+  public void handleRightsChanged() {
+    members.handleRightsChanged();
   }
 
   @Override
   public void advance(Now now) {
     subtractOwnDelay(now);
+    if (members.isBusy()) {
+      members.advance();
+    }
     for (MonitoredNode member : schedule.due(now, members)) {
       judge(now, member);
       if (!member.isConnected() || !schedule.isPingDue(now, member)) {

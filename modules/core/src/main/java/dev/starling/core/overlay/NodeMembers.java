@@ -45,14 +45,14 @@ public final class NodeMembers implements OverlayMembers {
     // A leaf does not learn of members that were down when it started.
     return !isLeaf()
         && peers.twinRefusal() == null
-        && members.snapshot(now).stream()
+        && members.mayBeUnrestricted(now).stream()
             .allMatch(
                 member -> !isReplica(member) || peers.supports(member.node(), Feature.OVERLAY));
   }
 
   @Override
   public boolean isMemberDown(Now now) {
-    return members.snapshot(now).stream()
+    return members.mayBeUnrestricted(now).stream()
         .anyMatch(member -> isReplica(member) && member.status() == NodeStatus.DOWN);
   }
 

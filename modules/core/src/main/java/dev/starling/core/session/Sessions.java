@@ -273,7 +273,8 @@ public final class Sessions implements PeerView {
     return sessions.values();
   }
 
-  Collection<Session> unrestricted() {
+  /** Returns the sessions without those of restricted leaves. */
+  public Collection<Session> unrestricted() {
     return unrestricted.values();
   }
 

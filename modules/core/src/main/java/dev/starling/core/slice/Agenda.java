@@ -34,6 +34,16 @@ public final class Agenda {
     }
   }
 
+  /** Returns the number of nodes with a visit. */
+  public int size() {
+    return byNode.size();
+  }
+
+  /** Returns the nodes with a visit, the earliest first. */
+  public List<String> nodes() {
+    return byTime.stream().map(Visit::node).toList();
+  }
+
   /** Returns the time until the first visit; {@link Long#MAX_VALUE} if there is none. */
   public long untilNextNanos(long nowNanos) {
     return byNode.isEmpty() ? Long.MAX_VALUE : byTime.first().nanos - nowNanos;

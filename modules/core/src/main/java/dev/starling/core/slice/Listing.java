@@ -92,7 +92,7 @@ public final class Listing<V> {
       list = null;
     }
     if (list == null) {
-      list = values.values();
+      list = values.toList();
     }
     return list;
   }

@@ -2,9 +2,11 @@ package dev.starling.core.slice;
 
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,32 @@ public final class NameMap<V> extends AbstractMap<String, V> implements SortedMa
 
     Node<V> above(@Nullable Node<V> lower, @Nullable Node<V> higher) {
       return new Node<>(name, value, lower, higher);
+    }
+  }
+
+  private static final class Entries<V> implements Iterator<Map.Entry<String, V>> {
+    private final Deque<Node<V>> path = new ArrayDeque<>();
+
+    Entries(@Nullable Node<V> root) {
+      descend(root);
+    }
+
+    private void descend(@Nullable Node<V> top) {
+      for (Node<V> node = top; node != null; node = node.left) {
+        path.push(node);
+      }
+    }
+
+    @Override
+    public boolean hasNext() {
+      return !path.isEmpty();
+    }
+
+    @Override
+    public Map.Entry<String, V> next() {
+      Node<V> node = path.pop();
+      descend(node.right);
+      return Map.entry(node.name, node.value);
     }
   }
 
@@ -87,9 +115,14 @@ public final class NameMap<V> extends AbstractMap<String, V> implements SortedMa
   }
 
   /** Returns the values in the order of their names, as a {@link LazyList}. */
-  @Override
-  public List<V> values() {
-    return new LazyList<>(size(), () -> list((name, value) -> value));
+  List<V> toList() {
+    return new LazyList<>(
+        size(),
+        () -> {
+          List<V> all = new ArrayList<>(size());
+          collect(root, all);
+          return all;
+        });
   }
 
   @Override
@@ -97,8 +130,7 @@ public final class NameMap<V> extends AbstractMap<String, V> implements SortedMa
     return new AbstractSet<Map.Entry<String, V>>() {
       @Override
       public Iterator<Map.Entry<String, V>> iterator() {
-        List<Map.Entry<String, V>> entries = list(Map::entry);
-        return Collections.unmodifiableList(entries).iterator();
+        return new Entries<>(root);
       }
 
       @Override
@@ -138,21 +170,15 @@ public final class NameMap<V> extends AbstractMap<String, V> implements SortedMa
     return copy().subMap(from, to);
   }
 
-  /** Ranges take time for each name, as iterators do. */
+  /** Ranges take time for each name. */
   private SortedMap<String, V> copy() {
     return Collections.unmodifiableSortedMap(new TreeMap<>(this));
   }
 
-  private <E> List<E> list(BiFunction<String, V, E> element) {
-    List<E> all = new ArrayList<>(size());
-    collect(root, element, all);
-    return all;
-  }
-
-  private <E> void collect(@Nullable Node<V> top, BiFunction<String, V, E> element, List<E> all) {
+  private void collect(@Nullable Node<V> top, List<V> all) {
     for (Node<V> node = top; node != null; node = node.right) {
-      collect(node.left, element, all);
-      all.add(element.apply(node.name, node.value));
+      collect(node.left, all);
+      all.add(node.value);
     }
   }
 

@@ -4,7 +4,6 @@ import dev.starling.core.api.DownReason;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.label.LabelExchange;
-import dev.starling.core.label.LabelSnapshot;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelRecord;
 import dev.starling.core.monitor.Membership;
@@ -14,6 +13,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The subscribing processes that are down only because they fell silent. They may still run, as in
@@ -28,12 +29,18 @@ final class AbsentSubscribers {
   private final LabelExchange labels;
   private final Membership members;
   private final CommsManager comms;
+
+  /** Learns of each forgotten member that has had to make room. */
+  private final Consumer<String> displaced;
+
   private final Map<String, LabelRecord> records = new HashMap<>();
 
   /** Until when each forgotten member is expected back, in that order. */
   private final Map<String, Long> endNanos = new LinkedHashMap<>();
 
-  AbsentSubscribers(LabelExchange labels, Membership members, CommsManager comms) {
+  AbsentSubscribers(
+      LabelExchange labels, Membership members, CommsManager comms, Consumer<String> displaced) {
+    this.displaced = displaced;
     this.labels = labels;
     this.members = members;
     this.comms = comms;
@@ -48,6 +55,10 @@ final class AbsentSubscribers {
     return endNanos.keySet().stream()
         .map(node -> Objects.requireNonNull(records.get(node)))
         .toList();
+  }
+
+  @Nullable LabelRecord forgotten(String node) {
+    return endNanos.containsKey(node) ? records.get(node) : null;
   }
 
   /**
@@ -96,15 +107,19 @@ final class AbsentSubscribers {
     if (contains(node) && comms.waitsFor(node)) {
       endNanos.put(node, now.nanos() + comms.criticalDeadline().toNanos());
       if (endNanos.size() > MAX_FORGOTTEN) {
-        remove(endNanos.keySet().iterator().next());
+        String oldest = endNanos.keySet().iterator().next();
+        remove(oldest);
+        displaced.accept(oldest);
       }
     } else {
       remove(node);
     }
   }
 
-  void handleLabels(LabelSnapshot live) {
-    endNanos.keySet().stream().filter(node -> live.of(node) != null).toList().forEach(this::remove);
+  void handleLabels(String node) {
+    if (endNanos.containsKey(node) && labels.snapshot().of(node) != null) {
+      remove(node);
+    }
   }
 
   /** Returns whether the node was absent. */

@@ -12,6 +12,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Reads from the labels who subscribes to a topic. */
 final class Audience {
@@ -53,6 +56,11 @@ final class Audience {
 
   private long ownVersion;
 
+  /** Empty until {@link #startIndex}. Without it, each change has all records read again. */
+  private final SubscriberIndex index = new SubscriberIndex();
+
+  private boolean isIndexed;
+
   Audience(LabelExchange labels, AbsentSubscribers absent, PeerView peers) {
     this.peers = peers;
     this.labels = labels;
@@ -62,6 +70,42 @@ final class Audience {
   /** Labels, members or rights have changed. */
   void changed() {
     cache.clear();
+  }
+
+  /** From now on, each change of a node must be passed to {@link #update}. */
+  void startIndex() {
+    isIndexed = true;
+    records().forEach(record -> update(record.node()));
+  }
+
+  boolean isIndexed() {
+    return isIndexed;
+  }
+
+  /** Reads the labels of one node again. Returns the topics that it had or has. */
+  Set<String> update(String node) {
+    LabelRecord record = recordOf(node);
+    Set<String> topics =
+        index.put(node, record == null ? Set.of() : record.of(LabelKind.TOPIC).keySet());
+    topics.forEach(cache::remove);
+    return topics;
+  }
+
+  /** Returns the topics of a node as of its last {@link #update}. */
+  Set<String> topicsOf(String node) {
+    return index.topicsOf(node);
+  }
+
+  /** Returns null unless a node is one of the subscribers of a topic. */
+  @Nullable Subscriber subscriber(String topic, String node) {
+    LabelRecord record = recordOf(node);
+    long id = record == null ? NONE : id(record, topic);
+    return id != NONE && isGranted(node, topic) ? new Subscriber(node, id, reach(node)) : null;
+  }
+
+  private @Nullable LabelRecord recordOf(String node) {
+    LabelRecord record = labels.announcedBy(node);
+    return record == null ? absent.forgotten(node) : record;
   }
 
   /** Returns the id of the subscription of this process, or {@link #NONE}. */
@@ -92,7 +136,7 @@ final class Audience {
     List<Subscriber> all = cache.get(topic);
     if (all == null) {
       all = new ArrayList<>();
-      for (LabelRecord record : records()) {
+      for (LabelRecord record : isIndexed ? recordsWith(topic) : records()) {
         long id = id(record, topic);
         if (id != NONE && isGranted(record.node(), topic)) {
           all.add(new Subscriber(record.node(), id, reach(record.node())));
@@ -110,6 +154,10 @@ final class Audience {
   boolean isGranted(String node, String topic) {
     Grants grants = peers.grantsOf(node);
     return grants == null || grants.maySubscribe(topic);
+  }
+
+  private List<LabelRecord> recordsWith(String topic) {
+    return index.nodesOf(topic).stream().map(this::recordOf).filter(Objects::nonNull).toList();
   }
 
   private Collection<LabelRecord> records() {

@@ -6,9 +6,11 @@ import dev.starling.core.comms.Completion;
 import dev.starling.core.comms.TopicChannel;
 import dev.starling.core.port.Now;
 import dev.starling.core.topic.Audience.Subscriber;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -42,6 +44,9 @@ final class JoinGaps {
   private boolean joined;
   private long joinedNanos;
   private boolean changed;
+
+  /** In a large fleet, the nodes that the current input has changed. */
+  private final List<String> changedNodes = new ArrayList<>(0);
 
   JoinGaps(Audience audience) {
     this.audience = audience;
@@ -91,19 +96,48 @@ final class JoinGaps {
     changed = true;
   }
 
+  void handleChanged(String node) {
+    if (hasPublished()) {
+      changed = true;
+      changedNodes.add(node);
+    }
+  }
+
   /** Sends a gap to each subscriber that has appeared with a meeting. */
   void tellNew(Now now, TopicChannel channel) {
-    if (changed) {
-      changed = false;
+    if (!changed) {
+      return;
+    }
+    changed = false;
+    if (audience.isIndexed()) {
+      changedNodes.forEach(node -> tellNode(now, channel, node));
+      changedNodes.clear();
+    } else {
       upNanos.values().removeIf(nanos -> now.nanos() - nanos > MEETING_NANOS);
       if (!upNanos.isEmpty() || !joined || now.nanos() - joinedNanos <= MEETING_NANOS) {
-        topics.forEach((topic, published) -> tellNew(now, channel, topic, published));
+        topics.forEach(
+            (topic, published) -> tellNew(now, channel, topic, published, audience.of(topic)));
       }
     }
   }
 
-  private void tellNew(Now now, TopicChannel channel, String topic, Published published) {
-    for (Subscriber to : audience.of(topic)) {
+  private void tellNode(Now now, TopicChannel channel, String node) {
+    for (String topic : audience.topicsOf(node)) {
+      Published published = topics.get(topic);
+      Subscriber to = audience.subscriber(topic, node);
+      if (published != null && to != null) {
+        tellNew(now, channel, topic, published, List.of(to));
+      }
+    }
+  }
+
+  private void tellNew(
+      Now now,
+      TopicChannel channel,
+      String topic,
+      Published published,
+      List<Subscriber> subscribers) {
+    for (Subscriber to : subscribers) {
       long sinceMetNanos = sinceMetNanos(now, to.node());
       boolean hasMissed = !joined || now.nanos() - published.firstNanos > sinceMetNanos;
       if (to.live()

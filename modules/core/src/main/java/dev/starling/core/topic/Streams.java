@@ -10,14 +10,19 @@ import dev.starling.core.comms.CriticalLedger;
 import dev.starling.core.comms.TopicChannel;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
+import dev.starling.core.slice.Slices;
 import dev.starling.core.topic.Audience.Subscriber;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +52,13 @@ final class Streams implements Timed {
 
   private long checkedNanos;
 
+  /**
+   * In a large fleet, the readers that may lack something. A check visits only these, in slices.
+   */
+  private final Set<Reader> unsettled = new LinkedHashSet<>();
+
+  private int leftOfCheck;
+
   private record Key(String topic, Priority priority) {}
 
   /** What all readers get alike. It is measured once. */
@@ -64,35 +76,42 @@ final class Streams implements Timed {
   }
 
   private static final class Stream {
+    final Key key;
     final long id;
     long number;
     List<Subscriber> audience = List.of();
-    List<Reader> readers = List.of();
+    final Map<String, Reader> readers = new LinkedHashMap<>();
 
-    Stream(long id) {
+    Stream(Key key, long id) {
+      this.key = key;
       this.id = id;
     }
 
     /** Adds and removes readers. New ones begin after the current number. */
     void follow(List<Subscriber> current) {
       if (!current.equals(audience)) {
-        Map<String, Reader> before = new HashMap<>();
-        readers.forEach(reader -> before.put(reader.subscriber.node(), reader));
-        readers = new ArrayList<>();
+        Map<String, Reader> before = new HashMap<>(readers);
+        readers.clear();
         for (Subscriber subscriber : current) {
-          Reader reader = before.get(subscriber.node());
-          if (reader == null || reader.subscriber.id() != subscriber.id()) {
-            reader = new Reader(subscriber, number);
-          }
-          reader.subscriber = subscriber;
-          readers.add(reader);
+          put(subscriber, before.get(subscriber.node()));
         }
       }
       audience = current;
     }
+
+    Reader put(Subscriber subscriber, @Nullable Reader before) {
+      Reader reader =
+          before == null || before.subscriber.id() != subscriber.id()
+              ? new Reader(this, subscriber)
+              : before;
+      reader.subscriber = subscriber;
+      readers.put(subscriber.node(), reader);
+      return reader;
+    }
   }
 
   private static final class Reader {
+    final Stream stream;
     Subscriber subscriber;
 
     /** It has received or counted all messages up to this number that were meant for it. */
@@ -110,9 +129,14 @@ final class Streams implements Timed {
     /** How often a mark was due since the last message. */
     long checks;
 
-    Reader(Subscriber subscriber, long settled) {
+    Reader(Stream stream, Subscriber subscriber) {
+      this.stream = stream;
       this.subscriber = subscriber;
-      this.settled = settled;
+      this.settled = stream.number;
+    }
+
+    boolean isCurrent() {
+      return equals(stream.readers.get(subscriber.node()));
     }
   }
 
@@ -137,12 +161,12 @@ final class Streams implements Timed {
       return;
     }
     Key key = new Key(message.topic, message.priority);
-    Stream stream = streams.computeIfAbsent(key, none -> new Stream(random.getAsLong() >>> 1));
+    Stream stream = streams.computeIfAbsent(key, none -> new Stream(key, random.getAsLong() >>> 1));
     stream.follow(subscribers);
     stream.number += message.values.size();
     Load load =
         new Load(message.speaker, message.values, message.wireBytes(), message.lifetimeNanos);
-    for (Reader reader : stream.readers) {
+    for (Reader reader : stream.readers.values()) {
       if (reader.subscriber.live()) {
         String node = reader.subscriber.node();
         Completion last = message.copyFor(node, channel.isHealthy(node));
@@ -150,7 +174,7 @@ final class Streams implements Timed {
           last = silent.watch(now, node, message, load.bytes(), last);
         }
         if (key.priority() == Priority.CRITICAL) {
-          last = accounted(stream, reader, message.values.size(), last);
+          last = accounted(reader, message.values.size(), last);
         }
         reader.checks = 0;
         send(now, key, stream, reader, stream.number, load, key.priority(), last);
@@ -160,6 +184,9 @@ final class Streams implements Timed {
           queueForAbsent(now, key, stream, reader, message);
         }
       }
+    }
+    if (audience.isIndexed()) {
+      unsettled.addAll(stream.readers.values());
     }
     if (!unchecked) {
       checkedNanos = now.nanos();
@@ -174,13 +201,12 @@ final class Streams implements Timed {
     long number = stream.number - values.size();
     for (Value value : values) {
       Load load = Load.of(message.speaker, List.of(value), CommsManager.NO_LIFETIME);
-      Completion last =
-          expected ? accounted(stream, reader, 1, Completion.IGNORED) : Completion.IGNORED;
+      Completion last = expected ? accounted(reader, 1, Completion.IGNORED) : Completion.IGNORED;
       send(now, key, stream, reader, ++number, load, Priority.CRITICAL, last);
     }
   }
 
-  private Completion accounted(Stream stream, Reader reader, int values, Completion last) {
+  private Completion accounted(Reader reader, int values, Completion last) {
     reader.unconfirmed += values;
     int losses = reader.losses;
     return outcome -> {
@@ -188,26 +214,30 @@ final class Streams implements Timed {
       // A live subscriber reports itself what it cannot take, and is owed nothing once it has left.
       if (!reader.subscriber.live()
           || reader.losses != losses
-          || (!hasArrived(outcome) && stream.readers.contains(reader))) {
+          || (!hasArrived(outcome) && reader.isCurrent())) {
         ledger.handleOutcome(reader.subscriber.node(), values, outcome);
       }
       last.complete(outcome);
     };
   }
 
-  /** See {@link TopicManager#unconfirmed}. */
-  Map<String, Integer> unconfirmed() {
-    Map<String, Integer> counts = new HashMap<>();
-    streams.forEach(
-        (key, stream) -> {
-          stream.follow(audience.of(key.topic()));
-          for (Reader reader : stream.readers) {
-            if (reader.unconfirmed > 0) {
-              counts.merge(reader.subscriber.node(), reader.unconfirmed, Integer::sum);
-            }
-          }
-        });
-    return counts;
+  /** See {@link TopicManager#forEachUnconfirmed}. */
+  void forEachUnconfirmed(ObjIntConsumer<String> action) {
+    if (!audience.isIndexed()) {
+      streams.forEach((key, stream) -> stream.follow(audience.of(key.topic())));
+    }
+
+    for (Reader reader : mayBeUnsettled()) {
+      if (reader.unconfirmed > 0 && reader.isCurrent()) {
+        action.accept(reader.subscriber.node(), reader.unconfirmed);
+      }
+    }
+  }
+
+  private Collection<Reader> mayBeUnsettled() {
+    return audience.isIndexed()
+        ? unsettled
+        : streams.values().stream().flatMap(stream -> stream.readers.values().stream()).toList();
   }
 
   private void send(
@@ -264,10 +294,50 @@ final class Streams implements Timed {
    * A member is down. A new process may replace its readers before they have stopped being live.
    */
   void handleLost(String node) {
-    for (Stream stream : streams.values()) {
-      stream.readers.stream()
-          .filter(reader -> reader.subscriber.node().equals(node))
-          .forEach(reader -> reader.losses++);
+    Collection<Stream> concerned =
+        audience.isIndexed()
+            ? audience.topicsOf(node).stream().flatMap(topic -> streamsOf(topic).stream()).toList()
+            : streams.values();
+    for (Stream stream : concerned) {
+      Reader reader = stream.readers.get(node);
+      if (reader != null) {
+        reader.losses++;
+      }
+    }
+  }
+
+  private List<Stream> streamsOf(String topic) {
+    List<Stream> found = new ArrayList<>();
+    for (Priority priority : Priority.values()) {
+      Stream stream = streams.get(new Key(topic, priority));
+      if (stream != null) {
+        found.add(stream);
+      }
+    }
+    return found;
+  }
+
+  /** From now on, {@link #handleChanged} names each change of the audience. */
+  void handleIndexed() {
+    streams.forEach(
+        (key, stream) -> {
+          stream.follow(audience.of(key.topic()));
+          unsettled.addAll(stream.readers.values());
+        });
+    streams.values().removeIf(stream -> stream.readers.isEmpty());
+    unchecked = !unsettled.isEmpty();
+  }
+
+  void handleChanged(String topic, String node) {
+    for (Stream stream : streamsOf(topic)) {
+      Subscriber subscriber = audience.subscriber(topic, node);
+      stream.audience = List.of();
+      if (subscriber != null) {
+        unsettled.add(stream.put(subscriber, stream.readers.get(node)));
+        unchecked = true;
+      } else if (stream.readers.remove(node) != null && stream.readers.isEmpty()) {
+        streams.remove(stream.key);
+      }
     }
   }
 
@@ -277,19 +347,18 @@ final class Streams implements Timed {
 
   /** Sends the marks that are due, and removes the streams without readers. */
   void check(Now now) {
+    if (audience.isIndexed()) {
+      checkSlice(now);
+      return;
+    }
     checkedNanos = now.nanos();
     unchecked = false;
     for (Iterator<Map.Entry<Key, Stream>> all = streams.entrySet().iterator(); all.hasNext(); ) {
       Map.Entry<Key, Stream> entry = all.next();
       Stream stream = entry.getValue();
       stream.follow(audience.of(entry.getKey().topic()));
-      for (Reader reader : stream.readers) {
-        if (reader.subscriber.live() && reader.settled < stream.number) {
-          unchecked = true;
-          if (reader.open == 0) {
-            mark(now, entry.getKey(), stream, reader);
-          }
-        }
+      for (Reader reader : stream.readers.values()) {
+        unchecked |= markIfBehind(now, reader);
       }
       if (stream.readers.isEmpty()) {
         all.remove();
@@ -297,18 +366,43 @@ final class Streams implements Timed {
     }
   }
 
+  private void checkSlice(Now now) {
+    if (leftOfCheck == 0) {
+      leftOfCheck = unsettled.size();
+      checkedNanos = now.nanos();
+    }
+    for (int i = 0; i < Slices.SIZE && leftOfCheck > 0; i++) {
+      leftOfCheck--;
+      Reader reader = unsettled.iterator().next();
+      unsettled.remove(reader);
+      if (reader.isCurrent() && (markIfBehind(now, reader) || reader.open > 0)) {
+        unsettled.add(reader);
+      }
+    }
+    unchecked = !unsettled.isEmpty();
+  }
+
+  /** Returns whether a reader is live, and not known to have counted all messages. */
+  private boolean markIfBehind(Now now, Reader reader) {
+    boolean isBehind = reader.subscriber.live() && reader.settled < reader.stream.number;
+    if (isBehind && reader.open == 0) {
+      mark(now, reader.stream.key, reader.stream, reader);
+    }
+    return isBehind;
+  }
+
   /** This node leaves. No mark can follow the messages that still wait, or are not confirmed. */
   void handleLeave(Now now) {
-    streams.forEach(
-        (key, stream) -> {
-          for (Reader reader : stream.readers) {
-            if (reader.open > 0 && reader.settled < stream.number) {
-              Value gap = Envelope.gap(key.topic(), reader.subscriber.id(), 0).toValue();
-              channel.sendLast(reader.subscriber.node(), gap);
-            }
-          }
-        });
-    check(now);
+    for (Reader reader : mayBeUnsettled()) {
+      if (reader.open > 0 && reader.settled < reader.stream.number && reader.isCurrent()) {
+        Value gap = Envelope.gap(reader.stream.key.topic(), reader.subscriber.id(), 0).toValue();
+        channel.sendLast(reader.subscriber.node(), gap);
+      }
+    }
+    leftOfCheck = 0;
+    do {
+      check(now);
+    } while (leftOfCheck > 0);
   }
 
   @Override
@@ -320,6 +414,8 @@ final class Streams implements Timed {
 
   @Override
   public long untilNextNanos(Now now) {
-    return unchecked ? checkedNanos + MARK_NANOS - now.nanos() : Long.MAX_VALUE;
+    return !unchecked
+        ? Long.MAX_VALUE
+        : leftOfCheck > 0 ? 0 : checkedNanos + MARK_NANOS - now.nanos();
   }
 }

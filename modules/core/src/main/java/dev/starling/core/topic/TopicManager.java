@@ -18,9 +18,11 @@ import dev.starling.core.port.Ending;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
+import dev.starling.core.slice.Slices;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +32,7 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +59,7 @@ public final class TopicManager implements Protocol {
 
   private final String self;
   private final PeerView peers;
+  private final Membership members;
   private final BooleanSupplier joined;
   private final Audience audience;
   private final AbsentSubscribers absent;
@@ -152,12 +156,13 @@ public final class TopicManager implements Protocol {
       LongSupplier random) {
     this.self = labels.snapshot().own().node();
     this.peers = peers;
+    this.members = members;
     this.joined = joined;
     this.restricted =
         new RestrictedTopics(
             peers, members, labels, (topic, why) -> subscribers.mayHaveMissed(topic, why));
     this.channel = comms.topics();
-    this.absent = new AbsentSubscribers(labels, members, comms);
+    this.absent = new AbsentSubscribers(labels, members, comms, this::handleChanged);
     this.audience = new Audience(labels, absent, peers);
     this.silent = new SilentReaders(peers::silentNanos);
     this.streams = new Streams(channel, audience, silent, absent, comms.ledger(), random);
@@ -165,7 +170,11 @@ public final class TopicManager implements Protocol {
         new Gaps(members, node -> peers.grantsOf(node) == null && peers.takesPartInMessages(node));
     this.joinGaps = new JoinGaps(audience);
     this.confirmations = new Confirmations(channel, labels, members, peers);
-    labels.listen(absent::handleLabels);
+    labels.watch(
+        node -> {
+          absent.handleLabels(node);
+          handleChanged(node);
+        });
     labels.listen(snapshot -> handleAudienceChanged());
     channel.deliverTo(new FromOthers());
   }
@@ -313,9 +322,9 @@ public final class TopicManager implements Protocol {
         });
   }
 
-  /** Returns how many critical values each subscribing node has yet to confirm. */
-  public Map<String, Integer> unconfirmed() {
-    return streams.unconfirmed();
+  /** Tells for each stream how many critical values each subscribing node has yet to confirm. */
+  public void forEachUnconfirmed(ObjIntConsumer<String> action) {
+    streams.forEachUnconfirmed(action);
   }
 
   private void updateJoined(Now now) {
@@ -351,6 +360,10 @@ public final class TopicManager implements Protocol {
   /** An event of the monitor. */
   @Override
   public void handleMemberChanged(Now now, SwarmEvent event) {
+    if (!audience.isIndexed() && members.hasManyLeaves()) {
+      audience.startIndex();
+      streams.handleIndexed();
+    }
     absent.handleMemberChanged(now, event);
     String why = gaps.after(now, event);
     if (why != null) {
@@ -362,6 +375,10 @@ public final class TopicManager implements Protocol {
       if (peers.supports(up.node(), Feature.TOPICS)) {
         newcomers.put(up.node(), now.nanos());
       }
+      handleChanged(up.node());
+      if (audience.isIndexed()) {
+        dropOldNewcomers(now);
+      }
     } else if (event instanceof SwarmEvent.NodeDown down) {
       handleGone(now, down.node());
       if (down.reason() != DownReason.LEFT) {
@@ -369,6 +386,7 @@ public final class TopicManager implements Protocol {
       }
     } else if (event instanceof SwarmEvent.NodeForgotten forgotten) {
       handleGone(now, forgotten.node());
+      handleChanged(forgotten.node());
     }
     if (event instanceof SwarmEvent.NodeUp || event instanceof SwarmEvent.NodeForgotten) {
       // The labels of a member that was down end without a new snapshot.
@@ -379,6 +397,7 @@ public final class TopicManager implements Protocol {
   @Override
   public void handleEnded(Now now, String node, Ending ending) {
     if (ending == Ending.LEFT && absent.remove(node)) {
+      handleChanged(node);
       handleAudienceChanged();
     }
   }
@@ -392,14 +411,35 @@ public final class TopicManager implements Protocol {
   @Override
   public void handleRightsChanged() {
     restricted.handleRightsChanged();
+    audience.changed();
     handleAudienceChanged();
   }
 
   /** Labels, members or their rights have changed. */
   public void handleAudienceChanged() {
-    audience.changed();
-    joinGaps.handleAudienceChanged();
-    streams.handleAudienceChanged();
+    if (!audience.isIndexed()) {
+      audience.changed();
+      joinGaps.handleAudienceChanged();
+      streams.handleAudienceChanged();
+    }
+  }
+
+  /** The same for one node of a large fleet, where reading all subscribers again takes too long. */
+  private void handleChanged(String node) {
+    if (audience.isIndexed()) {
+      audience.update(node).forEach(topic -> streams.handleChanged(topic, node));
+      joinGaps.handleChanged(node);
+    }
+  }
+
+  /** Otherwise the whole fleet would gather there until the next publication. */
+  private void dropOldNewcomers(Now now) {
+    Iterator<Long> oldest = newcomers.values().iterator();
+    for (int i = 0;
+        i < Slices.SIZE && oldest.hasNext() && now.nanos() - oldest.next() >= NEWCOMER_NANOS;
+        i++) {
+      oldest.remove();
+    }
   }
 
   @Override

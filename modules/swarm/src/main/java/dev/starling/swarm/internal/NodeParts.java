@@ -201,6 +201,7 @@ final class NodeParts {
             loop::isConnectedBeam,
             loop::isSlow,
             loop::isInMesh,
+            loop::besideFleet,
             named -> loop.input((core, now) -> core.connector().handleReported(now, named)));
     LocalSwarm local = beamViews.toLocalSwarm(node.name(), permissions, executor.beam());
     this.beamServers = new BeamServers(node, this::self, local, loop, beamViews.calls);
@@ -322,8 +323,7 @@ final class NodeParts {
         "nodes",
         0,
         call ->
-            MeshCompletion.nodes(
-                node,
+            mesh.nodes(
                 peer ->
                     loop.isLeaf(peer) || RightsAccess.of(permissions.rights()).isRestricted(peer)));
     PlainMessageServer plain =
@@ -389,6 +389,9 @@ final class NodeParts {
   private void received(String from, Message message) {
     if (message instanceof SessionMessage.Hello hello) {
       commits.handleHello(from, hello);
+      if (hello.leaf() != null) {
+        loop.input((core, now) -> mesh.handleLeaf(from));
+      }
     }
     loop.input((core, now) -> core.sessions().handleMessage(now, from, message));
   }

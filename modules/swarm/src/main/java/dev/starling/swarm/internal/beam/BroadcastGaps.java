@@ -4,13 +4,14 @@ import dev.starling.core.api.DownReason;
 import dev.starling.core.api.SwarmEvent.NodeDown;
 import dev.starling.erldist.bytes.BoundedMap;
 import dev.starling.erldist.connection.CloseReason;
+import dev.starling.erldist.connection.Connection;
 import dev.starling.erldist.connection.PeerInfo;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.NodeListener;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.security.Permissions;
-import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Notices when broadcasts of other nodes may have been lost. A connection that is closed may belong
@@ -38,15 +39,16 @@ final class BroadcastGaps implements NodeListener {
             event -> event instanceof NodeDown down && down.reason() == DownReason.TIMEOUT,
             event -> {
               if (event instanceof NodeDown down) {
-                node.eventLoop().execute(() -> gaps.handleTimedOut(down.node(), node.nodes()));
+                node.eventLoop()
+                    .execute(() -> gaps.handleTimedOut(down.node(), node.connection(down.node())));
               }
             });
   }
 
   /** The verdict can arrive before or after the end of the connection. */
-  private void handleTimedOut(String node, List<PeerInfo> connected) {
+  private void handleTimedOut(String node, @Nullable Connection connection) {
     if (disconnectedCreations.containsKey(node)
-        || connected.stream().anyMatch(peer -> peer.node().equals(node) && sharesGroups(peer))) {
+        || (connection != null && sharesGroups(connection.peer()))) {
       missed.run();
     }
   }

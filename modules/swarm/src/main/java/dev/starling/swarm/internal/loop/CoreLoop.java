@@ -15,6 +15,7 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.leaf.LeafProblems;
+import dev.starling.core.monitor.Membership;
 import dev.starling.core.outbox.OutboxManager;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
@@ -141,6 +142,15 @@ public final class CoreLoop implements CoreAccess {
   /** Returns whether a node, which may be this one, is known to be a leaf. */
   public boolean isLeaf(String node) {
     return snapshots.leaves.contains(node);
+  }
+
+  /**
+   * Returns the members that are no leaves; null unless there are too many leaves to visit. Only
+   * for the event loop.
+   */
+  public @Nullable List<NodeHealth> besideFleet() {
+    Membership members = core.monitor().members();
+    return members.hasManyLeaves() ? members.withoutLeaves(now()) : null;
   }
 
   /** Returns whether a node is a member and no leaf. Only for the event loop. */

@@ -1,6 +1,8 @@
 package dev.starling.swarm.internal.messaging;
 
+import dev.starling.core.api.NodeHealth;
 import dev.starling.erldist.bytes.BoundedMap;
+import dev.starling.erldist.connection.Connection;
 import dev.starling.erldist.connection.DistFlags;
 import dev.starling.erldist.connection.PeerInfo;
 import dev.starling.erldist.node.ErlNode;
@@ -23,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +66,7 @@ public final class MeshCompletion {
   private final Predicate<String> isBeam;
   private final Predicate<String> isSlow;
   private final Predicate<String> isInMesh;
+  private final Supplier<@Nullable List<NodeHealth>> besideFleet;
   private final Consumer<String> mentioned;
   private final RandomGenerator random = new SplittableRandom();
   private final Set<String> newNeighbors = new LinkedHashSet<>();
@@ -84,6 +88,7 @@ public final class MeshCompletion {
    * @param isBeam whether a node is a connected BEAM node without Starling
    * @param isSlow whether the link to a node is slow
    * @param isInMesh whether a node has shown that it is no leaf
+   * @param besideFleet gives the members that are no leaves, if there are many leaves
    * @param mentioned receives the names of unknown nodes to which neighbors are connected
    */
   public MeshCompletion(
@@ -91,7 +96,9 @@ public final class MeshCompletion {
       Predicate<String> isBeam,
       Predicate<String> isSlow,
       Predicate<String> isInMesh,
+      Supplier<@Nullable List<NodeHealth>> besideFleet,
       Consumer<String> mentioned) {
+    this.besideFleet = besideFleet;
     this.node = node;
     this.isBeam = isBeam;
     this.isSlow = isSlow;
@@ -100,9 +107,8 @@ public final class MeshCompletion {
   }
 
   /** Returns the result of {@code erlang:nodes()} on this node. Callers would dial its leaves. */
-  public static Term nodes(ErlNode node, Predicate<String> isLeaf) {
-    return new ListTerm(
-        visible(node).stream().filter(isLeaf.negate()).<Term>map(Atom::of).toList());
+  public Term nodes(Predicate<String> isLeaf) {
+    return new ListTerm(visible().stream().filter(isLeaf.negate()).<Term>map(Atom::of).toList());
   }
 
   public void start() {
@@ -120,6 +126,13 @@ public final class MeshCompletion {
     if (isPublished(peer)) {
       newNeighbors.add(peer.node());
     }
+  }
+
+  /**
+   * A leaf is never asked, and would wait among the new neighbors for as long as it is connected.
+   */
+  public void handleLeaf(String name) {
+    newNeighbors.remove(name);
   }
 
   private void tick() {
@@ -168,7 +181,7 @@ public final class MeshCompletion {
 
   private void introduce(String neighbor, Set<String> named) {
     List<String> unknown = new ArrayList<>();
-    for (String other : visible(node)) {
+    for (String other : visible()) {
       if (!other.equals(neighbor)
           && !named.contains(other)
           && isBeam.test(other)
@@ -234,15 +247,31 @@ public final class MeshCompletion {
 
   private List<String> neighbors() {
     return alsoIfHidden
-        ? node.nodes().stream().filter(MeshCompletion::isPublished).map(PeerInfo::node).toList()
-        : visible(node);
+        ? peers().stream().filter(MeshCompletion::isPublished).map(PeerInfo::node).toList()
+        : visible();
   }
 
   private static boolean isPublished(PeerInfo peer) {
     return (peer.flags() & DistFlags.PUBLISHED) != 0;
   }
 
-  private static List<String> visible(ErlNode node) {
-    return node.nodes().stream().filter(PeerInfo::visible).map(PeerInfo::node).toList();
+  private List<String> visible() {
+    return peers().stream().filter(PeerInfo::visible).map(PeerInfo::node).toList();
+  }
+
+  /** Returns the connected nodes, but no leaves if there are many. */
+  private List<PeerInfo> peers() {
+    List<NodeHealth> members = node.eventLoop().inEventLoop() ? besideFleet.get() : null;
+    if (members == null) {
+      return node.nodes();
+    }
+    List<PeerInfo> peers = new ArrayList<>();
+    for (NodeHealth member : members) {
+      Connection connection = node.connection(member.node());
+      if (connection != null) {
+        peers.add(connection.peer());
+      }
+    }
+    return peers;
   }
 }

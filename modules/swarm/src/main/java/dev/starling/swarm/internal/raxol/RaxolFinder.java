@@ -58,10 +58,14 @@ final class RaxolFinder {
   }
 
   private void check() {
+    swarm.loop().input((core, now) -> check(core.monitor().members().mayBeUnrestricted(now)));
+  }
+
+  private void check(List<NodeHealth> members) {
     List<String> beams = new ArrayList<>();
     boolean isResponsible = true;
     boolean isComplete = true;
-    for (NodeHealth other : swarm.monitor().all()) {
+    for (NodeHealth other : members) {
       if (swarm.permissions().screens(other.node())) {
         continue;
       }
