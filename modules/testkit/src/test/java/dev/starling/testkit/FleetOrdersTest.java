@@ -37,6 +37,7 @@ class FleetOrdersTest extends RestrictedFleet {
     for (int round = 1; round <= 2; round++) {
       trucks.forEach(truck -> join(outbox.send(truck, "go", DAY)));
       join(outbox.send("Truck99@fleet", "go", ofSeconds(6)));
+      assertTrue(reports(A, "outbox-name"), "the HTTP API warns in its answer");
       swarm.advance(ofSeconds(4));
       assertEquals(round * VEHICLES, handled.size());
       assertTrue(reports(A, "outbox-name"));

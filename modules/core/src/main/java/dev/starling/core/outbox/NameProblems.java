@@ -5,23 +5,18 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reports messages that wait for an unknown node whose name is nearly that of a member. */
 final class NameProblems {
   private static final Problems.Cause NAME = new Problems.Cause(Problem.Kind.PEER, "outbox-name");
   private static final long PAUSE_PER_MEMBER_NANOS = 10_000_000;
-
-  private static final int SLICE = 256;
 
   private final String self;
   private final MembershipView members;
@@ -31,13 +26,8 @@ final class NameProblems {
   /** What {@link #names} has answered for the unknown receivers with pending messages. */
   private final Map<String, Optional<String>> answers = new HashMap<>();
 
+  private List<String> known = List.of();
   private @Nullable SimilarNames names;
-
-  /** The successor of {@link #names}, and the members that it still lacks. */
-  private @Nullable SimilarNames next;
-
-  private Iterator<NodeHealth> unread = Collections.emptyIterator();
-  private List<NodeHealth> known = List.of();
   private long refreshedNanos;
 
   NameProblems(String self, MembershipView members, Problems problems) {
@@ -74,38 +64,17 @@ final class NameProblems {
     }
   }
 
-  /** The members of a large swarm are read less often, and a slice in each step. */
+  /** The members of a large swarm are read less often, since that takes longer. */
   private SimilarNames names(Now now) {
-    long pauseNanos = next == null ? known.size() * PAUSE_PER_MEMBER_NANOS : 1;
-    if (names == null) {
-      names = new SimilarNames(self, List.of());
-    } else if (now.nanos() - refreshedNanos < pauseNanos) {
-      return names;
-    }
-    refreshedNanos = now.nanos();
-    if (next == null) {
-      List<NodeHealth> present = members.snapshot(now);
-      if (present.size() <= SLICE && hasKnownNames(present)) {
-        return names;
+    if (names == null || now.nanos() - refreshedNanos >= known.size() * PAUSE_PER_MEMBER_NANOS) {
+      refreshedNanos = now.nanos();
+      List<String> present = members.snapshot(now).stream().map(NodeHealth::node).toList();
+      if (names == null || !present.equals(known)) {
+        known = present;
+        names = new SimilarNames(self, present);
+        answers.clear();
       }
-      known = present;
-      next = new SimilarNames(self, List.of());
-      unread = present.iterator();
-    }
-    for (int i = 0; i < SLICE && unread.hasNext(); i++) {
-      next.add(unread.next().node());
-    }
-    if (!unread.hasNext()) {
-      names = next;
-      next = null;
-      answers.clear();
     }
     return names;
-  }
-
-  private boolean hasKnownNames(List<NodeHealth> present) {
-    return present.size() == known.size()
-        && IntStream.range(0, known.size())
-            .allMatch(i -> present.get(i).node().equals(known.get(i).node()));
   }
 }

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the known node that an unknown name was probably meant for. The nodes of a fleet differ in
@@ -24,33 +25,47 @@ final class SimilarNames {
   /** Bounds the work for one name if many have the same numbers. */
   private static final int MAX_COMPARED = 256;
 
-  private record Name(String text, List<String> parts) {
-    static Name of(String text) {
-      return new Name(
-          text,
-          PART.matcher(text)
-              .results()
-              .map(part -> part.group(1) == null ? lower(part.group()) : part.group(1))
-              .toList());
+  /** Divided only when it is compared, because dividing a whole fleet would stall its base. */
+  private static final class Name {
+    private final String text;
+    private @Nullable List<String> parts;
+
+    Name(String text) {
+      this.text = text;
+    }
+
+    String text() {
+      return text;
+    }
+
+    List<String> parts() {
+      if (parts == null) {
+        parts =
+            PART.matcher(text)
+                .results()
+                .map(part -> part.group(1) == null ? lower(part.group()) : part.group(1))
+                .toList();
+      }
+      return parts;
     }
 
     List<String> numbers() {
-      return parts.stream().filter(SimilarNames::isNumber).toList();
+      return parts().stream().filter(SimilarNames::isNumber).toList();
     }
 
     List<String> words() {
-      return parts.stream().filter(part -> !isNumber(part)).toList();
+      return parts().stream().filter(part -> !isNumber(part)).toList();
     }
 
     List<String> withoutHost() {
-      return parts.stream().takeWhile(part -> !part.equals("@")).toList();
+      return parts().stream().takeWhile(part -> !part.equals("@")).toList();
     }
   }
 
   private final String self;
   private final Map<String, String> byLowerCase = new HashMap<>();
-  private final Map<List<String>, List<Name>> byNumbers = new HashMap<>();
-  private final Map<List<String>, List<Name>> byNameWithoutHost = new HashMap<>();
+  private final Map<Integer, List<Name>> byNumbers = new HashMap<>();
+  private final Map<Integer, List<Name>> byNameWithoutHost = new HashMap<>();
 
   SimilarNames(String self, Collection<String> others) {
     this.self = self;
@@ -58,31 +73,57 @@ final class SimilarNames {
     add(self);
   }
 
-  void add(String node) {
-    Name name = Name.of(node);
+  private void add(String node) {
+    Name name = new Name(node);
     byLowerCase.put(lower(node), node);
-    byNumbers.computeIfAbsent(name.numbers(), any -> new ArrayList<>()).add(name);
-    byNameWithoutHost.computeIfAbsent(name.withoutHost(), any -> new ArrayList<>()).add(name);
+    byNumbers.computeIfAbsent(hashOfNumbers(node), any -> new ArrayList<>(1)).add(name);
+    byNameWithoutHost.computeIfAbsent(hashWithoutHost(node), any -> new ArrayList<>(1)).add(name);
+  }
+
+  /** Is equal for names with equal numbers. It skips zeros, because leading ones do not count. */
+  private static int hashOfNumbers(String node) {
+    int hash = 0;
+    for (int i = 0; i < node.length(); i++) {
+      char next = node.charAt(i);
+      hash = next >= '1' && next <= '9' ? 31 * hash + next : hash;
+    }
+    return hash;
+  }
+
+  /** Is equal for names with equal words and numbers before the host. */
+  private static int hashWithoutHost(String node) {
+    int hash = 0;
+    for (int i = 0; i < node.length() && node.charAt(i) != '@'; i++) {
+      char next = Character.toLowerCase(node.charAt(i));
+      hash = Character.isLetter(next) || (next >= '1' && next <= '9') ? 31 * hash + next : hash;
+    }
+    return hash;
   }
 
   Optional<String> meantBy(String unknown) {
-    Name name = Name.of(unknown);
+    Name name = new Name(unknown);
     return Optional.ofNullable(byLowerCase.get(lower(unknown)))
         .or(() -> withoutTypo(name))
         .or(() -> onAnotherHost(name));
   }
 
   private Optional<String> withoutTypo(Name name) {
-    return byNumbers.getOrDefault(name.numbers(), List.of()).stream()
+    List<String> numbers = name.numbers();
+    return byNumbers.getOrDefault(hashOfNumbers(name.text()), List.of()).stream()
         .limit(MAX_COMPARED)
         .filter(known -> differByTypo(name.parts(), known.parts()))
+        .filter(known -> known.numbers().equals(numbers))
         .map(Name::text)
         .findFirst();
   }
 
   /** In many fleets, all nodes have the same name before the host. */
   private Optional<String> onAnotherHost(Name name) {
-    List<Name> namesakes = byNameWithoutHost.getOrDefault(name.withoutHost(), List.of());
+    List<Name> namesakes =
+        byNameWithoutHost.getOrDefault(hashWithoutHost(name.text()), List.of()).stream()
+            .filter(known -> known.withoutHost().equals(name.withoutHost()))
+            .limit(2)
+            .toList();
     if (namesakes.size() != 1 || namesakes.get(0).text().equals(self)) {
       return Optional.empty();
     }
