@@ -10,6 +10,7 @@ import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.CommsMessage;
+import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.RosterEntry;
 import dev.starling.core.message.RosterMessage;
@@ -59,6 +60,27 @@ class FleetPlacesTest {
       base.disconnected(truck(0));
       fleet.call(0, 1);
       assertTrue(base.member(truck(0)).connected(), "a member keeps its place");
+    }
+  }
+
+  @Test
+  void aLineThatReturnsDuringAnEditLeavesNoVehicleWithoutItsFeed() {
+    for (int round = 0; round < 2; round++) {
+      var returned = rights("truck*@fleet restricted read:waypoints/" + round);
+      fleet.call(0, 300);
+      base.advance(A_WHILE);
+      base.forgetCalls();
+      base.input((core, now) -> core.sessions().handleRights(rights("")));
+      base.advance(Duration.ofMillis(3));
+      base.input((core, now) -> core.sessions().handleRights(returned));
+      base.advance(A_WHILE);
+      for (int i = 0; i < 300; i++) {
+        assertTrue(
+            base.disconnects.contains(truck(i))
+                || base.sentTo(truck(i)).stream().anyMatch(FeedMessage.Offer.class::isInstance),
+            truck(i));
+        base.disconnected(truck(i));
+      }
     }
   }
 

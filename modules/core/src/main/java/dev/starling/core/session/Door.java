@@ -80,13 +80,17 @@ final class Door {
    * Returns whether the base has stopped restricting this name, so that nothing passes. That is
    * final even if the line returns, because the protocols do not repeat what was dropped.
    */
-  @SuppressWarnings("ReferenceEquality") // Each edit makes another object.
   boolean isShut() {
+    noticeEdit();
+    return shut;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Each edit makes another object.
+  void noticeEdit() {
     if (atBase && checked != peers.rights()) {
       checked = peers.rights();
       shut |= peers.grantsOf(leaf) == null;
     }
-    return shut;
   }
 
   ShownLabels labels() {

@@ -9,6 +9,7 @@ import dev.starling.core.message.LabelRecord;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,17 @@ final class RightsEdit implements Timed {
   RightsEdit(Sessions sessions, LinkScheduler links) {
     this.sessions = sessions;
     this.links = links;
+  }
+
+  /**
+   * Lets each door see the present rights before they are replaced. Otherwise a connection could
+   * outlast a short absence of its line, although a protocol has already given the leaf up.
+   */
+  void abandon() {
+    Session next = visited == null ? null : sessions.restrictedAfter(visited);
+    for (; next != null; next = sessions.restrictedAfter(next.node())) {
+      Objects.requireNonNull(next.door).noticeEdit();
+    }
   }
 
   void begin() {

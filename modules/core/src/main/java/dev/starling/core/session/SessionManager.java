@@ -302,6 +302,7 @@ public final class SessionManager implements Timed, HealthListener {
    * grants apply to open connections.
    */
   public void handleRights(Rights changed) {
+    edit.abandon();
     sessions.changeRights(changed);
     guards |=
         RightsAccess.of(changed).hasRestricted() || RightsAccess.of(changed).refusesUnlisted();
