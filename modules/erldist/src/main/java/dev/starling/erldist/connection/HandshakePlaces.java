@@ -52,12 +52,13 @@ final class HandshakePlaces {
 
   /** Returns which of the handshakes, oldest first, has to end; null if there is room. */
   @Nullable InboundHandshake toClose(Set<InboundHandshake> incoming, int connections) {
-    Callers crowd = callers();
     int usual = settings.maxHandshakes();
+    if (incoming.size() < usual) {
+      return null;
+    }
+    Callers crowd = callers();
     if (crowd == null) {
-      return incoming.size() < usual
-          ? null
-          : Eviction.oldestFromBusiestHost(incoming, InboundHandshake::host);
+      return Eviction.oldestFromBusiestHost(incoming, InboundHandshake::host);
     }
     boolean hasFiles = connections + incoming.size() < crowd.maxSockets();
     if (hasFiles && incoming.size() < usual + crowd.sparedHandshakes()) {

@@ -7,11 +7,18 @@ import dev.starling.erldist.internal.Listening;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HandshakePlacesTest {
   private static final class Base extends RecordingHandler implements Listening, Callers {
+    private final int spared;
+
+    Base(int spared) {
+      this.spared = spared;
+    }
+
     @Override
     public boolean listens() {
       return true;
@@ -29,7 +36,7 @@ class HandshakePlacesTest {
 
     @Override
     public int sparedHandshakes() {
-      return 2;
+      return spared;
     }
 
     @Override
@@ -38,13 +45,31 @@ class HandshakePlacesTest {
     }
   }
 
-  /** With 256 places, the files run out first. */
-  @ParameterizedTest
-  @ValueSource(ints = {2, 256})
-  void theOldestHandshakeAndThatOfABaseOutlastAStorm(int places) throws IOException {
+  @Test
+  void theUsualPlacesDoNotDependOnTheEstimateOfFiles() throws IOException {
     List<RawPeer> peers = new ArrayList<>();
     try (TestNode node =
-        TestNode.startWithHandler("m@127.0.0.1", new Base(), it -> it.maxHandshakes(places))) {
+        TestNode.startWithHandler("m@127.0.0.1", new Base(2), it -> it.maxHandshakes(8))) {
+      for (int i = 0; i < 8; i++) {
+        peers.add(RawPeer.dial(node).sendName("truck" + i + "@127.0.0.1", 1));
+        peers.get(i).expectStatus("ok");
+      }
+      peers.get(3).finishDialing();
+      node.handler.awaitEvents("connected truck3@127.0.0.1");
+    } finally {
+      for (RawPeer peer : peers) {
+        peer.close();
+      }
+    }
+  }
+
+  /** With 256 further places, the files run out first. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 256})
+  void theOldestHandshakeAndThatOfABaseOutlastAStorm(int spared) throws IOException {
+    List<RawPeer> peers = new ArrayList<>();
+    try (TestNode node =
+        TestNode.startWithHandler("m@127.0.0.1", new Base(spared), it -> it.maxHandshakes(2))) {
       for (int i = 0; i < 20; i++) {
         peers.add(RawPeer.dial(node).sendName((i == 5 ? "base" : "truck" + i) + "@127.0.0.1", 1));
         peers.get(i).expectStatus("ok");

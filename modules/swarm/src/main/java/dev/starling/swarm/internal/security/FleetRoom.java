@@ -20,7 +20,7 @@ public final class FleetRoom implements LeafRoom {
   /** For handshakes, refused leaves, other nodes, clients of the HTTP API, and the program. */
   private static final int AMPLE_FILES = 2_048;
 
-  /** Even a small fleet leaves so many files to the disk, and as many to other nodes. */
+  /** The further places for handshakes leave so many files to the disk. */
   private static final int LAST_FILES = 20;
 
   private final long heapBytes;
@@ -44,13 +44,14 @@ public final class FleetRoom implements LeafRoom {
 
   @Override
   public @Nullable String lack(int connectedLeaves) {
-    boolean isLarge = connectedLeaves >= SwarmSize.ORDINARY;
-    if (connectedLeaves >= files() - (isLarge ? AMPLE_FILES : 2 * LAST_FILES)) {
+    if (connectedLeaves < SwarmSize.ORDINARY) {
+      return null;
+    } else if (connectedLeaves >= files() - AMPLE_FILES) {
       return "its limit of open files allows "
           + connectedLeaves
           + " leaves; raise that limit of the base (ulimit -n, LimitNOFILE)";
     }
-    return isLarge && connectedLeaves >= heapBytes / HEAP_FOR_CONNECTED
+    return connectedLeaves >= heapBytes / HEAP_FOR_CONNECTED
         ? "its heap allows "
             + connectedLeaves
             + " leaves; give the base "
@@ -67,7 +68,7 @@ public final class FleetRoom implements LeafRoom {
     return (int) (files() - LAST_FILES);
   }
 
-  /** Asked only when the first peer calls, so that the files of the start are open. */
+  /** Asked only when it first matters, so that the files of the start are open. */
   private long files() {
     if (files < 0) {
       files = Math.max(0, Math.min(Integer.MAX_VALUE, freeFiles.getAsLong()));
