@@ -38,7 +38,8 @@ public record Glob(List<String> parts) {
       return isLiteral() && text.equals(prefix());
     }
     int at = prefix().length();
-    for (String part : parts.subList(1, parts.size() - 1)) {
+    for (int i = 1; i < parts.size() - 1; i++) {
+      String part = parts.get(i);
       int found = text.indexOf(part, at);
       if (found < 0) {
         return false;

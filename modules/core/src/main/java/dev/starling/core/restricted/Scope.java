@@ -61,7 +61,8 @@ public final class Scope {
   private static Grants.@Nullable Keys find(OverlayKey key, List<Grants.Keys> patterns) {
     SharedKey shared = SharedKey.of(key);
     Grants.Kind kind = kindOf(key, shared);
-    for (Grants.Keys keys : patterns) {
+    for (int i = 0; i < patterns.size(); i++) {
+      Grants.Keys keys = patterns.get(i);
       if (keys.kind() == kind && matches(key, shared, keys.collection(), keys.key())) {
         return keys;
       }
