@@ -8,7 +8,6 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Rtt;
 import dev.starling.core.api.StrategyStatus;
-import dev.starling.core.api.SwarmEvent;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.Build;
@@ -174,17 +173,6 @@ final class SwarmMeters {
 
   private MultiGauge gauges(String name, String description) {
     return MultiGauge.builder(name).description(description).tags(tags).register(registry);
-  }
-
-  /** Adds and removes the meters of nodes if the event is about them. */
-  void handle(SwarmEvent event) {
-    if (event instanceof SwarmEvent.NodeUp
-        || event instanceof SwarmEvent.NodeForgotten
-        || event instanceof SwarmEvent.StatusChange
-        || event instanceof SwarmEvent.LinkChanged
-        || event instanceof SwarmEvent.EventsMissed) {
-      refresh();
-    }
   }
 
   /**

@@ -2,12 +2,17 @@ package dev.starling.server.metrics;
 
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.HostedNode;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 
 /**
  * Adds the metrics of a node to the Micrometer registries of a program. {@code
@@ -22,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class SwarmMetrics implements MeterBinder, AutoCloseable {
   private final Swarm swarm;
   private final Tags tags;
+  private final LongFunction<Executor> afterMillis;
   private final List<Subscription> subscriptions = new CopyOnWriteArrayList<>();
 
   public SwarmMetrics(Swarm swarm) {
@@ -34,6 +40,18 @@ public final class SwarmMetrics implements MeterBinder, AutoCloseable {
    * @param tags added to each metric, to tell several nodes in one registry apart
    */
   public SwarmMetrics(Swarm swarm, Iterable<Tag> tags) {
+    // A node of the test kit has a time of its own, and no other thread may read it.
+    this(
+        swarm,
+        tags,
+        millis ->
+            swarm instanceof HostedNode
+                ? CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS)
+                : Runnable::run);
+  }
+
+  SwarmMetrics(Swarm swarm, Iterable<Tag> tags, LongFunction<Executor> afterMillis) {
+    this.afterMillis = afterMillis;
     this.swarm = swarm;
     this.tags = Tags.of(tags);
   }
@@ -41,8 +59,10 @@ public final class SwarmMetrics implements MeterBinder, AutoCloseable {
   @Override
   public void bindTo(MeterRegistry registry) {
     SwarmMeters meters = new SwarmMeters(swarm, registry, tags, node -> true);
-    meters.refresh();
-    subscriptions.add(swarm.subscribe(meters::handle));
+    SeriesUpdates updates = new SeriesUpdates(swarm.monitor(), meters, afterMillis);
+    updates.refresh();
+    subscriptions.add(swarm.subscribe(updates::handle));
+    subscriptions.add(updates);
   }
 
   /** Stops adding metrics for new nodes. Call this if the registries outlive the node. */

@@ -169,7 +169,7 @@ class LargeFleetTest {
               "/api/v1/topology?leaves=some",
               "/metrics?leaves=no")) {
         HttpResponse<String> answer = api.get(path);
-        assertEquals(400, answer.statusCode(), path);
+        assertEquals(422, answer.statusCode(), path);
         String name = path.substring(path.indexOf('?') + 1, path.indexOf('='));
         assertTrue(answer.body().contains("The parameter " + name + " is "), answer.body());
       }

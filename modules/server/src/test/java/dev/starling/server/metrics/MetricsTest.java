@@ -23,6 +23,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -115,6 +116,39 @@ class MetricsTest {
 
   private static List<String> linkLines(PrometheusText metrics) {
     return metrics.read().lines().filter(line -> line.startsWith("starling_link_")).toList();
+  }
+
+  @Test
+  void theEventsOfALargeFleetShareOneRefresh() {
+    SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    List<Runnable> delayed = new ArrayList<>();
+    SwarmEvent event = new SwarmEvent.NodeUp(1, "truck1@fleet", PeerKind.STARLING);
+    try (SwarmMetrics metrics = new SwarmMetrics(swarm, Tags.empty(), millis -> delayed::add)) {
+      metrics.bindTo(registry);
+      for (int vehicles : List.of(200, 201)) {
+        swarm.setFleet(vehicles);
+        swarm.emit(event);
+        assertEquals(vehicles + 1, countSeries(registry));
+      }
+      for (int before : List.of(201, 211)) {
+        for (int more = 1; more <= 10; more++) {
+          swarm.setFleet(before + more);
+          swarm.emit(event);
+        }
+        assertEquals(before + 1, countSeries(registry));
+        assertEquals(1, delayed.size());
+        delayed.remove(0).run();
+        assertEquals(before + 11, countSeries(registry));
+      }
+      swarm.setFleet(300);
+      swarm.emit(event);
+    }
+    delayed.remove(0).run();
+    assertEquals(222, countSeries(registry));
+  }
+
+  private static int countSeries(SimpleMeterRegistry registry) {
+    return registry.get("starling.node.healthy").gauges().size();
   }
 
   @Test

@@ -1,16 +1,12 @@
 package dev.starling.server.http.endpoint;
 
-import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Exchange;
-import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.http.transport.Query;
 import dev.starling.server.http.view.FleetQuery;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the parameters that keep answers small in a fleet. An unusable value gets 400. */
+/** Reads the parameters that keep answers small in a fleet. */
 final class FleetParameters {
   static final String LEAVES = "leaves";
   static final List<String> OF_NODE =
@@ -30,25 +26,23 @@ final class FleetParameters {
   }
 
   boolean includesLeaves() {
-    return checked(() -> query.choice(LEAVES, Flag.TRUE)) == Flag.TRUE;
+    return query.choice(LEAVES, Flag.TRUE) == Flag.TRUE;
   }
 
   /** Returns how many topics are wanted; 0 for none. */
   int topics() {
-    return checked(() -> query.number("topics", MAX_ROWS, 0));
+    return query.number("topics", MAX_ROWS, 0);
   }
 
   /** Returns null if no rows are wanted. */
   @Nullable FleetQuery fleet() {
     FleetQuery fleet =
-        checked(
-            () ->
-                new FleetQuery(
-                    query.number("rows", MAX_ROWS, 0),
-                    query.text("search"),
-                    query.choice("sort", FleetQuery.Sort.STATUS),
-                    query.choice("reverse", Flag.FALSE) == Flag.TRUE,
-                    query.text("include")));
+        new FleetQuery(
+            query.number("rows", MAX_ROWS, 0),
+            query.text("search"),
+            query.choice("sort", FleetQuery.Sort.STATUS),
+            query.choice("reverse", Flag.FALSE) == Flag.TRUE,
+            query.text("include"));
     if (fleet.rows() > 0) {
       return fleet;
     }
@@ -58,13 +52,5 @@ final class FleetParameters {
       }
     }
     return null;
-  }
-
-  private static <T> T checked(Supplier<T> value) {
-    try {
-      return value.get();
-    } catch (ApiError e) {
-      throw new ApiError(HttpStatus.BAD_REQUEST, Objects.requireNonNull(e.getMessage()));
-    }
   }
 }
