@@ -166,13 +166,42 @@ class RestrictedCommonKeysTest extends RestrictedFleet {
       putMany("limits", "k", 600, value);
       put(A, "own", "complete", value);
       swarm.advance(ofSeconds(5));
-      List<String> keys =
-          sent.stream()
-              .flatMap(values -> values.items().stream())
-              .map(item -> requireNonNull(SharedKey.of(item.key())).key())
-              .toList();
+      List<String> keys = keysOf(sent);
       assertEquals(List.of(1, 602), List.of(keys.indexOf("begun"), keys.indexOf("complete")));
     }
+  }
+
+  @Test
+  void behindAnImportChangesKeepTheOrderOfTheirIntervals() {
+    start(A);
+    startTrucks(1, truck -> swarm.link(truck).rate(16_000));
+    List<FeedMessage.Values> sent = sent(A, FeedMessage.Values.class);
+    for (String value : List.of("1", "2")) {
+      put(A, "limits", "old", value);
+      settle();
+      sent.clear();
+      for (Runnable step :
+          List.<Runnable>of(
+              () -> putMany("limits", "a", 3_000, value),
+              () -> put(A, "limits", "order", "wrong"),
+              () -> putMany("limits", "b", 300, value),
+              () -> put(A, "limits", "order", value),
+              () -> join(map(A, "limits").remove("old")))) {
+        step.run();
+        swarm.advance(ofMillis(1_500));
+      }
+      swarm.advance(ofSeconds(120));
+      List<String> keys = keysOf(sent);
+      assertEquals(List.of(3_000, 3_301), List.of(keys.indexOf("order"), keys.indexOf("old")));
+      assertEquals(Optional.of(value), map(TRUCK, "limits").get("order"));
+    }
+  }
+
+  private static List<String> keysOf(List<FeedMessage.Values> sent) {
+    return sent.stream()
+        .flatMap(values -> values.items().stream())
+        .map(item -> requireNonNull(SharedKey.of(item.key())).key())
+        .toList();
   }
 
   @Test

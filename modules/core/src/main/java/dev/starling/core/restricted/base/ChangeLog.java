@@ -15,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The stored changes of a region that some of its readers have yet to get.
  *
- * <p>A key has only its last change here, with one exception: an earlier one stays if a reader's
- * turn is yet to reach it. Otherwise a key that changes all the time would keep moving to the end,
- * and a leaf on a slow link would never get it.
+ * <p>A key has only its last change here, with one exception: an earlier one stays if it is in a
+ * turn, and is the first of that key that some reader is yet to reach. Otherwise a key that changes
+ * all the time would keep moving to the end, and a leaf on a slow link would never get it.
  */
 final class ChangeLog {
   /** A key has changed. Its value is read from the store when it is sent. */
@@ -38,6 +38,12 @@ final class ChangeLog {
     /** The id of the reader whose leaf has this value because it has written it; otherwise 0. */
     long author;
 
+    /** The previous change of this key that was kept. */
+    private @Nullable Change earlier;
+
+    /** After so many further changes of this key, all that were kept are checked again. */
+    private int untilReview;
+
     private Change(ChangeLog log, OverlayKey key, long number, long stamp, long lastStamp) {
       this.log = log;
       this.key = key;
@@ -57,7 +63,7 @@ final class ChangeLog {
   /** The readers that have had all changes, in the order in which they got there. */
   private final Set<LogReader> idle = new LinkedHashSet<>(2);
 
-  /** How many readers are in the middle of a turn, and where the latest of these turns ends. */
+  /** How many turns readers have yet to finish, and where the latest one ends. */
   private int turns;
 
   private long turnsEnd;
@@ -90,16 +96,45 @@ final class ChangeLog {
     latest.put(key, change);
     changes.put(last, change);
     all.size++;
-    if (before != null && turns > 0 && before.number <= turnsEnd) {
-      before.nextNumber = last;
-    } else if (before != null) {
-      changes.remove(before.number);
-      all.size--;
+    if (before != null) {
+      change.earlier = before;
+      if (before.untilReview == 0) {
+        change.untilReview = dropEarlier(change, Integer.MAX_VALUE);
+      } else {
+        change.untilReview = before.untilReview - 1;
+        dropEarlier(change, 1);
+      }
     }
     trim(2);
     if (!idle.isEmpty()) {
       all.grown.add(this);
     }
+  }
+
+  /**
+   * Drops the earlier changes of a key that keep no reader's place, and returns how many it has
+   * kept. Without this, one slow leaf would make the log hold each change that a fast one has got.
+   */
+  private int dropEarlier(Change newest, int mostKept) {
+    int kept = 0;
+    Change later = newest;
+    for (Change each = later.earlier; each != null && kept < mostKept; each = later.earlier) {
+      if (keepsPlace(each)) {
+        each.nextNumber = later.number;
+        later = each;
+        kept++;
+      } else {
+        later.earlier = each.earlier;
+        all.size -= changes.remove(each.number) == null ? 0 : 1;
+      }
+    }
+    return kept;
+  }
+
+  private boolean keepsPlace(Change change) {
+    Long position =
+        turns > 0 && change.number <= turnsEnd ? positions.lowerKey(change.number) : null;
+    return position != null && (change.earlier == null || change.earlier.number <= position);
   }
 
   /** Drops some of the oldest changes, if all readers have them or the log is too long. */
@@ -114,6 +149,7 @@ final class ChangeLog {
     for (int i = 0; i < most && (changes.firstKey() <= taken || isTooLong()); i++) {
       Change oldest = changes.pollFirstEntry().getValue();
       latest.remove(oldest.key, oldest);
+      oldest.earlier = null;
       lastDropped = oldest.number;
       all.size--;
     }
@@ -154,13 +190,13 @@ final class ChangeLog {
     trim(Slice.SHARE);
   }
 
-  void handleTurnBegun(long end) {
-    turns++;
+  void handleTurnsBegun(int count, long end) {
+    turns += count;
     turnsEnd = Math.max(turnsEnd, end);
   }
 
-  void handleTurnEnded() {
-    turns--;
+  void handleTurnsEnded(int count) {
+    turns -= count;
   }
 
   void setIdle(LogReader reader, boolean isIdle) {
@@ -174,6 +210,6 @@ final class ChangeLog {
   /** Returns an idle reader for which this log has news; null if there is none. */
   @Nullable LogReader nextToWake() {
     LogReader first = idle.isEmpty() ? null : idle.iterator().next();
-    return first != null && hasChangesAfter(first.position()) ? first : null;
+    return first != null && hasChangesAfter(first.lastEnd()) ? first : null;
   }
 }

@@ -64,12 +64,14 @@ final class FeedTurns {
     if (feed.needsLook()) {
       watch.accept(feed.node);
     }
-    if (!feed.changes.isInTurn()) {
-      boolean hasNews = feed.changes.hasNews();
-      feed.changes.setIdle(!hasNews);
-      if (hasNews) {
-        turns.add(feed);
-      }
+    if (feed.hasEndedEmptyTurn()) {
+      turns.remove(feed); // Its place there depends on the time that changes now.
+      feed.forgetEmptyTurn();
+    }
+    boolean hasNews = feed.changes.hasNews();
+    feed.changes.setIdle(!hasNews);
+    if (hasNews) {
+      turns.add(feed);
     }
   }
 
@@ -112,9 +114,10 @@ final class FeedTurns {
     while (slice.hasRoom() && untilTurnNanos(now) <= 0) {
       ServedFeed feed = Objects.requireNonNull(turns.pollFirst());
       slice.spend(Slice.LEAF / 4);
+      boolean waits = feed.changes.isInTurn();
       feed.beginTurn(now, slice);
       schedule(feed);
-      if (feed.changes.isInTurn()) {
+      if (!waits && feed.changes.isInTurn()) {
         call(now, feed);
       }
     }

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,10 +21,15 @@ import org.jspecify.annotations.Nullable;
  * The place of one leaf in the logs of its regions.
  *
  * <p>A turn has the changes that the logs held when it began: first the removals, then the values.
- * The logs share their numbers, so a leaf's own keys stay in order with those that all leaves read.
- * The reader takes only a few changes at a time, so its memory does not grow with an import.
+ * On a slow link, turns wait for each other. Were they merged, a removal would overtake the values
+ * that replace it, and a corrected order would fall behind a later import. The logs share their
+ * numbers, so a leaf's own keys stay in order with those that all leaves read. The reader takes
+ * only a few changes at a time, so its memory does not grow with an import.
  */
 final class LogReader {
+  /** Beyond this, the last waiting turn takes all further changes. */
+  static final int MAX_WAITING_TURNS = 128;
+
   private enum Phase {
     /** All changes of the last turn are taken from the logs. */
     BETWEEN_TURNS,
@@ -43,15 +49,18 @@ final class LogReader {
   /** The changes that are taken and not sent, in the order of their timestamps. */
   private Queue<Change> taken = new ArrayDeque<>(0);
 
-  /** Changes of the next turn whose value has gone out with an earlier change of their key. */
+  /** Changes of later turns whose value has gone out with an earlier change of their key. */
   private final NavigableSet<Long> sentEarly = new TreeSet<>();
 
   private Phase phase = Phase.BETWEEN_TURNS;
 
-  /** The turn has the changes after {@code position} and up to {@code end}. */
+  /** The rest of the turn has the changes after {@code position} and up to {@code end}. */
   private long position;
 
   private long end;
+
+  /** The ends of the turns that follow the present one. */
+  private final Deque<Long> waiting = new ArrayDeque<>(0);
 
   /** How far the present phase has come. */
   private long cursor;
@@ -73,15 +82,18 @@ final class LogReader {
     setIdle(false);
     all.size -= sentEarly.size();
     for (ChangeLog log : logs) {
-      if (phase != Phase.BETWEEN_TURNS) {
-        log.handleTurnEnded();
-      }
+      log.handleTurnsEnded(openTurns());
       log.release(position);
     }
   }
 
-  long position() {
-    return position;
+  private int openTurns() {
+    return waiting.size() + (phase == Phase.BETWEEN_TURNS ? 0 : 1);
+  }
+
+  /** Returns the number after which changes belong to no turn yet. */
+  long lastEnd() {
+    return waiting.isEmpty() ? end : waiting.getLast();
   }
 
   /** Returns whether a log has dropped changes before this reader has taken them. */
@@ -90,12 +102,12 @@ final class LogReader {
   }
 
   boolean isInTurn() {
-    return phase != Phase.BETWEEN_TURNS || !taken.isEmpty();
+    return phase != Phase.BETWEEN_TURNS || !taken.isEmpty() || !waiting.isEmpty();
   }
 
   boolean hasNews() {
     for (ChangeLog log : logs) {
-      if (log.hasChangesAfter(position)) {
+      if (log.hasChangesAfter(lastEnd())) {
         return true;
       }
     }
@@ -114,9 +126,7 @@ final class LogReader {
     if (owed == null) {
       owed = new ChangeLog(all);
       owed.hold(position);
-      if (phase != Phase.BETWEEN_TURNS) {
-        owed.handleTurnBegun(end);
-      }
+      owed.handleTurnsBegun(openTurns(), lastEnd());
       logs.add(owed);
     }
     owed.append(key, stamp, lastStamp);
@@ -134,11 +144,25 @@ final class LogReader {
   }
 
   void beginTurn(Slice slice) {
-    end = all.last;
+    boolean isFull = waiting.size() == MAX_WAITING_TURNS;
+    for (ChangeLog log : logs) {
+      log.handleTurnsBegun(isFull ? 0 : 1, all.last);
+    }
+    if (isFull) {
+      waiting.removeLast();
+    }
+    if (isInTurn()) {
+      waiting.add(all.last);
+    } else {
+      enterTurn(all.last, slice);
+    }
+  }
+
+  private void enterTurn(long nextEnd, Slice slice) {
+    end = nextEnd;
     cursor = position;
     phase = Phase.VALUES;
     for (ChangeLog log : logs) {
-      log.handleTurnBegun(end);
       phase = log.hasRemovalsAfter(position) ? Phase.REMOVALS : phase;
     }
     take(slice);
@@ -149,9 +173,15 @@ final class LogReader {
    * until that returns false. It may pass none, although the turn goes on.
    */
   void poll(Slice slice, BiPredicate<OverlayKey, Long> receiver) {
-    if (pass(receiver) && phase != Phase.BETWEEN_TURNS) {
+    boolean goesOn = pass(receiver);
+    if (goesOn && phase != Phase.BETWEEN_TURNS) {
       take(slice);
-      pass(receiver);
+      goesOn = pass(receiver);
+    }
+    while (goesOn && phase == Phase.BETWEEN_TURNS && !waiting.isEmpty()) {
+      slice.spend(1);
+      enterTurn(waiting.remove(), slice);
+      goesOn = pass(receiver) && slice.hasRoom();
     }
   }
 
@@ -177,8 +207,8 @@ final class LogReader {
       phase = Phase.VALUES;
       cursor = position;
     }
-    if (phase == Phase.VALUES && collect(found, slice)) {
-      endTurn();
+    if (phase == Phase.VALUES) {
+      moveToCursor(collect(found, slice));
     }
     found.sort(Comparator.comparingLong(change -> change.stamp));
     taken = new ArrayDeque<>(owed == null ? found : onePerKey(found));
@@ -189,7 +219,7 @@ final class LogReader {
     List<Change> next = new ArrayList<>();
     long upTo = end;
     for (ChangeLog log : logs) {
-      hasMissed |= log.hasDroppedAfter(phase == Phase.VALUES ? cursor : position);
+      hasMissed |= log.hasDroppedAfter(position);
       Iterator<Change> changes = log.between(cursor, upTo).iterator();
       for (int i = 0; i < Slice.SHARE && changes.hasNext(); i++) {
         next.add(changes.next());
@@ -218,7 +248,12 @@ final class LogReader {
   private boolean isNeeded(Change change) {
     return change.nextNumber > end
         && change.author != id
-        && (sentEarly.isEmpty() || !sentEarly.contains(change.number));
+        && (sentEarly.isEmpty() || !isSentEarly(change));
+  }
+
+  private boolean isSentEarly(Change change) {
+    Change latest = change.log.latest(change.key);
+    return latest != null && sentEarly.contains(latest.number);
   }
 
   /** An owed key is mostly in the log of its region, too. */
@@ -229,13 +264,13 @@ final class LogReader {
     return byKey.values();
   }
 
-  private void endTurn() {
+  private void moveToCursor(boolean endsTurn) {
     for (ChangeLog log : logs) {
-      log.handleTurnEnded();
-      log.hold(end);
+      log.handleTurnsEnded(endsTurn ? 1 : 0);
+      log.hold(cursor);
       log.release(position);
     }
-    position = end;
-    phase = Phase.BETWEEN_TURNS;
+    position = cursor;
+    phase = endsTurn ? Phase.BETWEEN_TURNS : phase;
   }
 }

@@ -74,6 +74,8 @@ final class ServedFeed {
   /** Whether the present turn has sent nothing yet. If it stays empty, the next need not wait. */
   private boolean isTurnUnused;
 
+  private long turnBegunNanos;
+
   /**
    * What a leaf asks for, and how the store of a round stands to that.
    *
@@ -163,9 +165,20 @@ final class ServedFeed {
   }
 
   void beginTurn(Now now, Slice slice) {
-    turnNanos = now.nanos();
+    LeafPace pace = parts.peers().leafPace(node);
+    turnBegunNanos = now.nanos();
+    turnNanos = turnBegunNanos + (pace == null ? 0 : pace.syncInterval().toNanos());
     isTurnUnused = true;
     changes.beginTurn(slice);
+  }
+
+  boolean hasEndedEmptyTurn() {
+    return isTurnUnused && !changes.isInTurn();
+  }
+
+  void forgetEmptyTurn() {
+    isTurnUnused = false;
+    turnNanos = turnBegunNanos;
   }
 
   void handlePage(FeedMessage.Page next) {
@@ -205,11 +218,7 @@ final class ServedFeed {
           changed.add(write == null ? Item.removal(key, lastStamp) : toItem(now, write));
           return !changed.isFull();
         });
-    if (isTurnUnused && !changed.items.isEmpty()) {
-      isTurnUnused = false;
-      LeafPace pace = parts.peers().leafPace(node);
-      turnNanos += pace == null ? 0 : pace.syncInterval().toNanos();
-    }
+    isTurnUnused &= changed.items.isEmpty();
     Batch compared = new Batch(maxBytes);
     LongList lacked = page == null ? null : compare(now, store, page.last(), compared, slice);
     changed.items.addAll(compared.items);

@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,10 +72,91 @@ class LogReaderTest {
       reader.beginTurn(new Slice());
       write(common, "k", 1_000);
       write(common, "k", 1_000);
-      assertEquals(2_000, logs.size);
+      assertEquals(2_000 - Slice.SHARE, logs.size);
       assertEquals(all, rest(reader));
       write(common, "k", 1);
       assertEquals(List.of("k0"), turn(reader));
+      assertEquals(0, logs.size);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLongTurnDoesNotKeepTheChangesOfOtherTurns(boolean writesMeetTurns) {
+    LogReader fast = new LogReader("fast", logs, List.of(common));
+    for (int i = 0; i < 2; i++) {
+      List<String> all = write(common, "k", 600);
+      reader.beginTurn(new Slice());
+      for (int round = 0; round < 30; round++) {
+        reader.beginTurn(new Slice());
+        fast.beginTurn(new Slice());
+        write(common, "k", writesMeetTurns ? 600 : 0);
+        assertEquals(all, rest(fast));
+        write(common, "k", 600);
+      }
+      assertTrue(logs.size <= 6 * 600, logs.size + " changes");
+      assertEquals(all, rest(reader));
+      write(common, "k", 600);
+      assertEquals(all, turn(reader));
+      assertEquals(all, turn(fast));
+      assertFalse(reader.hasMissed());
+      assertEquals(0, logs.size);
+    }
+  }
+
+  @Test
+  void theLastTurnThatMayWaitTakesAllFurtherChanges() {
+    for (int i = 0; i < 2; i++) {
+      List<String> expected = new ArrayList<>();
+      for (int turn = 0; turn < 200; turn++) {
+        expected.addAll(write(common, turn + "/", 1));
+        reader.beginTurn(new Slice());
+      }
+      common.append(key("removed"), 0, 7);
+      reader.beginTurn(new Slice());
+      expected.add(LogReader.MAX_WAITING_TURNS, "removed");
+      assertEquals(expected, rest(reader));
+      assertEquals(0, logs.size);
+    }
+  }
+
+  @Test
+  void readersOfAnySpeedEndWithTheLastValues() {
+    Random random = new Random(1);
+    List<LogReader> readers =
+        List.of(
+            reader,
+            new LogReader("b", logs, List.of(common, own)),
+            new LogReader("c", logs, List.of(common, own)));
+    Map<String, Long> store = new HashMap<>();
+    List<Map<String, Long>> copies = List.of(new HashMap<>(), new HashMap<>(), new HashMap<>());
+    for (int history = 0; history < 30; history++) {
+      for (int step = 0; step < 5_000; step++) {
+        int number = random.nextInt(1 + random.nextInt(1_500));
+        store.put("k" + number, ++stamp);
+        (number % 3 == 0 ? own : common)
+            .append(key("k" + number), random.nextInt(5) == 0 ? 0 : stamp, 0);
+        int who = random.nextInt(3);
+        if (random.nextInt(1 + 10 * history) == 0) {
+          readers.get(who).beginTurn(new Slice());
+        } else if (random.nextInt(1 + 20 * who) == 0) {
+          readers
+              .get(who)
+              .poll(
+                  new Slice(),
+                  (key, lastStamp) -> {
+                    copies.get(who).put(key.id(), store.getOrDefault(key.id(), 0L));
+                    return random.nextInt(10) > 0;
+                  });
+        }
+      }
+      for (int who = 0; who < 3; who++) {
+        for (String id : turn(readers.get(who))) {
+          copies.get(who).put(id, store.getOrDefault(id, 0L));
+        }
+        assertEquals(store, copies.get(who));
+        assertFalse(readers.get(who).hasMissed());
+      }
       assertEquals(0, logs.size);
     }
   }
