@@ -135,8 +135,9 @@ public final class UserConnector {
                 peer -> peer.node().equals(other) && (peer.flags() & DistFlags.PUBLISHED) == 0);
   }
 
+  /** Must not list the peers, because a whole fleet can lose its connections at once. */
   private boolean isConnected(String other) {
-    return node.nodes().stream().anyMatch(peer -> peer.node().equals(other));
+    return !other.equals(node.name()) && node.connection(other) != null;
   }
 
   void handleConnected(String other) {
