@@ -144,6 +144,17 @@ class RestrictedCommonKeysTest extends RestrictedFleet {
   }
 
   @Test
+  @Tag("full")
+  void theSlicesOfALargeStoreAreNoBusyLoop() {
+    rights = restricted("write:maps/limit*/*");
+    start(A);
+    IntStream.range(0, 15).forEach(i -> putMany("limits", i + "/", 10_000, "v"));
+    startTrucks(1, truck -> swarm.link(truck).rate(64_000));
+    swarm.advance(ofSeconds(3));
+    assertEquals(Optional.of("v"), map(TRUCK, "limits").get("0/0"));
+  }
+
+  @Test
   void writesWaitForNoComparisonOfOtherLeaves() {
     start(A);
     putMany("limits", "k", 20_000, "v");

@@ -117,7 +117,7 @@ public final class SimulatedProcess implements Transport {
     this.clock = world.clockOf(host);
     this.random = random;
     this.hostSchedule = world.scheduleOf(host);
-    this.timer = new WakeTimer(world, host, this::wake);
+    this.timer = new WakeTimer(world, host, this::wake, () -> core().overlay().staged().size());
     // Some monotonic clocks overflow within the first minutes.
     this.originNanos =
         random.nextBoolean()

@@ -1,5 +1,7 @@
 package dev.starling.testkit.world;
 
+import java.util.function.IntSupplier;
+
 /** The timer of a core. It fails if the core wakes again and again, as in a busy loop. */
 final class WakeTimer {
   /**
@@ -9,11 +11,16 @@ final class WakeTimer {
   private static final int MAX_WAKES_A_SECOND = 200;
 
   private static final int MAX_WAKES_A_SECOND_FOR_EACH_NODE = 5;
+
+  /** A base passes over its keys several times for its restricted leaves, 2,048 in each step. */
+  private static final int KEYS_FOR_EACH_WAKE = 256;
+
   private static final long SECOND_NANOS = 1_000_000_000;
 
   private final World world;
   private final String node;
   private final Runnable action;
+  private final IntSupplier storedKeys;
   private long wakeNanos = Long.MAX_VALUE;
 
   /** The time of the queued event that checks the timer. It is never later than the wake-up. */
@@ -22,10 +29,14 @@ final class WakeTimer {
   private long second;
   private int wakes;
 
-  WakeTimer(World world, String node, Runnable action) {
+  /** The largest size of the store so far, since removed keys take steps, too. */
+  private int mostKeys;
+
+  WakeTimer(World world, String node, Runnable action, IntSupplier storedKeys) {
     this.world = world;
     this.node = node;
     this.action = action;
+    this.storedKeys = storedKeys;
   }
 
   /** Wakes the core at this virtual time instead of the one that was set before. */
@@ -71,7 +82,8 @@ final class WakeTimer {
     wakes = now == second ? wakes + 1 : 1;
     second = now;
     int most = MAX_WAKES_A_SECOND + world.nodes().size() * MAX_WAKES_A_SECOND_FOR_EACH_NODE;
-    if (wakes > most) {
+    mostKeys = Math.max(mostKeys, storedKeys.getAsInt());
+    if (wakes > most + mostKeys / KEYS_FOR_EACH_WAKE) {
       throw new AssertionError(node + " wakes too often, as in a busy loop");
     }
   }
