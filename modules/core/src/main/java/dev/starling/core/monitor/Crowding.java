@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * is jammed. It tells {@link Paces} and the budget of dials.
  *
  * <p>In a large fleet, each answer updates the {@link LinkGroups}. All links are visited, in
- * slices, only while there is a crowd or a jam to tell them of. Not thread-safe.
+ * slices, only when the verdict on a channel changes. Not thread-safe.
  */
 public final class Crowding implements Protocol {
 
@@ -51,6 +51,16 @@ public final class Crowding implements Protocol {
     boolean isCalm() {
       return crowd.links() == 0 && !jammed;
     }
+
+    /**
+     * Members are told only of a difference of a tenth, and see smaller ones at their next answer.
+     */
+    boolean isCloseTo(Verdict other) {
+      return jammed == other.jammed
+          && Math.abs(crowd.links() - other.crowd.links()) <= crowd.links() / 20
+          && Math.abs(crowd.share() - other.crowd.share()) <= crowd.share() / 20
+          && (isCalm() || leastShare == other.leastShare);
+    }
   }
 
   private final NodeMonitor monitor;
@@ -63,13 +73,18 @@ public final class Crowding implements Protocol {
   private final Channel wide = new Channel();
   private final LinkGroups groups;
 
-  /** The links of a large fleet that are new or very slow, and so change without an answer. */
+  /** The links of a large fleet that the next look visits: changed, new or very slow ones. */
   private final NavigableSet<String> unsettled = new TreeSet<>();
 
   private final Walk ofUnsettled = new Walk(unsettled);
   private final Walk ofAll;
   private Verdict ofNarrow = Verdict.CALM;
   private Verdict ofWide = Verdict.CALM;
+
+  /** The verdicts with which the last visit of all links began. */
+  private Verdict spreadNarrow = Verdict.CALM;
+
+  private Verdict spreadWide = Verdict.CALM;
   private boolean areWideOutdated;
   private boolean isFleet;
   private @Nullable Long lookedNanos;
@@ -94,6 +109,9 @@ public final class Crowding implements Protocol {
   /** A member says how crowded its channel is. */
   public void handleCrowd(Now now, String from, Crowd crowd) {
     paces.handleCrowd(now, from, crowd);
+    if (isFleet) {
+      unsettled.add(from);
+    }
     look(now);
   }
 
@@ -132,6 +150,9 @@ public final class Crowding implements Protocol {
     MonitoredNode member = isFleet ? monitor.list().get(node) : null;
     if (member != null && member.isConnected()) {
       place(now, member);
+      if (!ofNarrow.isCalm() || !ofWide.isCalm()) {
+        unsettled.add(node);
+      }
     }
     look(now);
   }
@@ -172,7 +193,7 @@ public final class Crowding implements Protocol {
     } else if (wasFleet) {
       lookAtSamples(now);
     } else {
-      ofAll.start();
+      visitAll();
     }
   }
 
@@ -195,21 +216,26 @@ public final class Crowding implements Protocol {
   }
 
   private void lookAtSamples(Now now) {
-    boolean wasCalm = isCalm();
+
     boolean hasMoved = groups.drawBorder(groups.far());
     Group onNarrow = groups.narrow();
     Group onWide = groups.wide();
     judge(now, onNarrow, onWide);
     paces.report(now, Stream.concat(onNarrow.sample().stream(), onWide.sample().stream()).toList());
-    if (hasMoved || !wasCalm || !isCalm()) {
-      ofAll.start();
+    if (hasMoved
+        || areWideOutdated
+        || !ofNarrow.isCloseTo(spreadNarrow)
+        || !ofWide.isCloseTo(spreadWide)) {
+      visitAll();
     } else if (!unsettled.isEmpty()) {
       ofUnsettled.start();
     }
   }
 
-  private boolean isCalm() {
-    return ofNarrow.isCalm() && ofWide.isCalm() && !areWideOutdated;
+  private void visitAll() {
+    spreadNarrow = ofNarrow;
+    spreadWide = ofWide;
+    ofAll.start();
   }
 
   private void judge(Now now, Group onNarrow, Group onWide) {

@@ -26,6 +26,11 @@ final class DeadlineQueue {
   private final List<MonitoredNode> touched = new ArrayList<>();
 
   /**
+   * The last result of {@link #firstNanos}, which each turn of the loop asks for; null if outdated.
+   */
+  private @Nullable Long knownNanos;
+
+  /**
    * Creates an empty queue.
    *
    * @param dueNanos returns the next deadline of a member, on the clock of {@code Now.nanos}
@@ -42,6 +47,7 @@ final class DeadlineQueue {
 
   /** The deadlines of a member may have changed, or the member is new. */
   void touch(MonitoredNode member) {
+    knownNanos = null;
     if (!member.place.touched) {
       member.place.touched = true;
       touched.add(member);
@@ -49,6 +55,7 @@ final class DeadlineQueue {
   }
 
   void remove(MonitoredNode member) {
+    knownNanos = null;
     if (member.place.touched) {
       touched.remove(member);
       member.place.touched = false;
@@ -64,6 +71,9 @@ final class DeadlineQueue {
    * queue is empty.
    */
   @Nullable Long firstNanos() {
+    if (knownNanos != null) {
+      return knownNanos;
+    }
     settle();
     for (int moved = 0; !byPlace.isEmpty(); moved++) {
       MonitoredNode first = byPlace.first();
@@ -72,7 +82,10 @@ final class DeadlineQueue {
       }
       long due = dueNanos.applyAsLong(first);
       if (due - first.place.nanos <= 0) {
-        return due;
+        // The next check of a member without a connection moves with the time.
+        Long found = due;
+        knownNanos = first.isConnected() ? found : null;
+        return found;
       }
       place(first, due);
     }
@@ -84,6 +97,7 @@ final class DeadlineQueue {
    * touched.
    */
   List<MonitoredNode> due(long nowNanos) {
+    knownNanos = null;
     settle();
     List<MonitoredNode> due = new ArrayList<>();
     for (MonitoredNode member : byPlace) {
