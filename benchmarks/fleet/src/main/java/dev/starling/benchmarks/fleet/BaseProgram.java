@@ -111,7 +111,7 @@ final class BaseProgram {
     return count;
   }
 
-  /** Measures how long a call waits for the event loop. The loop refuses this one at no cost. */
+  /** Measures how long a call waits for the event loop. This one has next to nothing to do. */
   private long startProbe() {
     new Timer(true)
         .schedule(
@@ -119,12 +119,7 @@ final class BaseProgram {
               @Override
               public void run() {
                 long start = System.nanoTime();
-                swarm
-                    .monitor()
-                    .forget("nobody@fleet")
-                    .exceptionally(refused -> null)
-                    .toCompletableFuture()
-                    .join();
+                swarm.monitor().forget("spare@fleet").toCompletableFuture().join();
                 longestWaitNanos.accumulateAndGet(System.nanoTime() - start, Math::max);
               }
             },

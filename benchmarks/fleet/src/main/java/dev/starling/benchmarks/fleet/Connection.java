@@ -141,10 +141,20 @@ final class Connection extends ByteToMessageDecoder {
       Term term = frame.isReadable() ? TERMS.decodeExternal(frame) : control;
       if (term instanceof BinaryTerm bundle) {
         readBundle(bundle.toByteArray());
+      } else if (term instanceof TupleTerm call && call.get(0).equals(Atom.of("$gen_call"))) {
+        answerPing((TupleTerm) call.get(1));
       } else {
         receive(MessageCodec.decode(term));
       }
     }
+  }
+
+  /** A base pings each new node as Erlang does, until it has read the hello. */
+  private void answerPing(TupleTerm caller) {
+    ByteBuf answer = frame('p');
+    TermEncoder.encodeExternal(TupleTerm.of(IntegerTerm.of(2), Atom.of(""), caller.get(0)), answer);
+    TermEncoder.encodeExternal(TupleTerm.of(caller.get(1), Atom.of("yes")), answer);
+    write(answer);
   }
 
   private void readBundle(byte[] bundle) throws DataFormatException {

@@ -54,7 +54,8 @@ final class Fleet implements AutoCloseable {
 
   /** Writes a line for each vehicle. The first {@code count} of them get one more grant. */
   void writeRights(int count, String grant) throws IOException {
-    List<String> lines = new ArrayList<>(List.of("unlisted refuse", "base@127.0.0.* all"));
+    List<String> lines =
+        new ArrayList<>(List.of("unlisted refuse", "base@127.0.0.* all", "spare@fleet restricted"));
     for (int i = 0; i < options.vehicles(); i++) {
       lines.add(
           "%s restricted to:base@* subscribe:news write:entities/{name} write:maps/records/{name}/* read:maps/stops/* read:maps/depot%d/* %s"
