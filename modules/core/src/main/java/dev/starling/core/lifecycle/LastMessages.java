@@ -8,7 +8,7 @@ import dev.starling.core.problem.Problems;
 import dev.starling.core.topic.TopicManager;
 import dev.starling.core.topology.Unfinished;
 import java.time.Duration;
-import java.util.SortedMap;
+import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -116,8 +116,8 @@ public final class LastMessages {
     }
   }
 
-  private SortedMap<String, Integer> unconfirmed() {
-    SortedMap<String, Integer> counts = new TreeMap<>();
+  private Map<String, Integer> unconfirmed() {
+    Map<String, Integer> counts = new TreeMap<>();
     comms.ledger().forEachUnconfirmed(counts::put);
     topics.forEachUnconfirmed((node, count) -> counts.merge(node, count, Integer::sum));
     return counts;

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It is a weight-balanced tree: no side of a node is more than three times as heavy as the
  * other.
  */
+@SuppressWarnings("JdkObsolete") // No reader needs the further methods of NavigableMap.
 public final class NameMap<V> extends AbstractMap<String, V> implements SortedMap<String, V> {
   private static final class Node<V> {
     final String name;
