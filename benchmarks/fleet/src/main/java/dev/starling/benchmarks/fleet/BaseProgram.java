@@ -119,7 +119,12 @@ final class BaseProgram {
               @Override
               public void run() {
                 long start = System.nanoTime();
-                swarm.monitor().forget("spare@fleet").toCompletableFuture().join();
+                swarm
+                    .monitor()
+                    .forget("spare@fleet")
+                    .exceptionally(closed -> null)
+                    .toCompletableFuture()
+                    .join();
                 longestWaitNanos.accumulateAndGet(System.nanoTime() - start, Math::max);
               }
             },

@@ -11,6 +11,7 @@ import dev.starling.erldist.codec.TermFormatException;
 import dev.starling.erldist.codec.TermLimits;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
+import dev.starling.erldist.term.ImproperList;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
@@ -37,6 +38,9 @@ final class Connection extends ByteToMessageDecoder {
 
   /** The flags of Erlang's handshake, without the atom cache and fragments. */
   private static final long FLAGS = 0xd074f5fbdL;
+
+  private static final Term REG_SEND = IntegerTerm.of(6);
+  private static final Term ALIAS_SEND = IntegerTerm.of(33);
 
   // All connections that are open at a time share one thread.
   private static final TermDecoder TERMS = new TermDecoder(TermLimits.DEFAULT);
@@ -125,11 +129,11 @@ final class Connection extends ByteToMessageDecoder {
 
   /** Returns the control message that sends to the registered process of Starling. */
   private Term control() {
-    return TupleTerm.of(
-        IntegerTerm.of(6),
-        new Pid(Atom.of(vehicle.node), 1, 0, CREATION),
-        Atom.of(""),
-        MessageCodec.TAG);
+    return TupleTerm.of(REG_SEND, self(), Atom.of(""), MessageCodec.TAG);
+  }
+
+  private Pid self() {
+    return new Pid(Atom.of(vehicle.node), 1, 0, CREATION);
   }
 
   private void read(ByteBuf frame) throws TermFormatException, DataFormatException {
@@ -152,7 +156,8 @@ final class Connection extends ByteToMessageDecoder {
   /** A base pings each new node as Erlang does, until it has read the hello. */
   private void answerPing(TupleTerm caller) {
     ByteBuf answer = frame('p');
-    TermEncoder.encodeExternal(TupleTerm.of(IntegerTerm.of(2), Atom.of(""), caller.get(0)), answer);
+    TermEncoder.encodeExternal(
+        TupleTerm.of(ALIAS_SEND, self(), ((ImproperList) caller.get(1)).tail()), answer);
     TermEncoder.encodeExternal(TupleTerm.of(caller.get(1), Atom.of("yes")), answer);
     write(answer);
   }

@@ -134,7 +134,9 @@ public final class LinkScheduler implements Protocol, Links {
     Link link = links.remove(node);
     traffic = null;
     if (link != null) {
-      touched.remove(link);
+      if (link.touched) {
+        touched.remove(link);
+      }
       readings.remove(link.row);
       sorted.remove(node);
       furtherTimers.remove(node);

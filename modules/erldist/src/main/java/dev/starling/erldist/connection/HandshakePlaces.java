@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class HandshakePlaces {
   private static final int MAX_PREFERRED = 64;
   private static final int MAX_HOSTS = 1_024;
+  private static final int MANY_SOCKETS = 100;
 
   private final DistSettings settings;
 
@@ -33,6 +34,10 @@ final class HandshakePlaces {
 
   private @Nullable Callers callers() {
     return settings.handler() instanceof Listening owner ? owner.callers() : null;
+  }
+
+  boolean isCrowded(int sockets) {
+    return sockets >= MANY_SOCKETS && callers() != null;
   }
 
   boolean isOutsideCrowd(String node) {

@@ -289,6 +289,10 @@ final class PeerTable implements TcpConnection.Table {
       Sockets.close(channel);
       return;
     }
+    if (channel.parent() != null) {
+      SocketTransport.setCrowded(
+          channel.parent(), places.isCrowded(incoming.size() + connections.size()));
+    }
     InboundHandshake oldest = places.toClose(incoming, connections.size());
     if (oldest != null) {
       log.log(

@@ -129,6 +129,7 @@ public enum SocketTransport {
 
   private static final int UNLIMITED_EVENTS = 0;
   private static final int ACCEPTS_PER_TURN = 128;
+  private static final int CROWDED_ACCEPTS_PER_TURN = 8;
 
   private static final int SEND_BUFFER_BYTES = 128 * 1024;
 
@@ -198,6 +199,19 @@ public enum SocketTransport {
         .group(loop)
         .channel(of(loop).serverSocket)
         .option(ChannelOption.RECVBUF_ALLOCATOR, accepts);
+  }
+
+  /**
+   * Sets whether a {@link #server} accepts only a few connections in each turn. Each costs work in
+   * the following turns, and the messages of connected nodes wait for a whole turn. So when
+   * thousands of peers dial at once, long turns would cost a node its lease. Short ones accept as
+   * many in a second.
+   */
+  static void setCrowded(Channel server, boolean isCrowded) {
+    server
+        .config()
+        .<ServerChannelRecvByteBufAllocator>getRecvByteBufAllocator()
+        .maxMessagesPerRead(isCrowded ? CROWDED_ACCEPTS_PER_TURN : ACCEPTS_PER_TURN);
   }
 
   /** Returns a bootstrap for an outbound connection on {@code loop}. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when each feed may send. A leaf gets changes at most once in its sync interval. If more
- * is to be sent than fits into a step, the feeds queue, and send one message each.
+ * is to be sent than fits into a step, the feeds queue, and send one share each.
  */
 final class FeedTurns {
   private final FeedParts parts;
@@ -40,8 +40,11 @@ final class FeedTurns {
   /** Links ask in any input, so all inputs between two timers share one slice. */
   private Slice slice = new Slice();
 
-  /** The feed that may pass the queue with one message. */
+  /** The feed that may pass the queue for one share. */
   private @Nullable ServedFeed called;
+
+  /** What the slice has left when that share is used. */
+  private int shareEnd;
 
   FeedTurns(
       FeedParts parts,
@@ -87,9 +90,9 @@ final class FeedTurns {
       queue.add(feed);
       return null;
     }
-    called = null;
     slice.spend(Slice.LEAF);
     Message message = feed.poll(now, store, round, maxBytes, slice);
+    called = slice.left() > shareEnd ? called : null;
     schedule(feed);
     if (message == null && feed.hasWork()) {
       queue.add(feed);
@@ -147,6 +150,7 @@ final class FeedTurns {
 
   private void call(Now now, ServedFeed feed) {
     called = feed;
+    shareEnd = slice.left() - Slice.SHARE;
     parts.links().wake(feed.node, Lane.STATE);
     parts.links().pull(now, feed.node);
     called = null;

@@ -31,6 +31,10 @@ final class Slice {
     return left > 0;
   }
 
+  int left() {
+    return left;
+  }
+
   void spend(int units) {
     left -= units;
   }
