@@ -32,12 +32,15 @@ final class LargeFleet {
 
   /** Lets restricted leaves call that subscribe to the topic {@code news}. */
   void call(int from, int to) {
+    call(from, to, Map.of("news", ""));
+  }
+
+  void call(int from, int to, Map<String, String> topics) {
     List<String> features =
         List.of("comms", "topics", "labels", "leaves", "grants", "restricted", "pace");
     for (int i = from; i < to; i++) {
       LabelRecord labels =
-          new LabelRecord(
-              truck(i), 1, 1, Map.of(LabelKind.TOPIC, new TreeMap<>(Map.of("news", ""))));
+          new LabelRecord(truck(i), 1, 1, Map.of(LabelKind.TOPIC, new TreeMap<>(topics)));
       base.connect(truck(i), 1);
       base.receive(
           truck(i),

@@ -8,6 +8,8 @@ import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelRecord;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.SwarmSize;
+import dev.starling.core.slice.Slices;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +26,13 @@ import org.jspecify.annotations.Nullable;
  * subscriptions are kept here.
  */
 final class AbsentSubscribers {
-  private static final int MAX_FORGOTTEN = 1_024;
+  private static final int MAX_FORGOTTEN = SwarmSize.LEAVES;
+
+  /** A whole fleet with the largest records would take gigabytes, so their size is bounded, too. */
+  private static final long MAX_FORGOTTEN_WEIGHT = 4 << 20;
+
+  /** So many forgotten members are kept whatever their records weigh. */
+  private static final int MIN_FORGOTTEN = 1_024;
 
   private final LabelExchange labels;
   private final Membership members;
@@ -38,6 +46,8 @@ final class AbsentSubscribers {
   /** Until when each forgotten member is expected back, in that order. */
   private final Map<String, Long> endNanos = new LinkedHashMap<>();
 
+  private long forgottenWeight;
+
   AbsentSubscribers(
       LabelExchange labels, Membership members, CommsManager comms, Consumer<String> displaced) {
     this.displaced = displaced;
@@ -48,6 +58,11 @@ final class AbsentSubscribers {
 
   boolean contains(String node) {
     return records.containsKey(node);
+  }
+
+  /** Returns whether there are too many to read all of {@link #forgotten()} after each change. */
+  boolean hasManyForgotten() {
+    return endNanos.size() > Slices.FEW;
   }
 
   /** Returns the records that the labels no longer have. */
@@ -98,21 +113,24 @@ final class AbsentSubscribers {
     if (reason != DownReason.TIMEOUT) {
       remove(node);
     } else if (record != null && !record.of(LabelKind.TOPIC).isEmpty()) {
-      records.put(node, record);
+      remove(node);
+      records.put(node, record.only((kind, name) -> kind == LabelKind.TOPIC));
     }
   }
 
   private void handleForgotten(Now now, String node) {
-    endNanos.remove(node);
-    if (contains(node) && comms.waitsFor(node)) {
+    LabelRecord record = records.get(node);
+    remove(node);
+    if (record != null && comms.waitsFor(node)) {
+      records.put(node, record);
+      forgottenWeight += record.weight();
       endNanos.put(node, now.nanos() + comms.criticalDeadline().toNanos());
-      if (endNanos.size() > MAX_FORGOTTEN) {
+      while (endNanos.size()
+          > (forgottenWeight > MAX_FORGOTTEN_WEIGHT ? MIN_FORGOTTEN : MAX_FORGOTTEN)) {
         String oldest = endNanos.keySet().iterator().next();
         remove(oldest);
         displaced.accept(oldest);
       }
-    } else {
-      remove(node);
     }
   }
 
@@ -124,7 +142,10 @@ final class AbsentSubscribers {
 
   /** Returns whether the node was absent. */
   boolean remove(String node) {
-    endNanos.remove(node);
-    return records.remove(node) != null;
+    LabelRecord record = records.remove(node);
+    if (record != null && endNanos.remove(node) != null) {
+      forgottenWeight -= record.weight();
+    }
+    return record != null;
   }
 }

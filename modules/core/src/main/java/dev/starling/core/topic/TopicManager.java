@@ -360,7 +360,7 @@ public final class TopicManager implements Protocol {
   /** An event of the monitor. */
   @Override
   public void handleMemberChanged(Now now, SwarmEvent event) {
-    if (!audience.isIndexed() && members.hasManyLeaves()) {
+    if (!audience.isIndexed() && (members.hasManyLeaves() || absent.hasManyForgotten())) {
       audience.startIndex();
       streams.handleIndexed();
     }
