@@ -26,10 +26,8 @@ import java.time.Duration;
 import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The base's end of one feed: what the leaf has yet to get, and how much room it has. */
@@ -65,8 +63,7 @@ final class ServedFeed {
   private final GrantedKeys keys;
   private final BitSet differing = new BitSet();
 
-  private FeedMessage.@Nullable Page page;
-  private Set<Long> unmatched = new LinkedHashSet<>();
+  private @Nullable OpenPage page;
   private @Nullable OverlayKey cursor;
   private @Nullable Long fullNanos;
   private boolean owesRoom;
@@ -185,8 +182,7 @@ final class ServedFeed {
     if (page == null && next.last() != null && next.hashes().size() == 0) {
       skipTo(next.last());
     } else if (page == null && !differing.isEmpty()) {
-      page = next;
-      next.hashes().forEach(unmatched::add);
+      page = new OpenPage(next);
       parts.links().wake(node, Lane.STATE);
     }
   }
@@ -220,7 +216,7 @@ final class ServedFeed {
         });
     isTurnUnused &= changed.items.isEmpty();
     Batch compared = new Batch(maxBytes);
-    LongList lacked = page == null ? null : compare(now, store, page.last(), compared, slice);
+    LongList lacked = page == null ? null : compare(now, store, page, compared, slice);
     changed.items.addAll(compared.items);
     slice.spend(changed.items.size());
     if (changed.items.isEmpty() && lacked == null && !owesRoom) {
@@ -235,9 +231,10 @@ final class ServedFeed {
   private @Nullable LongList compare(
       Now now,
       CausalStore<OverlayKey, Value.Dictionary> store,
-      @Nullable OverlayKey last,
+      OpenPage listed,
       Batch batch,
       Slice slice) {
+    OverlayKey last = listed.last;
     int[] visits = {0};
     int buckets = open.digests().size();
     boolean hasEnded =
@@ -247,7 +244,7 @@ final class ServedFeed {
             key -> {
               cursor = key;
               var write = differing.get(EntryHash.bucket(key, buckets)) ? store.write(key) : null;
-              if (write != null && !unmatched.remove(EntryHash.of(write))) {
+              if (write != null && !listed.match(EntryHash.of(write))) {
                 batch.add(toItem(now, write));
               }
               visits[0] += write == null ? 1 : VISITS_PER_UNIT;
@@ -257,15 +254,13 @@ final class ServedFeed {
     if (!hasEnded) {
       return null;
     }
-    LongList lacked = LongList.copyOf(unmatched);
-    unmatched = new LinkedHashSet<>(); // A cleared set would keep its table.
     page = null;
     if (last == null) {
       differing.clear();
     } else {
       skipTo(last);
     }
-    return lacked;
+    return listed.unmatched();
   }
 
   private Item toItem(Now now, Write<OverlayKey, Value.Dictionary> write) {
