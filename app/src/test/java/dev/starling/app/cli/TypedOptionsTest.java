@@ -62,6 +62,8 @@ class TypedOptionsTest {
     } else if (type.isEnum()) {
       String name = ((Enum<?>) type.getEnumConstants()[0]).name();
       return List.of(name, name.toLowerCase(Locale.ROOT));
+    } else if (option.longestName().equals("--trace")) {
+      return List.of("a@h,b@h", "a@h, b@h", "a@h b@h", "[a@h, b@h]", "a@h,b@h,");
     } else if (option.preprocessor() instanceof WordList) {
       return List.of("dns,epmd", "dns, epmd", "dns epmd", "[dns, epmd]", "dns,epmd,");
     }

@@ -1,6 +1,7 @@
 package dev.starling.testkit;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -201,7 +202,7 @@ class RestrictedCommonKeysTest extends RestrictedFleet {
         step.run();
         swarm.advance(ofMillis(1_500));
       }
-      swarm.advance(ofSeconds(120));
+      swarm.advance(ofMinutes(2));
       List<String> keys = keysOf(sent);
       assertEquals(List.of(3_000, 3_301), List.of(keys.indexOf("order"), keys.indexOf("old")));
       assertEquals(Optional.of(value), map(TRUCK, "limits").get("order"));

@@ -64,7 +64,7 @@ final class RightsEdit implements Timed {
 
   private void apply(Session session) {
     Door door = session.door;
-    if (door != null && door.isAtBase() ? door.isShut() : !updateRights(session)) {
+    if ((door != null && door.isAtBase()) ? door.isShut() : !updateRights(session)) {
       links.disconnect(session.node());
     } else if (door != null) {
       for (LabelRecord record : door.labels().outdated()) {
