@@ -114,7 +114,11 @@ final class Depot {
 
   /** Starts a base, and connects it to the others. */
   Base start(String name) {
-    Base base = new Base(name + "@depot");
+    return start(name, RIGHTS);
+  }
+
+  Base start(String name, Rights rights) {
+    Base base = new Base(name + "@depot", rights);
     base.step((core, now) -> core.topology().handleDiscoveryStarted(now));
     base.tag("started");
     for (Base other : bases.values()) {
@@ -141,7 +145,7 @@ final class Depot {
     private long publishedNanos;
     private boolean isDead;
 
-    private Base(String name) {
+    private Base(String name, Rights rights) {
       this.name = name;
       CoreConfig config =
           new CoreConfig(
@@ -154,7 +158,7 @@ final class Depot {
               CommsConfig.DEFAULT,
               TopologyConfig.DEFAULT,
               ViewConfig.OFF,
-              RIGHTS);
+              rights);
       core =
           new SwarmCore(
               config,

@@ -8,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Priority;
+import dev.starling.core.api.Rights;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.FeedMessage;
+import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.RosterEntry;
 import dev.starling.core.message.RosterMessage;
@@ -22,8 +24,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
 class FleetPlacesTest {
@@ -142,6 +147,57 @@ class FleetPlacesTest {
       base.advanceWithAnswers(A_WHILE, B, C);
       assertEquals(1_094, shownTo(B));
       assertFalse(fleet.reports("fleet-too-large"));
+    }
+  }
+
+  @Test
+  void aNodeWithoutRightsSeesAllOfALargeFleet() {
+    Depot depot = new Depot();
+    Depot.Base first = depot.start("a");
+    for (int i = 0; i < 5_000; i++) {
+      depot.addVehicle(first);
+    }
+    depot.run(10);
+
+    for (int round = 0; round < 2; round++) {
+      Depot.Base service = depot.start("b", Rights.ALL);
+      for (int millis = 0; millis < 2_000; millis++) {
+        depot.run(0.001);
+        assertTrue(
+            first.core.problems().all().stream()
+                .noneMatch(problem -> problem.code().equals("fleet-too-large")));
+      }
+      assertEquals(5_000, service.core.monitor().places().live(true));
+      assertEquals(5_001, service.core.labels().snapshot().others().size());
+      service.kill();
+      depot.run(5);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"leaf", "roster", "neighbor"})
+  void aNodeAnnouncesLargeFleetsFromTheFirstSignOfALeaf(String sign) {
+    LargeFleet plain = new LargeFleet(Rights.ALL);
+    plain.joinBase(B, "comms", "leaves");
+
+    for (int round = 0; round < 2; round++) {
+      switch (sign) {
+        case "roster" -> plain.list(B, round, round + 1);
+        case "neighbor" -> plain.joinBase(round + C, "comms", "leaves", "fleets");
+        default -> {
+          plain.base.connect(truck(round), 1);
+          plain.base.receive(
+              truck(round),
+              new SessionMessage.Hello(
+                  1, OptionalLong.empty(), "test", List.of("leaves"), "", null, LeafPace.SLOWEST));
+        }
+      }
+      assertEquals(
+          List.of(false, true),
+          plain.base.sentTo(B).stream()
+              .filter(SessionMessage.Hello.class::isInstance)
+              .map(hello -> ((SessionMessage.Hello) hello).features().contains("fleets"))
+              .toList());
     }
   }
 

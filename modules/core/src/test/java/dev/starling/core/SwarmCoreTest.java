@@ -94,8 +94,7 @@ class SwarmCoreTest {
                     "pace",
                     "bundles",
                     "compact",
-                    "surveys",
-                    "fleets"))),
+                    "surveys"))),
         bench.sentTo(B));
   }
 

@@ -59,10 +59,15 @@ final class EarlierNeighbors implements Timed {
     this.problems = problems;
   }
 
-  /** Returns whether a member that has just greeted is such a neighbor. */
-  boolean adopt(Session session) {
-    if (session.supports(Feature.FLEETS)
-        || !session.supports(Feature.LEAVES)
+  /**
+   * Returns whether a member begins to count as such a neighbor. One of this release that knew of
+   * no leaf does so until it has repeated its hello.
+   */
+  boolean handleGreeted(Now now, Session session) {
+    if (session.supports(Feature.FLEETS)) {
+      release(session);
+      return false;
+    } else if (!session.supports(Feature.LEAVES)
         || session.door != null
         || session.shown != null
         || peers.isLeaf()
@@ -72,6 +77,7 @@ final class EarlierNeighbors implements Timed {
     ShownLeaves shown = new ShownLeaves(session.node(), peers::isLeaf);
     while (shown.groups() > fittingGroups(shown)) {
       shown.hideGroup(links);
+      dueNanos = withholds ? dueNanos : Long.valueOf(now.nanos() + LOOK_NANOS);
       withholds = true;
     }
     session.shown = shown;
@@ -79,8 +85,20 @@ final class EarlierNeighbors implements Timed {
     return true;
   }
 
+  private void release(Session session) {
+    ShownLeaves shown = session.shown;
+    if (shown != null) {
+      while (shown.groups() < ShownLeaves.GROUPS) {
+        shown.showGroup(links, labels.snapshot());
+      }
+      session.shown = shown.hasUntold() ? shown : null;
+      handleEnded(session.node());
+    }
+  }
+
   void handleEnded(String node) {
     if (readers.remove(node) != null) {
+      withholds &= !readers.isEmpty();
       problems.solved(PARTIAL, node);
     }
   }

@@ -147,9 +147,9 @@ public final class OwnIncarnation {
             sessions.ownPace()));
   }
 
-  /** A restricted leaf is told of no other leaves, and pays for each byte. */
+  /** A restricted leaf, like a swarm without leaves, has no use for a word on large fleets. */
   private List<String> featuresFor(String node) {
-    if (sessions.ownGrants() == null && sessions.grantsOf(node) == null) {
+    if (sessions.isInFleet() && sessions.ownGrants() == null && sessions.grantsOf(node) == null) {
       return features;
     }
     List<String> fewer = new ArrayList<>(features);

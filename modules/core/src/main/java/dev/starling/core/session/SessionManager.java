@@ -11,6 +11,7 @@ import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.Message;
+import dev.starling.core.message.RosterEntry;
 import dev.starling.core.message.RosterMessage;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.monitor.NodeMonitor;
@@ -289,8 +290,8 @@ public final class SessionManager implements Timed, HealthListener {
     } else if (admitted instanceof SessionMessage own) {
       own.passTo(new Received(now, session));
     } else {
-      if (session.shown != null && admitted instanceof RosterMessage.Changes roster) {
-        session.shown.handleReceived(roster);
+      if (admitted instanceof RosterMessage.Changes roster) {
+        handleRoster(now, session, roster);
       }
       protocols.handleMessage(now, from, admitted);
     }
@@ -469,7 +470,10 @@ public final class SessionManager implements Timed, HealthListener {
     }
     incarnation.sendStart(session);
     if (session.member) {
-      guards |= earlier.adopt(session);
+      if (pace != null || session.supports(Feature.FLEETS)) {
+        enterFleet(now);
+      }
+      guards |= sessions.isInFleet() && earlier.handleGreeted(now, session);
       protocols.handleGreeted(
           now,
           new Greeting(session.peer, hello, session.rights, session.mayRelay, features, before));
@@ -477,6 +481,29 @@ public final class SessionManager implements Timed, HealthListener {
     long seen = hello.seen().orElse(incarnation.micros());
     if (seen > incarnation.micros() && session.rights.contains(Right.WRITE)) {
       incarnation.raiseAbove(now, seen);
+    }
+  }
+
+  private void handleRoster(Now now, Session session, RosterMessage.Changes roster) {
+    if (!sessions.isInFleet() && roster.entries().stream().anyMatch(RosterEntry::leaf)) {
+      enterFleet(now);
+    }
+    if (session.shown != null) {
+      session.shown.handleReceived(roster);
+    }
+  }
+
+  /** From the first sign of a leaf on, neighbors must know whether each can list a large fleet. */
+  private void enterFleet(Now now) {
+    if (sessions.isInFleet()) {
+      return;
+    }
+    sessions.enterFleet();
+    for (Session each : sessions.unrestricted()) {
+      if (!each.leafLink && (each.peer.takesFirstMessage() || each.kind == PeerKind.STARLING)) {
+        incarnation.sendHello(each.node());
+        guards |= each.member && earlier.handleGreeted(now, each);
+      }
     }
   }
 

@@ -55,6 +55,7 @@ public final class Sessions implements PeerView {
   private int edits;
   private boolean foundBaseFull;
   private boolean hasRestricted;
+  private boolean isInFleet;
   private Set<Right> ownRights;
   private @Nullable String twinRefusal;
 
@@ -66,6 +67,7 @@ public final class Sessions implements PeerView {
     this.transport = transport;
     this.rights = rights;
     this.hasRestricted = RightsAccess.of(rights).hasRestricted();
+    this.isInFleet = hasRestricted || ownPace != null;
     this.ownRights = rights.of(self);
     this.ownGrants = RightsAccess.of(rights).isRestricted(self) ? Grants.UNKNOWN : null;
   }
@@ -83,6 +85,15 @@ public final class Sessions implements PeerView {
 
   void handleForgotten(String node) {
     grants.remove(node);
+  }
+
+  /** Returns whether this process has had a sign that its swarm has leaves. */
+  boolean isInFleet() {
+    return isInFleet;
+  }
+
+  void enterFleet() {
+    isInFleet = true;
   }
 
   void setFoundBaseFull(boolean full) {

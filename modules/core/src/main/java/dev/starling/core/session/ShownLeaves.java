@@ -53,6 +53,10 @@ final class ShownLeaves {
     return own.size();
   }
 
+  boolean hasUntold() {
+    return !untold.isEmpty();
+  }
+
   private static int groupOf(String node) {
     return Math.floorMod(NameHash.mix(NameHash.of(node)), GROUPS);
   }
