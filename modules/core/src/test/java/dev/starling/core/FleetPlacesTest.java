@@ -174,6 +174,22 @@ class FleetPlacesTest {
     }
   }
 
+  @Test
+  void aNodeThatIsSlowToRepeatItsHelloIsNotCalledOutdated() {
+    fleet.call(0, 4_200);
+    for (String node : List.of(B, C)) {
+      fleet.joinBase(node, "comms", "leaves");
+      base.advanceWithAnswers(Duration.ofSeconds(3), node);
+      assertTrue(shownTo(node) < 4_096);
+      assertFalse(fleet.reports("fleet-too-large"));
+
+      base.receive(
+          node, new SessionMessage.Hello(1, OptionalLong.empty(), "test", List.of("fleets")));
+      base.advanceWithAnswers(Duration.ofSeconds(1), node);
+      assertEquals(4_200, shownTo(node));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"leaf", "roster", "neighbor"})
   void aNodeAnnouncesLargeFleetsFromTheFirstSignOfALeaf(String sign) {

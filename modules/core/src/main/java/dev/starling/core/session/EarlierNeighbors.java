@@ -34,6 +34,9 @@ final class EarlierNeighbors implements Timed {
   /** Otherwise each vehicle that comes or goes could show and hide a group. */
   private static final int SLACK_GROUPS = 2;
 
+  /** The time that a node of this release has to repeat its hello. */
+  private static final long GRACE_NANOS = 5_000_000_000L;
+
   private static final long LOOK_NANOS = 1_000_000_000;
   private static final long STEP_NANOS = 20_000_000;
 
@@ -71,13 +74,13 @@ final class EarlierNeighbors implements Timed {
         || session.door != null
         || session.shown != null
         || peers.isLeaf()
-        || (session.leafLink && readers.size() >= MAX_LEAVES)) {
+        || (session.leafLink
+            && readers.keySet().stream().filter(peers::isLeaf).count() >= MAX_LEAVES)) {
       return false;
     }
-    ShownLeaves shown = new ShownLeaves(session.node(), peers::isLeaf);
+    ShownLeaves shown = new ShownLeaves(now.nanos(), session.node(), peers::isLeaf);
     while (shown.groups() > fittingGroups(shown)) {
       shown.hideGroup(links);
-      dueNanos = withholds ? dueNanos : Long.valueOf(now.nanos() + LOOK_NANOS);
       withholds = true;
     }
     session.shown = shown;
@@ -91,14 +94,12 @@ final class EarlierNeighbors implements Timed {
       while (shown.groups() < ShownLeaves.GROUPS) {
         shown.showGroup(links, labels.snapshot());
       }
-      session.shown = shown.hasUntold() ? shown : null;
       handleEnded(session.node());
     }
   }
 
   void handleEnded(String node) {
     if (readers.remove(node) != null) {
-      withholds &= !readers.isEmpty();
       problems.solved(PARTIAL, node);
     }
   }
@@ -134,7 +135,9 @@ final class EarlierNeighbors implements Timed {
     }
     if (shown.groups() < ShownLeaves.GROUPS) {
       withholds = true;
-      problems.report(now.epochMillis(), PARTIAL, node, TEXT);
+      if (now.nanos() - shown.sinceNanos >= GRACE_NANOS) {
+        problems.report(now.epochMillis(), PARTIAL, node, TEXT);
+      }
     } else {
       problems.solved(PARTIAL, node);
     }

@@ -84,6 +84,9 @@ public final class Session implements LinkPeer {
 
   @Override
   public @Nullable Message readable(Message offered) {
+    if (shown != null && supports(Feature.FLEETS) && shown.hasToldAll()) {
+      shown = null;
+    }
     Message message =
         door != null ? door.sent(offered) : shown == null ? offered : shown.sent(offered);
     if (message == null) {

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class ShownLeaves {
   static final int GROUPS = 256;
 
+  final long sinceNanos;
+
   private final String reader;
   private final Predicate<String> isLeaf;
   private final Map<Integer, Map<RosterEntry.Key, RosterEntry>> offered = new HashMap<>();
@@ -40,7 +42,8 @@ final class ShownLeaves {
   /** The entries whose group was hidden or shown since the neighbor was told of them. */
   private final Map<RosterEntry.Key, RosterEntry> untold = new LinkedHashMap<>();
 
-  ShownLeaves(String reader, Predicate<String> isLeaf) {
+  ShownLeaves(long sinceNanos, String reader, Predicate<String> isLeaf) {
+    this.sinceNanos = sinceNanos;
     this.reader = reader;
     this.isLeaf = isLeaf;
   }
@@ -53,8 +56,8 @@ final class ShownLeaves {
     return own.size();
   }
 
-  boolean hasUntold() {
-    return !untold.isEmpty();
+  boolean hasToldAll() {
+    return groups == GROUPS && untold.isEmpty();
   }
 
   private static int groupOf(String node) {
