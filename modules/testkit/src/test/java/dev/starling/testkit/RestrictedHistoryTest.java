@@ -106,6 +106,24 @@ class RestrictedHistoryTest extends RestrictedFleet {
     }
   }
 
+  @Test
+  void anOfferThatALinkHasHeldUpErasesNothing() {
+    start(A, B, TRUCK);
+    for (List<String> order : List.of(List.of(A, B), List.of(B, A))) {
+      swarm.cut(order.get(0), TRUCK);
+      change(restricted("tag:mistake"));
+      swarm.advance(ofSeconds(1));
+      change(restricted(GRANTS));
+      swarm.advance(ofSeconds(1));
+      swarm.kill(order.get(1));
+      put(TRUCK, "own", "k", order.get(0));
+      swarm.healAll();
+      settle();
+
+      assertMap(Map.of("k", order.get(0)), "own", TRUCK, A, B);
+    }
+  }
+
   /** The truck replaces a value of one base, and reaches only the other, whose clock is slow. */
   private void replaceAValueFromTheFuture() {
     swarm.add(A, B, TRUCK);

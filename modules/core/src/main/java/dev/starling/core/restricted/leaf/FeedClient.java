@@ -76,6 +76,9 @@ public final class FeedClient implements Protocol, Upstream {
   /** The grants that a base has last offered, or confirmed by its answer. */
   private List<String> newestGrants = List.of();
 
+  /** The time of that base then. An earlier offer may have been held up in a silent link. */
+  private long newestMillis = Long.MIN_VALUE;
+
   /** The number of the present or the next feed. */
   private long feed;
 
@@ -247,13 +250,20 @@ public final class FeedClient implements Protocol, Upstream {
             ? offer.refusal()
             : "the rights of this leaf do not grant it \"write\"",
         offer.durable());
-    newestGrants = base.scope.grants.words();
+    if (offer.clockMillis() >= newestMillis) {
+      noteNewest(base, offer.clockMillis());
+    }
     parts.writes().handleClock(now, base.peer.node(), offer.clockMillis());
     if (base == chosen) {
       endFeed();
     } else {
       reconsider();
     }
+  }
+
+  private void noteNewest(Base base, long clockMillis) {
+    newestGrants = base.scope.grants.words();
+    newestMillis = clockMillis;
   }
 
   private void handleOpened(Now now, Base base, Opening opening, FeedMessage.Opened opened) {
@@ -272,7 +282,7 @@ public final class FeedClient implements Protocol, Upstream {
       return;
     }
     base.standing = opened.standing();
-    newestGrants = base.scope.grants.words();
+    noteNewest(base, opened.clockMillis());
     if (bases.best(chosen) != base || scope != base.scope) {
       endFeed();
     } else if ((conversion.isWhole() || opened.standing() == Standing.GONE) && isDiskFailing()) {
