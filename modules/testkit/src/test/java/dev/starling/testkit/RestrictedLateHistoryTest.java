@@ -13,6 +13,7 @@ import dev.starling.core.api.Rights;
 import dev.starling.core.api.Value;
 import dev.starling.core.restricted.base.HistoryWait;
 import dev.starling.crdt.CausalStore;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -209,6 +210,28 @@ class RestrictedLateHistoryTest extends RestrictedFleet {
         assertMap(Map.of("route", "north"), "limits", TRUCK);
       }
       assertMap(Map.of("route", "north"), "limits", B);
+    }
+  }
+
+  @Test
+  void aRemovalIsTheLeafsOwnWhileItStillStoresThatOfTheBase() {
+    start(A, TRUCK);
+    swarm.world().disks().slowDown(TRUCK, ofSeconds(1));
+    for (String value : List.of("first", "second")) {
+      put(TRUCK, "own", "job", value);
+      settle();
+      var backup = swarm.node(A).overlay().snapshot();
+      join(map(A, "own").remove("job"));
+      swarm.advance(Duration.ofMillis(10));
+      assertMap(Map.of("job", value), "own", TRUCK);
+      join(map(TRUCK, "own").remove("job"));
+      settle();
+      destroy(A);
+      swarm.start(A);
+      settle();
+      join(swarm.node(A).overlay().raw().merge(backup));
+      settle();
+      assertMap(Map.of(), "own", A, TRUCK);
     }
   }
 

@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes values that bring their timestamp and remaining life with them. To other replicas, they
@@ -45,6 +46,11 @@ public final class StampedWrites {
   /** Returns the replica under which this node writes. */
   public Replica self() {
     return replica.self();
+  }
+
+  /** Returns the entry of a key without the changes that are still being stored. */
+  public @Nullable Write<OverlayKey, Value.Dictionary> shown(OverlayKey key) {
+    return replica.store().write(key);
   }
 
   /**

@@ -58,6 +58,7 @@ final class LeafWrites {
     List<Unconfirmed> made = new ArrayList<>();
     List<Item> items = new ArrayList<>();
     boolean limited = false;
+    boolean changes = false;
     for (OverlayKey key : values.keySet()) {
       Value.Dictionary value = values.get(key);
       if (!scope.mayWrite(key) || !Scope.isWellFormed(new Item(key, 0, value, 0, null))) {
@@ -68,6 +69,12 @@ final class LeafWrites {
                 + ": no \"write:\" in the rights of its base grants that");
       }
       var old = parts.store().write(key);
+      changes |= value != null || old != null;
+      if (value == null && old == null && store.unconfirmed(key) == null) {
+        // The program still sees a value whose removal by a base is being stored. That removal can
+        // be lost with the base, and the leaf repeats only its own.
+        old = parts.writes().shown(key);
+      }
       if (value != null || old != null) {
         Unconfirmed write =
             store.numbered(timed(now, key, value == null, old == null ? 0 : old.stamp(), isFed));
@@ -86,7 +93,7 @@ final class LeafWrites {
     acks.handleWritten(
         values.keySet().stream().map(store::unconfirmed).filter(Objects::nonNull).toList());
     store.flush(now, false, outcome);
-    return !made.isEmpty();
+    return changes;
   }
 
   private Unconfirmed timed(
