@@ -333,6 +333,9 @@ public final class CoreLoop implements CoreAccess {
   private void run(BiConsumer<SwarmCore, Now> input) {
     Now now = now();
     guard(() -> core.handle(now, input));
+    if (!snapshots.knowsSwarm) {
+      guard(() -> shared.showChanges(core)); // A thread that sees the node ready reads at once.
+    }
     guard(() -> snapshots.updateUrgent(now));
     guard(() -> shared.afterInput(core, now));
     guard(() -> changes.handleInput(core, now, snapshots.readiness));

@@ -121,8 +121,7 @@ public final class SharedIndex {
 
   /** Shows what an input has changed. Only for the event loop. */
   public void afterInput(SwarmCore core, Now now) {
-    core.overlay().takeHidden(this::setStored);
-    publish(core.overlay().snapshot());
+    showChanges(core);
     faults.advance(core.problems(), now);
     if (core.lifecycle().knowsSwarm() != early.hasArrived()) {
       early.update(
@@ -131,6 +130,11 @@ public final class SharedIndex {
           core.overlay().copies().ownChanges(),
           this::hasEntries);
     }
+  }
+
+  void showChanges(SwarmCore core) {
+    core.overlay().takeHidden(this::setStored);
+    publish(core.overlay().snapshot());
   }
 
   /** The node has ended. */
