@@ -25,6 +25,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -86,9 +87,9 @@ final class Connection extends ByteToMessageDecoder {
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
       throws TermFormatException, DataFormatException, NoSuchAlgorithmException {
-    int head = isShaken ? 4 : 2;
+    int head = hasLongHeads() ? 4 : 2;
     if (in.isReadable(head)) {
-      int length = isShaken ? in.getInt(in.readerIndex()) : in.getUnsignedShort(in.readerIndex());
+      int length = hasLongHeads() ? in.getInt(in.readerIndex()) : in.getUnsignedShort(in.readerIndex());
       if (in.isReadable(head + length)) {
         ByteBuf frame = in.skipBytes(head).readSlice(length);
         if (isShaken) {
@@ -98,6 +99,11 @@ final class Connection extends ByteToMessageDecoder {
         }
       }
     }
+  }
+
+  /** Over TLS, the frames of the handshake have a length of four bytes, too. */
+  private boolean hasLongHeads() {
+    return isShaken || channel.pipeline().get(SslHandler.class) != null;
   }
 
   private void shake(ByteBuf frame) throws NoSuchAlgorithmException {
@@ -206,13 +212,13 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   private ByteBuf frame(char kind) {
-    return channel.alloc().buffer().writeZero(isShaken ? 4 : 2).writeByte(kind);
+    return channel.alloc().buffer().writeZero(hasLongHeads() ? 4 : 2).writeByte(kind);
   }
 
   private void write(ByteBuf frame) {
     int length = frame.readableBytes();
     var unused =
         channel.writeAndFlush(
-            isShaken ? frame.setInt(0, length - 4) : frame.setShort(0, length - 2));
+            hasLongHeads() ? frame.setInt(0, length - 4) : frame.setShort(0, length - 2));
   }
 }
