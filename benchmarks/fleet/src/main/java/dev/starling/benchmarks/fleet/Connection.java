@@ -89,7 +89,8 @@ final class Connection extends ByteToMessageDecoder {
       throws TermFormatException, DataFormatException, NoSuchAlgorithmException {
     int head = hasLongHeads() ? 4 : 2;
     if (in.isReadable(head)) {
-      int length = hasLongHeads() ? in.getInt(in.readerIndex()) : in.getUnsignedShort(in.readerIndex());
+      int length =
+          hasLongHeads() ? in.getInt(in.readerIndex()) : in.getUnsignedShort(in.readerIndex());
       if (in.isReadable(head + length)) {
         ByteBuf frame = in.skipBytes(head).readSlice(length);
         if (isShaken) {

@@ -145,9 +145,7 @@ final class Vehicle implements Device {
 
   @Override
   public void move() {
-    put(
-        new OverlayKey(OverlayKind.ENTITY, name),
-        (Value.Dictionary) Value.from(Position.of(++moves)));
+    put(new OverlayKey(OverlayKind.ENTITY, name), Value.from(Position.of(++moves)));
     upload();
   }
 
