@@ -203,6 +203,7 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   /** Sends a bundle of one piece. */
+  @SuppressWarnings("EnumOrdinal") // The wire format numbers the lanes in this order.
   void send(Message message) {
     ByteBuf bytes = ENCODER.toBytes(message);
     write(
