@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * The stored changes of a region that some of its readers have yet to get.
  *
  * <p>A key has only its last change here, with one exception: an earlier one stays if it is in a
- * turn, and is the first of that key that some reader is yet to reach. Otherwise a key that changes
- * all the time would keep moving to the end, and a leaf on a slow link would never get it.
+ * turn, and is the first of that key that some reader is yet to reach or to send. Otherwise a key
+ * that changes all the time would keep moving to the end, and a leaf on a slow link would never get
+ * it. To tell the first that a reader is yet to send, the last that it has sent stays, too.
  */
 final class ChangeLog {
   /** A key has changed. Its value is read from the store when it is sent. */
@@ -38,6 +39,9 @@ final class ChangeLog {
     /** The id of the reader whose leaf has this value because it has written it; otherwise 0. */
     long author;
 
+    /** How many readers have this change in their {@link EarlyValues}. */
+    int sentEarly;
+
     /** The previous change of this key that was kept. */
     private @Nullable Change earlier;
 
@@ -50,6 +54,10 @@ final class ChangeLog {
       this.number = number;
       this.stamp = stamp;
       this.lastStamp = lastStamp;
+    }
+
+    boolean isRemoval() {
+      return stamp == 0;
     }
   }
 
@@ -84,8 +92,7 @@ final class ChangeLog {
       latest = new HashMap<>(2);
     }
     Change before = latest.get(key);
-    last = ++all.last;
-    lastRemoval = stamp == 0 ? last : lastRemoval;
+    last = all.nextNumber();
     Change change =
         new Change(
             this,
@@ -93,9 +100,10 @@ final class ChangeLog {
             last,
             stamp,
             before == null ? lastStamp : Math.max(lastStamp, before.lastStamp));
+    lastRemoval = change.isRemoval() ? last : lastRemoval;
     latest.put(key, change);
     changes.put(last, change);
-    all.size++;
+    all.countChanges(1);
     if (before != null) {
       change.earlier = before;
       if (before.untilReview == 0) {
@@ -125,23 +133,28 @@ final class ChangeLog {
         kept++;
       } else {
         later.earlier = each.earlier;
-        all.size -= changes.remove(each.number) == null ? 0 : 1;
+        all.countChanges(changes.remove(each.number) == null ? 0 : -1);
       }
     }
     return kept;
   }
 
   private boolean keepsPlace(Change change) {
+    if (change.sentEarly > 0) {
+      return true;
+    }
     Long position =
         turns > 0 && change.number <= turnsEnd ? positions.lowerKey(change.number) : null;
-    return position != null && (change.earlier == null || change.earlier.number <= position);
+    Change earlier = change.earlier;
+    return position != null
+        && (earlier == null || earlier.number <= position || earlier.sentEarly > 0);
   }
 
   /** Drops some of the oldest changes, if all readers have them or the log is too long. */
   private void trim(int most) {
     long taken = positions.isEmpty() ? last : positions.firstKey();
     if (taken >= last) {
-      all.size -= changes.size();
+      all.countChanges(-changes.size());
       changes.clear();
       latest = Map.of();
       return;
@@ -151,7 +164,7 @@ final class ChangeLog {
       latest.remove(oldest.key, oldest);
       oldest.earlier = null;
       lastDropped = oldest.number;
-      all.size--;
+      all.countChanges(-1);
     }
   }
 

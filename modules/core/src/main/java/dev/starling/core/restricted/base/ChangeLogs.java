@@ -9,19 +9,58 @@ final class ChangeLogs {
   /** All logs together hold this many changes, or twice as many as the store has keys. */
   static final int MAX_CHANGES = 1 << 20;
 
+  /** All readers together note this many keys in their {@link EarlyValues}. */
+  static final int MAX_NOTES = 1 << 19;
+
   /** The logs that have news for idle readers. */
   final Set<ChangeLog> grown = new LinkedHashSet<>();
 
-  /** The number of the last change in any log. */
-  long last;
+  private long last;
+  private int changes;
+  private int notes;
+  private int storedKeys;
 
-  /** How many changes the logs hold, and how many of them readers have noted as sent early. */
-  int size;
+  /**
+   * Returns a number above all earlier ones. One sequence serves all logs, so a single number is a
+   * reader's position in all of them. A new reader takes one, too, which is also its id.
+   */
+  long nextNumber() {
+    return ++last;
+  }
 
-  int storedKeys;
+  /** Returns a number that no change in any log exceeds. */
+  long lastNumber() {
+    return last;
+  }
+
+  /** Returns how many changes the logs hold. */
+  int changes() {
+    return changes;
+  }
+
+  /** A log has gained changes, or dropped some if the difference is negative. */
+  void countChanges(int difference) {
+    changes += difference;
+  }
+
+  /** Returns whether there is room for one more note, which then counts until it is released. */
+  boolean reserveNote() {
+    boolean hasRoom = notes < MAX_NOTES;
+    notes += hasRoom ? 1 : 0;
+    return hasRoom;
+  }
+
+  void releaseNote() {
+    notes--;
+  }
+
+  /** The bounds grow with the store, so that an import of any size fits into the logs. */
+  void handleStored(int keys) {
+    storedKeys = keys;
+  }
 
   boolean isFull() {
-    return size >= Math.max(MAX_CHANGES, 2L * storedKeys);
+    return changes >= Math.max(MAX_CHANGES, 2L * storedKeys);
   }
 
   /**

@@ -265,7 +265,7 @@ final class FeedRounds implements Timed {
     }
     stored = scan.store();
     storedRound = round;
-    logs.storedKeys = stored.size();
+    logs.handleStored(stored.size());
     scan.log(new Slice());
     if (!scan.hasUnlogged()) {
       phase = Phase.BETWEEN_ROUNDS;

@@ -11,9 +11,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Queue;
-import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -49,8 +47,7 @@ final class LogReader {
   /** The changes that are taken and not sent, in the order of their timestamps. */
   private Queue<Change> taken = new ArrayDeque<>(0);
 
-  /** Changes of later turns whose value has gone out with an earlier change of their key. */
-  private final NavigableSet<Long> sentEarly = new TreeSet<>();
+  private final EarlyValues sentEarly;
 
   private Phase phase = Phase.BETWEEN_TURNS;
 
@@ -72,7 +69,8 @@ final class LogReader {
     this.node = node;
     this.all = all;
     this.logs = new ArrayList<>(logs);
-    this.id = ++all.last;
+    this.sentEarly = new EarlyValues(all);
+    this.id = all.nextNumber();
     this.position = id;
     this.end = id;
     logs.forEach(log -> log.hold(id));
@@ -80,7 +78,7 @@ final class LogReader {
 
   void close() {
     setIdle(false);
-    all.size -= sentEarly.size();
+    sentEarly.close();
     for (ChangeLog log : logs) {
       log.handleTurnsEnded(openTurns());
       log.release(position);
@@ -146,15 +144,15 @@ final class LogReader {
   void beginTurn(Slice slice) {
     boolean isFull = waiting.size() == MAX_WAITING_TURNS;
     for (ChangeLog log : logs) {
-      log.handleTurnsBegun(isFull ? 0 : 1, all.last);
+      log.handleTurnsBegun(isFull ? 0 : 1, all.lastNumber());
     }
     if (isFull) {
       waiting.removeLast();
     }
     if (isInTurn()) {
-      waiting.add(all.last);
+      waiting.add(all.lastNumber());
     } else {
-      enterTurn(all.last, slice);
+      enterTurn(all.lastNumber(), slice);
     }
   }
 
@@ -192,13 +190,22 @@ final class LogReader {
       long lastStamp = change.lastStamp;
       if (latest != null && latest.number > end) {
         lastStamp = Math.max(lastStamp, latest.lastStamp);
-        all.size += all.size < ChangeLogs.MAX_CHANGES / 2 && sentEarly.add(latest.number) ? 1 : 0;
+        if (!sentEarly.note(latest)) {
+          mergeWaitingTurns();
+        }
       }
       if (!receiver.test(change.key, lastStamp)) {
         return false;
       }
     }
     return true;
+  }
+
+  /** A turn sends each key once, so without a note the key is sent again only once. */
+  private void mergeWaitingTurns() {
+    for (; waiting.size() > 1; waiting.removeFirst()) {
+      logs.forEach(log -> log.handleTurnsEnded(1));
+    }
   }
 
   private void take(Slice slice) {
@@ -232,28 +239,20 @@ final class LogReader {
     }
     next.sort(Comparator.comparingLong(change -> change.number));
     for (Change change : next) {
-      if ((change.stamp == 0) == (phase == Phase.REMOVALS) && isNeeded(change)) {
+      if (change.isRemoval() == (phase == Phase.REMOVALS) && isNeeded(change)) {
         found.add(change);
+      }
+      if (phase == Phase.VALUES) {
+        sentEarly.forget(change);
       }
     }
     slice.spend(next.size() / 4);
     cursor = upTo;
-    while (phase == Phase.VALUES && !sentEarly.isEmpty() && sentEarly.first() <= cursor) {
-      sentEarly.pollFirst();
-      all.size--;
-    }
     return cursor == end;
   }
 
   private boolean isNeeded(Change change) {
-    return change.nextNumber > end
-        && change.author != id
-        && (sentEarly.isEmpty() || !isSentEarly(change));
-  }
-
-  private boolean isSentEarly(Change change) {
-    Change latest = change.log.latest(change.key);
-    return latest != null && sentEarly.contains(latest.number);
+    return change.nextNumber > end && change.author != id && !sentEarly.covers(change);
   }
 
   /** An owed key is mostly in the log of its region, too. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LogReaderTest {
@@ -24,7 +26,7 @@ class LogReaderTest {
   private long stamp;
 
   LogReaderTest() {
-    logs.storedKeys = 10_000;
+    logs.handleStored(10_000);
   }
 
   private static OverlayKey key(String id) {
@@ -61,7 +63,7 @@ class LogReaderTest {
       expected.addAll(write(common, "d", count));
       common.append(key("removed"), 0, 7);
       assertEquals(expected, turn(reader));
-      assertEquals(0, logs.size);
+      assertEquals(0, logs.changes());
     }
   }
 
@@ -72,11 +74,11 @@ class LogReaderTest {
       reader.beginTurn(new Slice());
       write(common, "k", 1_000);
       write(common, "k", 1_000);
-      assertEquals(2_000 - Slice.SHARE, logs.size);
+      assertEquals(2_000 - Slice.SHARE, logs.changes());
       assertEquals(all, rest(reader));
       write(common, "k", 1);
       assertEquals(List.of("k0"), turn(reader));
-      assertEquals(0, logs.size);
+      assertEquals(0, logs.changes());
     }
   }
 
@@ -94,13 +96,13 @@ class LogReaderTest {
         assertEquals(all, rest(fast));
         write(common, "k", 600);
       }
-      assertTrue(logs.size <= 6 * 600, logs.size + " changes");
+      assertTrue(logs.changes() <= 6 * 600, logs.changes() + " changes");
       assertEquals(all, rest(reader));
       write(common, "k", 600);
       assertEquals(all, turn(reader));
       assertEquals(all, turn(fast));
       assertFalse(reader.hasMissed());
-      assertEquals(0, logs.size);
+      assertEquals(0, logs.changes());
     }
   }
 
@@ -116,7 +118,7 @@ class LogReaderTest {
       reader.beginTurn(new Slice());
       expected.add(LogReader.MAX_WAITING_TURNS, "removed");
       assertEquals(expected, rest(reader));
-      assertEquals(0, logs.size);
+      assertEquals(0, logs.changes());
     }
   }
 
@@ -157,8 +159,102 @@ class LogReaderTest {
         assertEquals(store, copies.get(who));
         assertFalse(readers.get(who).hasMissed());
       }
-      assertEquals(0, logs.size);
+      assertEquals(0, logs.changes());
     }
+  }
+
+  /**
+   * Forty keys change in each of 600 ticks, and the reader's link carries two. Returns how many
+   * ticks the reader has waited at most for a key of its own, and for a change of the forty.
+   */
+  private List<Integer> longestWaits(int otherReaders, boolean removes) {
+    List<LogReader> readers = new ArrayList<>(List.of(reader));
+    IntStream.range(0, otherReaders)
+        .forEach(i -> readers.add(new LogReader("other" + i, logs, List.of(common))));
+    Random random = new Random(1);
+    Map<String, Integer> since = new HashMap<>();
+    int[] longest = new int[2];
+    for (int tick = 0; tick < 600; tick++) {
+      int now = tick;
+      for (int i = 0; i < 40; i++) {
+        common.append(key("k" + i), removes && random.nextBoolean() ? 0 : ++stamp, 0);
+        since.putIfAbsent("k" + i, now);
+      }
+      if (tick % 30 == 7) {
+        own.append(key("own" + tick), removes ? 0 : ++stamp, 0);
+        since.put("own" + tick, now);
+      }
+      for (LogReader each : readers) {
+        each.beginTurn(new Slice());
+        int[] room = {each == reader ? 2 : 1 + random.nextInt(3)};
+        while (room[0] > 0 && each.isInTurn()) {
+          each.poll(
+              new Slice(),
+              (key, lastStamp) -> {
+                if (each == reader) {
+                  since.remove(key.id());
+                }
+                return --room[0] > 0;
+              });
+        }
+      }
+      since.forEach(
+          (id, began) -> {
+            int kind = id.startsWith("own") ? 0 : 1;
+            longest[kind] = Math.max(longest[kind], now - began);
+          });
+    }
+    readers.subList(1, readers.size()).forEach(LogReader::close);
+    turn(reader);
+    assertFalse(reader.hasMissed());
+    assertEquals(0, logs.changes());
+    return List.of(longest[0], longest[1]);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "0, true", "24, false", "24, true"})
+  void eachKeyWaitsForOnePassThroughTheBusyKeysWhoeverElseLags(int others, boolean removes) {
+    for (int i = 0; i < 2; i++) {
+      List<Integer> waits = longestWaits(others, removes);
+      assertTrue(Collections.max(waits) <= 20 + 1, waits + " ticks");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void withoutRoomForNotesAnOwnKeyWaitsForTwoPassesAndABusyOneForThree(boolean removes) {
+    assertEquals(ChangeLogs.MAX_NOTES, reserveAllNotes());
+    for (int i = 0; i < 2; i++) {
+      List<Integer> waits = longestWaits(24, removes);
+      assertTrue(waits.get(0) <= 2 * 20 && waits.get(1) <= 3 * 20, waits + " ticks");
+    }
+  }
+
+  @Test
+  void notesEndWhenTheirReaderCatchesUpOrCloses() {
+    longestWaits(24, true);
+    assertEquals(ChangeLogs.MAX_NOTES, reserveAllNotes());
+  }
+
+  private int reserveAllNotes() {
+    int count = 0;
+    while (logs.reserveNote()) {
+      count++;
+    }
+    return count;
+  }
+
+  @Test
+  void aLostWriteIsRemovedWithItsOwnTimestampAlsoAfterAnEarlyValue() {
+    write(common, "k", 1);
+    reader.beginTurn(new Slice());
+    reader.owe(key("k0"), 0, 99);
+    common.append(key("k0"), 0, 1);
+    rest(reader);
+    reader.beginTurn(new Slice());
+    List<Long> stamps = new ArrayList<>();
+    reader.poll(new Slice(), (key, lastStamp) -> stamps.add(lastStamp));
+    assertEquals(List.of(99L), stamps);
   }
 
   @Test
@@ -174,24 +270,24 @@ class LogReaderTest {
 
   @Test
   void onlyTheReaderThatFallsBehindMissesChanges() {
-    logs.storedKeys = 0;
+    logs.handleStored(0);
     for (int i = 0; i < 2; i++) {
       LogReader slow = new LogReader("slow", logs, List.of(common));
       for (int round = 0; round < 5; round++) {
         assertEquals(write(common, round + "/", 500), turn(reader));
       }
-      assertEquals(1_024, logs.size);
+      assertEquals(1_024, logs.changes());
       slow.beginTurn(new Slice());
       assertTrue(slow.hasMissed());
       assertFalse(reader.hasMissed());
       slow.close();
-      assertEquals(0, logs.size);
+      assertEquals(0, logs.changes());
     }
   }
 
   @Test
   void whileAllLogsTogetherAreFullEachKeepsOneMessage() {
-    logs.size = 1 << 20;
+    logs.countChanges(1 << 20);
     assertEquals(write(own, "k", 256), turn(reader));
     assertFalse(reader.hasMissed());
     write(own, "k", 257);
