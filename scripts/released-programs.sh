@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Runs the programs of a release against the code of this clone: its examples, the programs of its guides, and its tests
 # of the starter and the Mix package. They are compiled against that release, as the programs of its users are.
-# Fails unless the tests that fail are exactly those that tests/compat/differences.txt lists.
+# Fails unless the tests that fail are exactly those that tests/compat/differences.txt lists. It also compares what
+# stops cost, and the delays of simulated fleets.
 # shellcheck disable=SC2317,SC2329 # The parts are called by their names.
 set -euo pipefail
 
@@ -12,7 +13,7 @@ root=$(CDPATH='' cd -P "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 . "$root/scripts/release-list.sh"
 export LC_ALL=C.UTF-8
 
-parts="starter guides examples package nodes stops"
+parts="starter guides examples package nodes stops fleets"
 refuse() { say "usage: scripts/released-programs.sh RELEASE [PART...], from second to last; the parts are: $parts"; exit 2; }
 commit=$(release_commit "${1:-}") || refuse
 [ "$commit" != "$(release_commit first)" ] || refuse
@@ -39,7 +40,7 @@ build_release() {
   mkdir "$work/build"
   git -C "$root" archive "$commit" | tar -x -C "$work/build"
   (cd "$work/build" && maven -pl $modules -am test-compile -P-errorprone)
-  # Without its own code, no test can use that by mistake. Only the part "stops" runs the copy.
+  # Without its own code, no test can use that by mistake. Only the parts "stops" and "fleets" run the copy.
   mkdir "$work/build/own-classes"
   for classes in "$work/build"/modules/*/target/classes; do cp -R "$classes/." "$work/build/own-classes"; done
   rm -rf "$work/build"/{app,modules/*}/target/classes
@@ -177,21 +178,36 @@ part_nodes() {
   run_package
 }
 
-# count_stops NAME CLASS_PATH: runs the present program of tests/compat with these libraries.
-count_stops() {
-  isolated "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
-    -cp "$root/tests/compat/target/test-classes:$2" dev.starling.compat.stops.Stops "$logs/$1" 2>"$logs/$1.log"
+# run_compat release|present ARGUMENT...: runs Java with the present programs of tests/compat, and the libraries of that build.
+run_compat() {
+  local libraries
+  libraries=$(<"$root/tests/compat/target/test.classpath")
+  [ "$1" = present ] || libraries=$built/own-classes:$(tr : '\n' <<<"$libraries" | grep -vF "$root/" | paste -sd : -)
+  isolated "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:+UseSerialGC -cp "$root/tests/compat/target/test-classes:$libraries" "${@:2}" 2>>"$logs/$1.log"
 }
 
 # Only prints. StopsTest judges the present code. The first three releases have no outbox.
 print_stops() {
-  local libraries
+  local build
   [ -f "$built/own-classes/dev/starling/swarm/Outbox.class" ] || return 0
-  libraries=$(<"$root/tests/compat/target/test.classpath")
-  count_stops "$release" "$built/own-classes:$(tr : '\n' <<<"$libraries" | grep -vF "$root/" | paste -sd : -)" >"$logs/release.txt" || return 1
-  count_stops present "$libraries" >"$logs/present.txt" || return 1
+  for build in release present; do
+    run_compat $build -XX:TieredStopAtLevel=1 dev.starling.compat.stops.Stops "$logs/$build" >"$logs/$build.txt" || return 1
+  done
   printf '%-42s\t%s\t%s\n' lost/repeated/misreported "$release" present
   cut -f 2 "$logs/present.txt" | paste "$logs/release.txt" -
+}
+
+# Fails if a figure is a quarter worse. The first five releases have no restricted leaves.
+# Both builds run at once, which changes no figure, because the time is simulated.
+print_fleets() {
+  local job failed=0
+  [ -d "$built/own-classes/dev/starling/core/restricted" ] || return 0
+  run_compat release dev.starling.compat.fleets.Fleets "${STARLING_FLEETS:-}" >"$logs/release.txt" &
+  job=$!
+  run_compat present dev.starling.compat.fleets.Fleets "${STARLING_FLEETS:-}" >"$logs/present.txt" || failed=1
+  wait $job && [ $failed = 0 ] || return 1
+  printf 'longest delays in seconds, and kilobytes for each leaf: %s, then the present code\n' "$release"
+  run_compat present dev.starling.compat.fleets.Table "$logs/release.txt" "$logs/present.txt"
 }
 
 # judge PART: compares its results with the listed differences.
@@ -217,8 +233,8 @@ for part in $parts; do
   rm -rf "$logs"
   mkdir -p "$logs"
   use_package "$root"
-  if [ "$part" = stops ]; then
-    print_stops || { say "see $logs"; status=1; }
+  if [ "$part" = stops ] || [ "$part" = fleets ]; then
+    "print_$part" || { say "see $logs"; status=1; }
   else
     "part_$part" >"$logs/results.txt"
     judge "$part" || { say "see $logs"; status=1; }
