@@ -85,6 +85,8 @@ module dev.starling.core {
   exports dev.starling.core.session to
       dev.starling.swarm,
       dev.starling.testkit;
+  exports dev.starling.core.slice to
+      dev.starling.testkit;
   exports dev.starling.core.time to
       dev.starling.swarm,
       dev.starling.testkit;

@@ -5,6 +5,7 @@ import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.session.ProtocolList;
+import dev.starling.core.slice.Slices;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 record CoreStart(
     CoreConfig config,
+    Slices slices,
     long incarnation,
     StateJournal.Image kept,
     @Nullable StateJournal journal,

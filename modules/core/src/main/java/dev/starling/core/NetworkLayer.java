@@ -38,12 +38,14 @@ final class NetworkLayer {
     CoreConfig config = start.config();
     String self = config.node();
     EventSink events = start.events();
-    this.peers = new Sessions(self, config.rights(), config.leafPace(), start.transport());
+    this.peers =
+        new Sessions(self, config.rights(), config.leafPace(), start.transport(), start.slices());
     this.punctuality = new Punctuality(config.health(), start.problems(), later::isSlow);
     this.links =
         new LinkScheduler(
             self,
             config.pacing(),
+            start.slices(),
             start.transport(),
             start.problems(),
             punctuality::busyNanos,
@@ -66,7 +68,7 @@ final class NetworkLayer {
                   monitorEvents.add(event);
                   events.emit(event);
                 }));
-    this.leafProblems = new LeafProblems(monitor.members());
+    this.leafProblems = new LeafProblems(monitor.members(), start.slices());
     this.paces = new Paces(monitor, links, peers, start.problems());
     this.paths =
         new PathProblems(

@@ -41,6 +41,7 @@ import dev.starling.core.problem.Problems;
 import dev.starling.core.restricted.leaf.Conversion;
 import dev.starling.core.session.ProtocolList;
 import dev.starling.core.session.SessionManager;
+import dev.starling.core.slice.Slices;
 import dev.starling.core.time.SwarmTime;
 import dev.starling.core.topic.TopicManager;
 import dev.starling.core.topology.TopologyManager;
@@ -99,9 +100,31 @@ public final class SwarmCore implements Timed {
       RandomGenerator random,
       Transport transport,
       EventSink events) {
+    this(config, Slices.DEFAULT, incarnation, kept, journal, random, transport, events);
+  }
+
+  /** The same for a simulation that chooses the size of steps. */
+  public SwarmCore(
+      CoreConfig config,
+      Slices slices,
+      long incarnation,
+      StateJournal.Image kept,
+      @Nullable StateJournal journal,
+      RandomGenerator random,
+      Transport transport,
+      EventSink events) {
     CoreStart start =
         new CoreStart(
-            config, incarnation, kept, journal, random, transport, events, problems, protocols);
+            config,
+            slices,
+            incarnation,
+            kept,
+            journal,
+            random,
+            transport,
+            events,
+            problems,
+            protocols);
     LaterProtocols later = new LaterProtocols(this);
     // Protocols draw random numbers when they are created, so another order changes what a seed
     // does.

@@ -3,6 +3,7 @@ package dev.starling.testkit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.testkit.world.FleetMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -74,6 +75,7 @@ final class ClockScenario {
       vehicles.add(new Vehicle("v" + i, pick(List.of(Clock.values()))));
     }
     this.fleet = new ClockFleet(seed, bases, vehicles.stream().map(it -> it.name).toList());
+    fleet.world.setSlices(FleetMode.of(seed));
   }
 
   List<String> steps() {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.slice.Slices;
 import dev.starling.crdt.VersionVector;
 import dev.starling.swarm.SharedMap;
 import java.nio.file.Path;
@@ -25,9 +26,14 @@ final class Depot {
   private int contacts;
 
   Depot(long seed, List<String> bases, boolean leaf) {
+    this(seed, bases, leaf, Slices.DEFAULT);
+  }
+
+  Depot(long seed, List<String> bases, boolean leaf, Slices slices) {
     this.bases = bases;
     this.fleet = new ClockFleet(seed, bases, List.of(TRUCK));
     this.swarm = fleet.swarm;
+    fleet.world.setSlices(slices);
     for (String node : swarm.nodes()) {
       swarm.configure(
           node,

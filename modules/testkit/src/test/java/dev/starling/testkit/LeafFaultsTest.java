@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Quorum;
+import dev.starling.testkit.world.FleetMode;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -30,6 +31,7 @@ class LeafFaultsTest {
   void theFleetRecoversAndKeepsNoGhost(long seed) {
     Star star = new Star(seed);
     VirtualSwarm swarm = star.swarm;
+    swarm.world().setSlices(FleetMode.of(seed));
     SplittableRandom random = new SplittableRandom(seed);
     star.bases(Quorum.ONE, "a", "b", "c");
     star.leaf("t1", "a");

@@ -12,6 +12,7 @@ import dev.starling.core.api.SharedKey;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.Message;
+import dev.starling.testkit.world.FleetMode;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,7 @@ final class LossScenario extends RestrictedFleet {
 
   LossScenario(long seed, Consumer<String> seen) {
     super(seed);
+    swarm.world().setSlices(FleetMode.of(seed));
     this.seen = seen;
     random = new SplittableRandom(seed);
     checker = new LossChecker(this::now, seen);

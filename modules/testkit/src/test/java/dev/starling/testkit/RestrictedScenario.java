@@ -16,6 +16,7 @@ import dev.starling.swarm.internal.wire.MessageWriter;
 import dev.starling.swarm.internal.wire.TermBuffer;
 import dev.starling.testkit.RestrictedChecker.Call;
 import dev.starling.testkit.RestrictedChecker.Event;
+import dev.starling.testkit.world.FleetMode;
 import dev.starling.testkit.world.HostClock;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -75,6 +76,7 @@ final class RestrictedScenario extends RestrictedFleet {
 
   RestrictedScenario(long seed, Consumer<String> seen) {
     super(seed);
+    swarm.world().setSlices(FleetMode.of(seed));
     random = new SplittableRandom(seed);
     NODES.forEach(swarm::add);
     long skewMillis = random.nextInt(5) == 0 ? random.nextLong(-20_000, 20_000) : 0;

@@ -2,6 +2,7 @@ package dev.starling.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.testkit.world.FleetMode;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
@@ -91,7 +92,7 @@ class ShortContactsTest {
   void noRandomHistoryLosesARecord(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
     List<String> bases = seed % 2 == 0 ? List.of("a") : List.of("a", "b");
-    Depot depot = new Depot(seed, bases, seed % 3 > 0);
+    Depot depot = new Depot(seed, bases, seed % 3 > 0, FleetMode.of(seed));
     depot.recordOutOfRange(30);
     for (int step = 0; step < 8; step++) {
       String base = bases.get(random.nextInt(bases.size()));

@@ -2,8 +2,10 @@ package dev.starling.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.slice.Slices;
 import dev.starling.testkit.Simulation;
 import dev.starling.testkit.scenario.OverlayScenario;
+import dev.starling.testkit.world.FleetMode;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +32,7 @@ class LeafDataFaultsTest {
     int leaves = plan.nodes() - 1 - (int) (seed % 3);
     OverlayScenario scenario =
         new OverlayScenario(seed, plan.nodes(), leaves, plan.faults(), plan.length(), SEEDS == 1);
+    scenario.world().setSlices(seed == REVIVED_PROCESS ? Slices.DEFAULT : FleetMode.of(seed));
 
     scenario.run(progress -> {});
 

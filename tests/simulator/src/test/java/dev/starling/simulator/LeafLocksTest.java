@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.core.api.Quorum;
 import dev.starling.swarm.Lease;
+import dev.starling.testkit.world.FleetMode;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Comparator;
@@ -71,7 +72,11 @@ class LeafLocksTest {
   void noUpdateIsLostWhileLinksChangeAndLeavesRestart(long seed) throws InterruptedException {
     SplittableRandom random = new SplittableRandom(seed);
     Quorum quorum = seed % 2 == 0 ? Quorum.ONE : Quorum.majorityOf(3);
-    Star star = new Star(quorum, Arrays.copyOf("a b c d e".split(" "), random.nextInt(3, 6)));
+    Star star =
+        new Star(
+            quorum,
+            FleetMode.of(seed),
+            Arrays.copyOf("a b c d e".split(" "), random.nextInt(3, 6)));
     List<String> bases = addLeaves(star);
     for (int step = 0; step < 24; step++) {
       String base = bases.get(random.nextInt(1, bases.size()));

@@ -5,9 +5,11 @@ import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Quorum;
+import dev.starling.core.slice.Slices;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.testkit.VirtualSwarm;
+import dev.starling.testkit.Worlds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +26,12 @@ final class Star {
   private final SplittableRandom random = new SplittableRandom(1);
 
   Star(Quorum quorum, String... bases) {
+    this(quorum, Slices.DEFAULT, bases);
+  }
+
+  Star(Quorum quorum, Slices slices, String... bases) {
     this.swarm = new VirtualSwarm(1, true, quorum);
+    Worlds.of(swarm).setSlices(slices);
     this.bases = List.of(bases);
     swarm.add(bases);
     for (String base : bases) {

@@ -83,7 +83,7 @@ public final class CommsManager implements Protocol {
     this.config = config;
     this.links = links;
     this.effects = effects;
-    this.peers = new CommsPeers(members::isMember, connected::isLeaf);
+    this.peers = new CommsPeers(members::isMember, connected::isLeaf, connected.slices());
     this.inbound = new Inbound(config, effects::emit);
     this.relays = new Relays(self, peers, links, connected, members, monitoring, effects);
     this.outbound =

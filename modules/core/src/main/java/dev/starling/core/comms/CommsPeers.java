@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class CommsPeers {
   private final Predicate<String> isMember;
   private final Predicate<String> isLeaf;
+  final Slices slices;
   private final Map<String, CommsPeer> peers = new HashMap<>();
 
   private final Map<String, CommsPeer> inOrder = new TreeMap<>();
@@ -31,7 +32,8 @@ final class CommsPeers {
   private final Listing<Link> links = new Listing<>();
   private final Function<String, @Nullable Link> reader = this::linkTo;
 
-  CommsPeers(Predicate<String> isMember, Predicate<String> isLeaf) {
+  CommsPeers(Predicate<String> isMember, Predicate<String> isLeaf, Slices slices) {
+    this.slices = slices;
     this.isLeaf = isLeaf;
     this.isMember = isMember;
   }
@@ -118,7 +120,7 @@ final class CommsPeers {
 
   /** Returns whether there are too many leaves to visit {@link #all} in one step. */
   boolean hasManyLeaves() {
-    return peers.size() - withoutLeaves.size() > Slices.FEW;
+    return peers.size() - withoutLeaves.size() > slices.few();
   }
 
   /** Returns {@link #all} peers, but no leaves if there are many. */

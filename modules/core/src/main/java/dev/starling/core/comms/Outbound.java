@@ -11,7 +11,6 @@ import dev.starling.core.message.Lane;
 import dev.starling.core.message.Message;
 import dev.starling.core.port.Now;
 import dev.starling.core.slice.Agenda;
-import dev.starling.core.slice.Slices;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -129,19 +128,19 @@ final class Outbound implements Source {
   List<CommsPeer> due(Now now) {
     if (resting.size() > 0) {
       resting
-          .takeDue(now.elapsedNanos())
+          .takeDue(now.elapsedNanos(), peers.slices)
           .forEach(node -> wake(Objects.requireNonNull(peers.get(node))));
     }
     if (isCrowd()) {
       gathering = true;
-      return busy.stream().limit(Slices.SIZE).toList();
+      return busy.stream().limit(peers.slices.size()).toList();
     }
     gathering = false;
     return List.copyOf(busy);
   }
 
   private boolean isCrowd() {
-    return busy.size() > Slices.SIZE && peers.hasManyLeaves();
+    return busy.size() > peers.slices.size() && peers.hasManyLeaves();
   }
 
   void handleVisited(Now now, CommsPeer peer) {
@@ -247,7 +246,7 @@ final class Outbound implements Source {
           message = poll(now, peer, lane, maxBytes);
           if (message != null) {
             wake(peer);
-          } else if (hop.turns.size() > Slices.FEW
+          } else if (hop.turns.size() > peers.slices.few()
               && lane == Lane.CRITICAL
               && peer.hasOnlyCritical()) {
             // It waits for an acknowledgement or a timer, and either gives it a new turn.

@@ -7,7 +7,6 @@ import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.problem.Problems;
-import dev.starling.core.slice.Slices;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -82,7 +81,7 @@ final class RelayedIncarnations {
     Map<String, Reminders> before = new HashMap<>(outdated);
     outdated.clear();
     Map<String, Route> routes = new LinkedHashMap<>(relays.routes().all());
-    if (relays.rosterRoutes().size() <= Slices.FEW) {
+    if (relays.rosterRoutes().size() <= connected.slices().few()) {
       routes.putAll(relays.rosterRoutes());
     } else {
       Set<String> nodes = new TreeSet<>(visited);

@@ -16,7 +16,6 @@ import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.slice.Fanout;
-import dev.starling.core.slice.Slices;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -99,7 +98,7 @@ public final class LabelExchange implements Protocol {
    */
   private final Map<String, Peer> unrestricted = new LinkedHashMap<>();
 
-  private final Fanout restricted = new Fanout();
+  private final Fanout restricted;
 
   /** The peers that are not {@link Peer#greeted}. */
   private int ungreeted;
@@ -146,6 +145,7 @@ public final class LabelExchange implements Protocol {
     this.members = members;
     this.table = new LabelTable(LabelRecord.empty(self, creation), members, sessions);
     this.sessions = sessions;
+    this.restricted = new Fanout(sessions.slices());
     this.sent = table.snapshot();
     this.sentBefore = sent;
     this.comparisons = new Comparisons(table, (node, records) -> send(peer(node), records));
@@ -501,7 +501,7 @@ public final class LabelExchange implements Protocol {
     List<LabelRecord> onlyOwn = sending.remove(sent.own().node()) ? List.of(sent.own()) : List.of();
     List<LabelRecord> all = new ArrayList<>(onlyOwn);
     do {
-      for (String node : Slices.take(sending)) {
+      for (String node : sessions.slices().take(sending)) {
         LabelRecord record = sent.of(node);
         if (record != null) {
           all.add(record);

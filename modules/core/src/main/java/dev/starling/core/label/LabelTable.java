@@ -47,7 +47,7 @@ final class LabelTable {
   private final NavigableMap<String, LabelRecord> records = new TreeMap<>();
 
   /** Filters the records again after a change of rights. */
-  private final Walk regranting = new Walk(records.navigableKeySet());
+  private final Walk regranting;
 
   /** The records of the snapshot, and those of their nodes that are suspect. */
   private NameMap<LabelRecord> live = new NameMap<>();
@@ -70,6 +70,7 @@ final class LabelTable {
 
   LabelTable(LabelRecord own, Membership members, PeerView peers) {
     this.peers = peers;
+    this.regranting = new Walk(records.navigableKeySet(), peers.slices());
     this.isLeaf = peers.isLeaf();
     this.members = members;
     this.snapshot = new LabelSnapshot(own, live);
@@ -280,7 +281,7 @@ final class LabelTable {
 
   /** Returns a new walk through the nodes that have a record. */
   Walk walk() {
-    return new Walk(records.navigableKeySet());
+    return new Walk(records.navigableKeySet(), peers.slices());
   }
 
   /** Returns a hash of the processes and versions for each group of names. */

@@ -9,6 +9,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerListener;
 import dev.starling.core.port.Timed;
 import dev.starling.core.slice.NameMap;
+import dev.starling.core.slice.Slices;
 import dev.starling.core.slice.Walk;
 import java.time.Duration;
 import java.util.HashMap;
@@ -81,13 +82,14 @@ public final class LeafProblems implements PeerListener, Timed {
   private final MembershipView members;
   private final Map<String, Connection> connections = new HashMap<>();
   private final NavigableMap<String, Kept> reports = new TreeMap<>();
-  private final Walk walk = new Walk(reports.navigableKeySet());
+  private final Walk walk;
   private NameMap<Reported> shown = new NameMap<>();
   private boolean waits;
   private long dueNanos;
 
-  public LeafProblems(MembershipView members) {
+  public LeafProblems(MembershipView members, Slices slices) {
     this.members = members;
+    this.walk = new Walk(reports.navigableKeySet(), slices);
   }
 
   /** Returns the leaves that have problems. Immutable. */

@@ -11,7 +11,6 @@ import dev.starling.core.port.MemberGap;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.ProtocolEffects;
-import dev.starling.core.slice.Slices;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -87,10 +86,10 @@ final class Publisher {
     this.self = self;
     this.peers = peers;
     this.answers = answers;
-    this.members = new SentRoster(effects);
-    this.ordinary = new SentRoster(effects);
-    this.own = new SentRoster(effects);
-    this.foreign = new SentRoster(effects);
+    this.members = new SentRoster(effects, peers.slices());
+    this.ordinary = new SentRoster(effects, peers.slices());
+    this.own = new SentRoster(effects, peers.slices());
+    this.foreign = new SentRoster(effects, peers.slices());
   }
 
   void addReader(String node) {
@@ -163,7 +162,7 @@ final class Publisher {
   }
 
   private List<String> take(Set<String> outdated) {
-    List<String> nodes = Slices.take(outdated);
+    List<String> nodes = peers.slices().take(outdated);
     if (!membership.hasManyLeaves()) {
       nodes.addAll(outdated);
       outdated.clear();

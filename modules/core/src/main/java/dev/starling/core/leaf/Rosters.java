@@ -93,7 +93,7 @@ public final class Rosters implements Protocol {
     this.effects = effects;
     this.received = new ReceivedRosters(self, this::answers, comms::routeTo);
 
-    this.visits = new Visits(received.nodes());
+    this.visits = new Visits(received.nodes(), peers.slices());
     this.publisher =
         new Publisher(self, peers, monitor.members(), this::answers, visits::add, effects);
     monitor.watch(this::touch);

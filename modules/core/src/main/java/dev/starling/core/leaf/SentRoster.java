@@ -20,7 +20,8 @@ import java.util.TreeMap;
 /** A roster of this node, and the neighbors that have it. */
 final class SentRoster {
   private final ProtocolEffects effects;
-  private final Fanout readers = new Fanout();
+  private final Fanout readers;
+  private final Slices slices;
 
   /** The new readers that lack a part of the roster. */
   private final Map<String, Walk> incomplete = new LinkedHashMap<>();
@@ -31,7 +32,9 @@ final class SentRoster {
   /** By node, with one entry for each of its bases. */
   private final NavigableMap<String, List<RosterEntry>> entries = new TreeMap<>();
 
-  SentRoster(ProtocolEffects effects) {
+  SentRoster(ProtocolEffects effects, Slices slices) {
+    this.slices = slices;
+    this.readers = new Fanout(slices);
     this.effects = effects;
   }
 
@@ -44,11 +47,11 @@ final class SentRoster {
 
   /** The same for a reader that can take a long roster in slices. */
   void addPatientReader(String node) {
-    if (entries.size() <= Slices.FEW) {
+    if (entries.size() <= slices.few()) {
       addReader(node);
     } else if (readers.add(node)) {
       effects.send(node, new RosterMessage.Changes(List.of()));
-      Walk walk = new Walk(entries.navigableKeySet());
+      Walk walk = new Walk(entries.navigableKeySet(), slices);
       walk.start();
       incomplete.put(node, walk);
     }

@@ -15,6 +15,7 @@ import java.util.Set;
  */
 final class Visits {
   private final NavigableSet<String> nodes;
+  private final Slices slices;
   private final Walk walk;
   private final Agenda agenda = new Agenda();
 
@@ -25,9 +26,10 @@ final class Visits {
   private long roundNanos;
   private boolean visitsAll = true;
 
-  Visits(NavigableSet<String> nodes) {
+  Visits(NavigableSet<String> nodes, Slices slices) {
+    this.slices = slices;
     this.nodes = nodes;
-    this.walk = new Walk(nodes);
+    this.walk = new Walk(nodes, slices);
   }
 
   void add(String node) {
@@ -48,10 +50,10 @@ final class Visits {
   }
 
   void beginRound(Now now) {
-    if (visitsAll || nodes.size() <= Slices.FEW) {
+    if (visitsAll || nodes.size() <= slices.few()) {
       walk.start();
     }
-    visitsAll = nodes.size() <= Slices.FEW;
+    visitsAll = nodes.size() <= slices.few();
     roundNanos = now.nanos();
     Set<String> empty = ofRound;
     ofRound = changed;
@@ -66,8 +68,8 @@ final class Visits {
   List<String> nextSlice() {
     List<String> slice =
         !ofRound.isEmpty()
-            ? Slices.take(ofRound)
-            : walk.isRunning() ? walk.next() : agenda.takeDue(roundNanos);
+            ? slices.take(ofRound)
+            : walk.isRunning() ? walk.next() : agenda.takeDue(roundNanos, slices);
     slice.forEach(agenda::remove);
     return slice;
   }

@@ -69,9 +69,10 @@ public final class LinkScheduler implements Protocol, Links {
   private final NavigableMap<String, Link> sorted = new TreeMap<>();
 
   /** A pause visits all links twice: to find the longest queue, and to let each drain. */
-  private final Walk measuring = new Walk(sorted.navigableKeySet());
+  private final Walk measuring;
 
-  private final Walk pausing = new Walk(sorted.navigableKeySet());
+  private final Walk pausing;
+  private final Slices slices;
   private long longestDrainNanos;
 
   private boolean left;
@@ -92,6 +93,7 @@ public final class LinkScheduler implements Protocol, Links {
   public LinkScheduler(
       String self,
       boolean pacing,
+      Slices slices,
       Transport transport,
       Problems problems,
       ToLongFunction<String> busyNanos,
@@ -100,6 +102,9 @@ public final class LinkScheduler implements Protocol, Links {
     this.busyNanos = busyNanos;
     this.self = self;
     this.pacing = pacing;
+    this.slices = slices;
+    this.measuring = new Walk(sorted.navigableKeySet(), slices);
+    this.pausing = new Walk(sorted.navigableKeySet(), slices);
     this.transport = transport;
     this.problems = problems;
   }
@@ -119,7 +124,7 @@ public final class LinkScheduler implements Protocol, Links {
         new Link(now, peer, writer, transport.tap(peer.node()), shared, readings.add(peer.node()));
     links.put(peer.node(), link);
     sorted.put(peer.node(), link);
-    hasMany |= links.size() > Slices.FEW;
+    hasMany |= links.size() > slices.few();
     if (link.format != Format.BEAM) {
       link.handleConfirms(now);
     }
@@ -485,7 +490,7 @@ public final class LinkScheduler implements Protocol, Links {
       if (!timed.isEmpty()) {
         timed.remove(link);
       }
-    } else if (!hasMany || timed.size() < Slices.SIZE || timed.contains(link)) {
+    } else if (!hasMany || timed.size() < slices.size() || timed.contains(link)) {
       timed.add(link);
     } else {
       furtherTimers.put(link.node, now.nanos() + untilNanos);
@@ -525,7 +530,7 @@ public final class LinkScheduler implements Protocol, Links {
       pauseSlice(now);
     } else if (hasMany) {
       pauseSlice(now);
-      for (String node : furtherTimers.takeDue(now.nanos())) {
+      for (String node : furtherTimers.takeDue(now.nanos(), slices)) {
         Link link = link(node);
         if (link.path.untilNextNanos(now) <= 0) {
           touch(node);

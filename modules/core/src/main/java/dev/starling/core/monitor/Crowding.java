@@ -8,7 +8,6 @@ import dev.starling.core.monitor.LinkGroups.Kind;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.SlownessView;
-import dev.starling.core.slice.Slices;
 import dev.starling.core.slice.Walk;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +75,7 @@ public final class Crowding implements Protocol {
   /** The links of a large fleet that the next look visits: changed, new or very slow ones. */
   private final NavigableSet<String> unsettled = new TreeSet<>();
 
-  private final Walk ofUnsettled = new Walk(unsettled);
+  private final Walk ofUnsettled;
   private final Walk ofAll;
   private Verdict ofNarrow = Verdict.CALM;
   private Verdict ofWide = Verdict.CALM;
@@ -103,7 +102,8 @@ public final class Crowding implements Protocol {
     this.slowness = slowness;
     this.capacities = new Capacities(links);
     this.groups = new LinkGroups(capacities);
-    this.ofAll = new Walk(monitor.list().connectedNames());
+    this.ofUnsettled = new Walk(unsettled, monitor.list().slices());
+    this.ofAll = new Walk(monitor.list().connectedNames(), monitor.list().slices());
   }
 
   /** A member says how crowded its channel is. */
@@ -187,7 +187,9 @@ public final class Crowding implements Protocol {
     }
     lookedNanos = now.nanos();
     boolean wasFleet = isFleet;
-    isFleet = monitor.members().hasManyLeaves() && monitor.connected().size() > Slices.FEW;
+    isFleet =
+        monitor.members().hasManyLeaves()
+            && monitor.connected().size() > monitor.list().slices().few();
     if (!isFleet) {
       lookAtAll(now);
     } else if (wasFleet) {

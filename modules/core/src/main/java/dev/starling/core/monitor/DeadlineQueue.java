@@ -22,6 +22,7 @@ final class DeadlineQueue {
   }
 
   private final ToLongFunction<MonitoredNode> dueNanos;
+  private final Slices slices;
   private final TreeSet<MonitoredNode> byPlace = new TreeSet<>(DeadlineQueue::compare);
   private final List<MonitoredNode> touched = new ArrayList<>();
 
@@ -35,7 +36,8 @@ final class DeadlineQueue {
    *
    * @param dueNanos returns the next deadline of a member, on the clock of {@code Now.nanos}
    */
-  DeadlineQueue(ToLongFunction<MonitoredNode> dueNanos) {
+  DeadlineQueue(ToLongFunction<MonitoredNode> dueNanos, Slices slices) {
+    this.slices = slices;
     this.dueNanos = dueNanos;
   }
 
@@ -106,7 +108,7 @@ final class DeadlineQueue {
       }
       due.add(member);
     }
-    if (byPlace.size() > Slices.FEW) {
+    if (byPlace.size() > slices.few()) {
       // Those whose deadlines have moved back must make way for the next slice.
       due.forEach(member -> place(member, dueNanos.applyAsLong(member)));
     }
@@ -140,6 +142,6 @@ final class DeadlineQueue {
   }
 
   private int sliceSize() {
-    return byPlace.size() > Slices.FEW ? Slices.SIZE : Slices.FEW;
+    return slices.stepOf(byPlace.size());
   }
 }

@@ -2,7 +2,6 @@ package dev.starling.core.monitor;
 
 import dev.starling.core.message.NameHash;
 import dev.starling.core.port.Now;
-import dev.starling.core.slice.Slices;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -18,6 +17,8 @@ import java.util.stream.Stream;
  * has its own, or a few radios would go unnoticed among thousands of cellular links.
  */
 final class LinkGroups {
+  private static final int SAMPLE = 64;
+
   /** So short a round trip shows a link on which pings do not count. */
   static final long LOCAL_NANOS = 8_000_000;
 
@@ -104,7 +105,7 @@ final class LinkGroups {
   List<MonitoredNode> far() {
     return Stream.concat(narrow().sample.stream(), wide().sample.stream())
         .sorted(SHUFFLED)
-        .limit(Slices.SIZE)
+        .limit(SAMPLE)
         .toList();
   }
 
@@ -117,6 +118,6 @@ final class LinkGroups {
   }
 
   private static Group sample(Set<MonitoredNode> all) {
-    return new Group(all.size(), all.stream().limit(Slices.SIZE).toList());
+    return new Group(all.size(), all.stream().limit(SAMPLE).toList());
   }
 }

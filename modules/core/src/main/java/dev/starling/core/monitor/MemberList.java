@@ -7,6 +7,7 @@ import dev.starling.core.port.Contact;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.slice.Listing;
+import dev.starling.core.slice.Slices;
 import dev.starling.core.slice.Walk;
 import java.util.Collection;
 import java.util.HashMap;
@@ -53,7 +54,7 @@ final class MemberList {
   /** The members that the rights do not restrict. It is complete unless the walk is running. */
   private final Map<String, MonitoredNode> unrestricted = new TreeMap<>();
 
-  private final Walk afterRights = new Walk(sorted.navigableKeySet());
+  private final Walk afterRights;
   private Consumer<String> watcher = node -> {};
 
   /** Null if a member has changed. */
@@ -61,6 +62,15 @@ final class MemberList {
 
   MemberList(PeerView peers) {
     this.peers = peers;
+    this.afterRights = new Walk(sorted.navigableKeySet(), peers.slices());
+  }
+
+  boolean hasManyLeaves() {
+    return leaves() > peers.slices().few();
+  }
+
+  Slices slices() {
+    return peers.slices();
   }
 
   /** See {@link NodeMonitor#watch}. */

@@ -5,7 +5,6 @@ import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Pace;
-import dev.starling.core.slice.Slices;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -189,7 +188,7 @@ public final class Membership implements MembershipView {
 
   @Override
   public boolean hasManyLeaves() {
-    return members.leaves() > Slices.FEW;
+    return members.hasManyLeaves();
   }
 
   @Override

@@ -114,7 +114,7 @@ public final class NodeMonitor implements PeerListener, Timed {
     this.random = random;
     this.effects = effects;
     this.deadlines = new Deadlines(config);
-    this.schedule = new WatchSchedule(self, deadlines);
+    this.schedule = new WatchSchedule(self, deadlines, peers.slices());
     this.membership = new Membership(members, schedule);
     this.probes = new IndirectProbes(members, schedule, peers, random, effects);
     this.ended = new EndedIncarnations(deadlines.downAfterNanos);

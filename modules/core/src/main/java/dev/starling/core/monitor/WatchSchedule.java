@@ -39,7 +39,7 @@ final class WatchSchedule {
   private final long slackNanos;
 
   private final WatchRing ring;
-  private final DeadlineQueue queue = new DeadlineQueue(this::dueNanos);
+  private final DeadlineQueue queue;
   private boolean ringIsOld;
   private boolean growsLarge;
 
@@ -48,7 +48,8 @@ final class WatchSchedule {
 
   private final WakeTime wake = new WakeTime(LATE_NANOS + 1);
 
-  WatchSchedule(String self, Deadlines deadlines) {
+  WatchSchedule(String self, Deadlines deadlines, Slices slices) {
+    this.queue = new DeadlineQueue(this::dueNanos, slices);
     this.self = self;
     this.deadlines = deadlines;
     this.slackNanos = deadlines.intervalNanos / 10;
@@ -243,7 +244,7 @@ final class WatchSchedule {
         }
       }
     } else if (wasSparse) {
-      (members.leaves() > Slices.FEW ? members.withoutLeaves() : members.sorted())
+      (members.hasManyLeaves() ? members.withoutLeaves() : members.sorted())
           .forEach(member -> watch(now, member));
     }
   }

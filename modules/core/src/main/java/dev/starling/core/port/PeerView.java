@@ -6,6 +6,7 @@ import dev.starling.core.grant.Grants;
 import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
+import dev.starling.core.slice.Slices;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,11 @@ public interface PeerView {
    * do not.
    */
   @Nullable String twinRefusal();
+
+  /** Returns the steps in which this node visits its leaves. */
+  default Slices slices() {
+    return Slices.DEFAULT;
+  }
 
   /** Returns whether the rights of this node restrict any name. */
   default boolean hasRestricted() {

@@ -9,6 +9,7 @@ import dev.starling.core.overlay.StampedWrites;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.problem.Problems;
+import dev.starling.core.slice.Slices;
 import dev.starling.crdt.CausalStore;
 
 /** What both ends of a feed use of their node. */
@@ -20,6 +21,10 @@ public record FeedParts(
     TacticalOverlay overlay,
     Durability durability,
     Problems problems) {
+  public Slices slices() {
+    return peers.slices();
+  }
+
   public StampedWrites writes() {
     return overlay.stamped();
   }

@@ -11,6 +11,7 @@ import dev.starling.core.port.Pace;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.SwarmSize;
 import dev.starling.core.port.Transport;
+import dev.starling.core.slice.Slices;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -47,6 +48,7 @@ public final class Sessions implements PeerView {
 
   private final String self;
   private final Transport transport;
+  private final Slices slices;
   private final @Nullable LeafPace ownPace;
   private final KnownLeaves leaves;
   private final Map<String, Cached> grants = new HashMap<>();
@@ -60,7 +62,9 @@ public final class Sessions implements PeerView {
   private @Nullable String twinRefusal;
 
   /** Creates the empty table of a node that starts. */
-  public Sessions(String self, Rights rights, @Nullable LeafPace ownPace, Transport transport) {
+  public Sessions(
+      String self, Rights rights, @Nullable LeafPace ownPace, Transport transport, Slices slices) {
+    this.slices = slices;
     this.ownPace = ownPace;
     this.leaves = new KnownLeaves(ownPace == null ? null : self);
     this.self = self;
@@ -70,6 +74,11 @@ public final class Sessions implements PeerView {
     this.isInFleet = hasRestricted || ownPace != null;
     this.ownRights = rights.of(self);
     this.ownGrants = RightsAccess.of(rights).isRestricted(self) ? Grants.UNKNOWN : null;
+  }
+
+  @Override
+  public Slices slices() {
+    return slices;
   }
 
   void changeRights(Rights changed) {

@@ -50,9 +50,9 @@ public final class Agenda {
   }
 
   /** Removes a slice of the nodes that are due, and returns it. */
-  public List<String> takeDue(long nowNanos) {
+  public List<String> takeDue(long nowNanos, Slices slices) {
     List<String> due = new ArrayList<>();
-    while (due.size() < Slices.SIZE && untilNextNanos(nowNanos) <= 0) {
+    while (due.size() < slices.size() && untilNextNanos(nowNanos) <= 0) {
       String node = byTime.first().node;
       remove(node);
       due.add(node);

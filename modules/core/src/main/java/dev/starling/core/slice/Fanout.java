@@ -20,7 +20,13 @@ public final class Fanout {
   private final Map<String, Long> told = new LinkedHashMap<>();
 
   private final Deque<News> waiting = new ArrayDeque<>(0);
+  private final Slices slices;
   private long announced;
+
+  /** Creates a fanout without nodes. */
+  public Fanout(Slices slices) {
+    this.slices = slices;
+  }
 
   /** Adds a node, and returns whether it is new. */
   public boolean add(String node) {
@@ -56,7 +62,7 @@ public final class Fanout {
 
   /** Returns whether {@link #announce} would tell all nodes within its call. */
   public boolean isImmediate() {
-    return told.size() <= Slices.FEW && waiting.isEmpty();
+    return told.size() <= slices.few() && waiting.isEmpty();
   }
 
   /** Returns whether {@link #advance} has work to do. */
@@ -66,7 +72,7 @@ public final class Fanout {
 
   /** Tells a slice of the nodes that have waited longest. */
   public void advance() {
-    for (int calls = 0; calls < Slices.SIZE && !waiting.isEmpty(); ) {
+    for (int calls = 0; calls < slices.size() && !waiting.isEmpty(); ) {
       Map.Entry<String, Long> first = told.isEmpty() ? null : told.entrySet().iterator().next();
       if (first == null || first.getValue() >= waiting.element().number()) {
         waiting.remove();

@@ -9,6 +9,7 @@ import org.jspecify.annotations.Nullable;
 /** Visits a set of names in slices. The set may change in between. Not thread-safe. */
 public final class Walk {
   private final NavigableSet<String> names;
+  private final Slices slices;
 
   /** The rounds to finish, including the current one. */
   private int rounds;
@@ -17,8 +18,9 @@ public final class Walk {
   private @Nullable String last;
 
   /** Creates a walk that has not started. */
-  public Walk(NavigableSet<String> names) {
+  public Walk(NavigableSet<String> names, Slices slices) {
     this.names = names;
+    this.slices = slices;
   }
 
   /**
@@ -39,7 +41,7 @@ public final class Walk {
     if (rounds == 0) {
       return List.of();
     }
-    int most = names.size() <= Slices.FEW ? Slices.FEW : Slices.SIZE;
+    int most = slices.stepOf(names.size());
     List<String> slice = new ArrayList<>();
     Iterator<String> rest = (last == null ? names : names.tailSet(last, false)).iterator();
     while (slice.size() < most && rest.hasNext()) {

@@ -61,8 +61,8 @@ final class AbsentSubscribers {
   }
 
   /** Returns whether there are too many to read all of {@link #forgotten()} after each change. */
-  boolean hasManyForgotten() {
-    return endNanos.size() > Slices.FEW;
+  boolean hasManyForgotten(Slices slices) {
+    return endNanos.size() > slices.few();
   }
 
   /** Returns the records that the labels no longer have. */

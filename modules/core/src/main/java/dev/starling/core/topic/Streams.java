@@ -45,6 +45,7 @@ final class Streams implements Timed {
   private final AbsentSubscribers absent;
   private final CriticalLedger ledger;
   private final LongSupplier random;
+  private final Slices slices;
   private final Map<Key, Stream> streams = new LinkedHashMap<>();
 
   /** Whether a stream may need a mark, or may have lost its readers. */
@@ -146,7 +147,9 @@ final class Streams implements Timed {
       SilentReaders silent,
       AbsentSubscribers absent,
       CriticalLedger ledger,
-      LongSupplier random) {
+      LongSupplier random,
+      Slices slices) {
+    this.slices = slices;
     this.channel = channel;
     this.audience = audience;
     this.silent = silent;
@@ -371,7 +374,7 @@ final class Streams implements Timed {
       leftOfCheck = unsettled.size();
       checkedNanos = now.nanos();
     }
-    for (int i = 0; i < Slices.SIZE && leftOfCheck > 0; i++) {
+    for (int i = 0; i < slices.size() && leftOfCheck > 0; i++) {
       leftOfCheck--;
       Reader reader = unsettled.iterator().next();
       unsettled.remove(reader);

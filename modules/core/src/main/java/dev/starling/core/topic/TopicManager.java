@@ -18,7 +18,6 @@ import dev.starling.core.port.Ending;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
-import dev.starling.core.slice.Slices;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -165,7 +164,8 @@ public final class TopicManager implements Protocol {
     this.absent = new AbsentSubscribers(labels, members, comms, this::handleChanged);
     this.audience = new Audience(labels, absent, peers);
     this.silent = new SilentReaders(peers::silentNanos);
-    this.streams = new Streams(channel, audience, silent, absent, comms.ledger(), random);
+    this.streams =
+        new Streams(channel, audience, silent, absent, comms.ledger(), random, peers.slices());
     this.gaps =
         new Gaps(members, node -> peers.grantsOf(node) == null && peers.takesPartInMessages(node));
     this.joinGaps = new JoinGaps(audience);
@@ -360,7 +360,8 @@ public final class TopicManager implements Protocol {
   /** An event of the monitor. */
   @Override
   public void handleMemberChanged(Now now, SwarmEvent event) {
-    if (!audience.isIndexed() && (members.hasManyLeaves() || absent.hasManyForgotten())) {
+    if (!audience.isIndexed()
+        && (members.hasManyLeaves() || absent.hasManyForgotten(peers.slices()))) {
       audience.startIndex();
       streams.handleIndexed();
     }
@@ -436,7 +437,9 @@ public final class TopicManager implements Protocol {
   private void dropOldNewcomers(Now now) {
     Iterator<Long> oldest = newcomers.values().iterator();
     for (int i = 0;
-        i < Slices.SIZE && oldest.hasNext() && now.nanos() - oldest.next() >= NEWCOMER_NANOS;
+        i < peers.slices().size()
+            && oldest.hasNext()
+            && now.nanos() - oldest.next() >= NEWCOMER_NANOS;
         i++) {
       oldest.remove();
     }

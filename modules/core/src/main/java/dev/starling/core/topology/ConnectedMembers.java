@@ -1,6 +1,7 @@
 package dev.starling.core.topology;
 
 import dev.starling.core.slice.Fanout;
+import dev.starling.core.slice.Slices;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -25,9 +26,10 @@ final class ConnectedMembers {
   /** Those that have not sent a state with a final birth. */
   private final Set<String> unsettled = new LinkedHashSet<>();
 
-  private final Fanout leaves = new Fanout();
+  private final Fanout leaves;
 
-  ConnectedMembers(PeerStates states, RandomGenerator random) {
+  ConnectedMembers(PeerStates states, RandomGenerator random, Slices slices) {
+    this.leaves = new Fanout(slices);
     this.states = states;
     this.random = random;
   }

@@ -179,7 +179,7 @@ public final class TopologyManager implements Protocol, ElectionView {
     this.effects = effects;
     this.peers = new PeerStates(self, members);
     this.roles = new RoleTable(self);
-    this.connected = new ConnectedMembers(peers, random);
+    this.connected = new ConnectedMembers(peers, random, sessions.slices());
     this.sender = new StateSender(self, connected, slowness, effects);
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.port.Now;
+import dev.starling.core.slice.Slices;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DeadlineQueueTest {
   private final List<MonitoredNode> members = new ArrayList<>();
   private final Map<MonitoredNode, Long> dueNanos = new HashMap<>();
-  private final DeadlineQueue schedule = new DeadlineQueue(dueNanos::get);
+  private final DeadlineQueue schedule = new DeadlineQueue(dueNanos::get, Slices.DEFAULT);
   private int born;
 
   @ParameterizedTest

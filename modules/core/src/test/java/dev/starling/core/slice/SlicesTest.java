@@ -75,10 +75,10 @@ class SlicesTest {
 
   @Test
   void aWalkThatIsStartedAgainFinishesItsRoundAndRepeatsIt() {
-    Walk walk = new Walk(names(500));
+    Walk walk = new Walk(names(500), Slices.DEFAULT);
     walk.start();
     List<String> seen = new ArrayList<>(walk.next());
-    assertEquals(Slices.SIZE, seen.size());
+    assertEquals(Slices.DEFAULT.size(), seen.size());
     walk.start();
     for (int i = 0; i < 100; i++) {
       seen.addAll(walk.next());
@@ -89,13 +89,13 @@ class SlicesTest {
 
   @Test
   void aFanoutTellsEachNodeTheNewsSinceItWasAddedOnceAndInOrder() {
-    Fanout fanout = new Fanout();
+    Fanout fanout = new Fanout(Slices.DEFAULT);
     names(500).forEach(fanout::add);
     for (int round = 0; round < 2; round++) {
       Map<String, String> told = new HashMap<>();
       fanout.announce(node -> told.merge(node, "a", String::concat));
       fanout.advance();
-      assertEquals(Slices.SIZE, told.size());
+      assertEquals(Slices.DEFAULT.size(), told.size());
       fanout.add("late");
       fanout.announce(node -> told.merge(node, "b", String::concat));
       fanout.catchUp("n99");
@@ -109,7 +109,7 @@ class SlicesTest {
 
   @Test
   void tooManyWaitingNewsAreToldAtOnce() {
-    Fanout fanout = new Fanout();
+    Fanout fanout = new Fanout(Slices.DEFAULT);
     names(200).forEach(fanout::add);
     List<String> told = new ArrayList<>();
     for (int i = 0; i <= Fanout.MAX_WAITING; i++) {
@@ -124,7 +124,7 @@ class SlicesTest {
     agenda.put("late", Long.MAX_VALUE - 9);
     agenda.put("late", Long.MIN_VALUE + 1);
     agenda.put("early", Long.MAX_VALUE);
-    assertEquals(List.of("early"), agenda.takeDue(Long.MIN_VALUE));
+    assertEquals(List.of("early"), agenda.takeDue(Long.MIN_VALUE, Slices.DEFAULT));
     assertEquals(1, agenda.untilNextNanos(Long.MIN_VALUE));
   }
 }

@@ -133,7 +133,9 @@ public final class SimulatedProcess implements Transport {
         setup == null
             ? configOfWorld()
             : setup.settings().coreConfig(node, creation, VERSION, true, null);
-    this.core = new SwarmCore(config, incarnation, kept, journal, random.split(), this, this::emit);
+    this.core =
+        new SwarmCore(
+            config, world.slices(), incarnation, kept, journal, random.split(), this, this::emit);
     this.journal = journal;
     this.observers = world.createObservers(this);
     if (journal != null) {

@@ -11,6 +11,7 @@ import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.message.Vote;
 import dev.starling.core.port.StateJournal;
+import dev.starling.core.slice.Slices;
 import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.view.ViewConfig;
 import dev.starling.swarm.SwarmBuilder;
@@ -74,6 +75,7 @@ public final class World {
   private @Nullable LeaseServer leases;
   private boolean joinOnly;
   private boolean pacing = true;
+  private Slices slices = Slices.DEFAULT;
   private String swarmName = "";
   private TopologyConfig topology;
   private long creations;
@@ -126,6 +128,15 @@ public final class World {
   /** Sets whether the links of nodes that start from now on have a window. */
   public void setPacing(boolean pacing) {
     this.pacing = pacing;
+  }
+
+  /** Sets the size of steps for the nodes that start from now on. */
+  public void setSlices(Slices slices) {
+    this.slices = slices;
+  }
+
+  Slices slices() {
+    return slices;
   }
 
   boolean pacing() {

@@ -19,8 +19,8 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * One history of a fleet. All leaves read a map of roads that keeps changing. Up to ten
- * of them also get orders, lose jobs, write positions and exchange messages.
+ * One history of a fleet. All leaves read a map of roads that keeps changing. Up to ten of them
+ * also get orders, lose jobs, write positions and exchange messages.
  */
 final class FleetRun {
   private static final String BASE = "base@a";

@@ -3,7 +3,9 @@ package dev.starling.simulator.fleet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.slice.Slices;
 import dev.starling.simulator.Seeds;
+import dev.starling.testkit.world.FleetMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +26,8 @@ class FleetFaultsTest {
     LongStream seeds =
         only == null ? LongStream.range(Seeds.FIRST, Seeds.FIRST + SEEDS) : LongStream.of(only);
 
-    List<Long> failed = seeds.filter(seed -> !passes(seed, only != null)).boxed().toList();
+    List<Long> failed =
+        seeds.filter(seed -> !passes(seed, FleetMode.of(seed), only != null)).boxed().toList();
 
     assertEquals(List.of(), failed, "to print the steps: -Dstarling.seed=N");
   }
@@ -32,17 +35,17 @@ class FleetFaultsTest {
   @Test
   @Tag("long")
   void aFleetMeetsAgainInTimeAfterAFadeHasEndedAllConnections() {
-    assertTrue(passes(336, false));
+    assertTrue(passes(336, Slices.DEFAULT, false));
   }
 
   @Test
   void aNodeWithOtherNeighborsSoonFindsAHostThatStartsLate() {
-    assertTrue(passes(437, false));
+    assertTrue(passes(437, Slices.DEFAULT, false));
   }
 
   @Test
   void theCheckerNoticesALinkThatFailsWithoutItsKnowledge() {
-    RandomFleet chain = new RandomFleet(5, false);
+    RandomFleet chain = new RandomFleet(5, Slices.DEFAULT, false);
     String base = chain.fleet.names().get(0);
     chain.after(40, () -> chain.fleet.swarm.link(base).fade(Duration.ofHours(1)));
 
@@ -51,8 +54,8 @@ class FleetFaultsTest {
     assertTrue(rules.containsAll(Set.of("down", "missing", "lost")), rules::toString);
   }
 
-  private static boolean passes(long seed, boolean printed) {
-    RandomFleet history = new RandomFleet(seed, printed);
+  private static boolean passes(long seed, Slices slices, boolean printed) {
+    RandomFleet history = new RandomFleet(seed, slices, printed);
     Map<String, String> violations;
     try {
       violations = history.run();

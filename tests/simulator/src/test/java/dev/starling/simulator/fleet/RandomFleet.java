@@ -1,6 +1,8 @@
 package dev.starling.simulator.fleet;
 
 import dev.starling.core.api.Value;
+import dev.starling.core.slice.Slices;
+import dev.starling.testkit.Worlds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,11 +27,12 @@ final class RandomFleet {
   private final Map<Integer, List<Runnable>> agenda = new HashMap<>();
   private int second;
 
-  RandomFleet(long seed, boolean printed) {
+  RandomFleet(long seed, Slices slices, boolean printed) {
     List<FleetPlan.Shape> shapes = List.of(FleetPlan.Shape.values());
     shape = shapes.get(Math.floorMod(seed, shapes.size()));
     random = new SplittableRandom(seed).split();
     fleet = new Fleet(seed, printed);
+    Worlds.of(fleet.swarm).setSlices(slices);
     checker = new FleetChecker(fleet);
     new FleetPlan(fleet, random).build(shape);
   }

@@ -30,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 final class FeedRounds implements Timed {
   private static final long GAP_NANOS = 100_000_000;
 
-  /** Each round waits for the disk, so it takes more writes than one slice would. */
-  private static final int BATCH_UNITS = 2 * Slice.UNITS;
-
   /** What the rounds need of the server. */
   interface Host {
     boolean mayWrite(Now now);
@@ -92,7 +89,7 @@ final class FeedRounds implements Timed {
     this.history = history;
     this.host = host;
     this.stored = parts.store();
-    this.scan = new StoreScan(index, stored);
+    this.scan = new StoreScan(index, stored, parts.slices());
     this.turns = new FeedTurns(parts, logs, this::feedOf, host::watch);
     this.allowedNanos = now.nanos();
     this.resumeNanos = now.nanos();
@@ -164,7 +161,7 @@ final class FeedRounds implements Timed {
     if (untilNextNanos(now) > 0) {
       return;
     }
-    scan.advance(new Slice());
+    scan.advance(new Slice(parts.slices()));
     if (scan.isComplete()) {
       prepare();
       if (phase == Phase.LOGGING) {
@@ -188,8 +185,10 @@ final class FeedRounds implements Timed {
 
   /** Requests take turns, so a leaf with few keys does not wait for one with many. */
   private void prepare() {
-    index.search(new Slice());
-    for (Slice slice = new Slice(); slice.hasRoom() && !unprepared.isEmpty(); slice.spend(4)) {
+    index.search(new Slice(parts.slices()));
+    for (Slice slice = new Slice(parts.slices());
+        slice.hasRoom() && !unprepared.isEmpty();
+        slice.spend(4)) {
       FeedRequest request = unprepared.iterator().next();
       unprepared.remove(request);
       boolean isReady = request.keys.prepare(request.open.digests().size(), scan.store(), slice);
@@ -236,7 +235,9 @@ final class FeedRounds implements Timed {
   }
 
   private void stageBatches(Now now) {
-    for (Slice slice = new Slice(BATCH_UNITS); slice.hasRoom() && !batches.isEmpty(); ) {
+    // Each round waits for the disk, so it takes more writes than one slice would.
+    Slice slice = new Slice(2 * Slice.unitsOf(parts.slices()));
+    while (slice.hasRoom() && !batches.isEmpty()) {
       ServedFeed feed = batches.keySet().iterator().next();
       FeedMessage.Writes batch = Objects.requireNonNull(batches.remove(feed));
       slice.spend(Slice.LEAF + 2 * batch.items().size());
@@ -249,7 +250,7 @@ final class FeedRounds implements Timed {
   }
 
   private void judgeRequests(Now now) {
-    for (Slice slice = new Slice();
+    for (Slice slice = new Slice(parts.slices());
         slice.hasRoom() && !prepared.isEmpty();
         slice.spend(Slice.LEAF)) {
       FeedRequest request = prepared.iterator().next();
@@ -266,7 +267,7 @@ final class FeedRounds implements Timed {
     stored = scan.store();
     storedRound = round;
     logs.handleStored(stored.size());
-    scan.log(new Slice());
+    scan.log(new Slice(parts.slices()));
     if (!scan.hasUnlogged()) {
       phase = Phase.BETWEEN_ROUNDS;
       while (!answers.isEmpty()) {

@@ -191,7 +191,7 @@ public final class FeedServer implements PeerListener, Timed {
 
   /** Checks further offers, and replaces those that are outdated. */
   private void renewOffers(Now now) {
-    for (Slice slice = new Slice();
+    for (Slice slice = new Slice(parts.slices());
         slice.hasRoom() && checkedRevision != revision;
         slice.spend(Slice.LEAF)) {
       var first = leaves.isEmpty() ? null : leaves.entrySet().iterator().next();
@@ -354,7 +354,9 @@ public final class FeedServer implements PeerListener, Timed {
       awaited = awaited != null && known.awaitsHistory(now, awaited) ? awaited : null;
       looksLeft = watched.size();
     }
-    for (Slice slice = new Slice(); slice.hasRoom() && looksLeft > 0; slice.spend(Slice.LEAF)) {
+    for (Slice slice = new Slice(parts.slices());
+        slice.hasRoom() && looksLeft > 0;
+        slice.spend(Slice.LEAF)) {
       String node = watched.iterator().next();
       watched.remove(node);
       looksLeft--;

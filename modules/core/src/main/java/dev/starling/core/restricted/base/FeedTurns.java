@@ -38,7 +38,7 @@ final class FeedTurns {
   private final Set<ServedFeed> queue = new LinkedHashSet<>();
 
   /** Links ask in any input, so all inputs between two timers share one slice. */
-  private Slice slice = new Slice();
+  private Slice slice;
 
   /** The feed that may pass the queue for one share. */
   private @Nullable ServedFeed called;
@@ -53,6 +53,7 @@ final class FeedTurns {
       Consumer<String> watch) {
     this.watch = watch;
     this.parts = parts;
+    this.slice = new Slice(parts.slices());
     this.logs = logs;
     this.feeds = feeds;
   }
@@ -113,7 +114,7 @@ final class FeedTurns {
    */
   void beginTurns(Now now) {
     wake();
-    slice = new Slice();
+    slice = new Slice(parts.slices());
     while (slice.hasRoom() && untilTurnNanos(now) <= 0) {
       ServedFeed feed = Objects.requireNonNull(turns.pollFirst());
       slice.spend(Slice.LEAF / 4);
@@ -127,7 +128,9 @@ final class FeedTurns {
   }
 
   private void wake() {
-    for (Slice waking = new Slice(); waking.hasRoom() && !logs.grown.isEmpty(); waking.spend(2)) {
+    for (Slice waking = new Slice(parts.slices());
+        waking.hasRoom() && !logs.grown.isEmpty();
+        waking.spend(2)) {
       ChangeLog log = logs.grown.iterator().next();
       logs.grown.remove(log);
       LogReader reader = log.nextToWake();
@@ -139,7 +142,7 @@ final class FeedTurns {
   }
 
   void serveQueue(Now now) {
-    slice = new Slice();
+    slice = new Slice(parts.slices());
     while (slice.hasRoom() && !queue.isEmpty()) {
       ServedFeed feed = queue.iterator().next();
       queue.remove(feed);

@@ -237,6 +237,7 @@ final class ServedFeed {
     OverlayKey last = listed.last;
     int[] visits = {0};
     int buckets = open.digests().size();
+    int mostVisits = Slice.unitsOf(parts.slices()) * VISITS_PER_UNIT;
     boolean hasEnded =
         keys.visit(
             cursor,
@@ -248,7 +249,7 @@ final class ServedFeed {
                 batch.add(toItem(now, write));
               }
               visits[0] += write == null ? 1 : VISITS_PER_UNIT;
-              return !batch.isFull() && visits[0] < Slice.UNITS * VISITS_PER_UNIT;
+              return !batch.isFull() && visits[0] < mostVisits;
             });
     slice.spend(visits[0] / VISITS_PER_UNIT);
     if (!hasEnded) {

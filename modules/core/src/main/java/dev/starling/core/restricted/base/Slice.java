@@ -1,5 +1,7 @@
 package dev.starling.core.restricted.base;
 
+import dev.starling.core.slice.Slices;
+
 /**
  * How much of one kind of work a step of the event loop may do. The same loop renews the leader's
  * lease, so work that grows with the fleet or with an import must leave its rest to later steps.
@@ -15,16 +17,19 @@ final class Slice {
   /** Where several leaves wait, one gets this many keys before it is the turn of the next. */
   static final int SHARE = 256;
 
-  static final int UNITS = 2_048;
-
   private int left;
 
-  Slice() {
-    this(UNITS);
+  Slice(Slices slices) {
+    this(unitsOf(slices));
   }
 
   Slice(int units) {
     this.left = units;
+  }
+
+  /** A slice has room for messages to twice as many leaves as other protocols visit in a step. */
+  static int unitsOf(Slices slices) {
+    return 2 * slices.size() * LEAF;
   }
 
   boolean hasRoom() {

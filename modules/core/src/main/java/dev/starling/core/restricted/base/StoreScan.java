@@ -3,6 +3,7 @@ package dev.starling.core.restricted.base;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.store.GapNotes;
+import dev.starling.core.slice.Slices;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Write;
 import java.util.ArrayDeque;
@@ -28,6 +29,7 @@ final class StoreScan {
   private record Unlogged(OverlayKey key, long stamp, long lastStamp, long number) {}
 
   private final KeyIndex index;
+  private final Slices slices;
   private final Queue<Difference> differences = new ArrayDeque<>();
 
   /** The changes with readers, which get them only from a stored round. In the order of writing. */
@@ -41,7 +43,8 @@ final class StoreScan {
 
   private long count;
 
-  StoreScan(KeyIndex index, CausalStore<OverlayKey, Value.Dictionary> store) {
+  StoreScan(KeyIndex index, CausalStore<OverlayKey, Value.Dictionary> store, Slices slices) {
+    this.slices = slices;
     this.index = index;
     this.store = store;
   }
@@ -70,7 +73,7 @@ final class StoreScan {
     Difference difference = new Difference(store, next, new ArrayDeque<>(2));
     store.forEachDifference(next, difference.keys()::add);
     store = next;
-    if (!apply(difference, new Slice())) {
+    if (!apply(difference, new Slice(slices))) {
       differences.add(difference);
     }
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
+import dev.starling.core.slice.Slices;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -40,14 +41,14 @@ class LogReaderTest {
   }
 
   private static List<String> turn(LogReader reader) {
-    reader.beginTurn(new Slice());
+    reader.beginTurn(new Slice(Slices.DEFAULT));
     return rest(reader);
   }
 
   private static List<String> rest(LogReader reader) {
     List<String> ids = new ArrayList<>();
     while (reader.isInTurn()) {
-      reader.poll(new Slice(), (key, lastStamp) -> ids.add(key.id()));
+      reader.poll(new Slice(Slices.DEFAULT), (key, lastStamp) -> ids.add(key.id()));
     }
     return ids;
   }
@@ -71,7 +72,7 @@ class LogReaderTest {
   void aKeyThatChangesDuringATurnKeepsItsPlaceAndIsSentOnce() {
     for (int i = 0; i < 2; i++) {
       List<String> all = write(common, "k", 1_000);
-      reader.beginTurn(new Slice());
+      reader.beginTurn(new Slice(Slices.DEFAULT));
       write(common, "k", 1_000);
       write(common, "k", 1_000);
       assertEquals(2_000 - Slice.SHARE, logs.changes());
@@ -88,10 +89,10 @@ class LogReaderTest {
     LogReader fast = new LogReader("fast", logs, List.of(common));
     for (int i = 0; i < 2; i++) {
       List<String> all = write(common, "k", 600);
-      reader.beginTurn(new Slice());
+      reader.beginTurn(new Slice(Slices.DEFAULT));
       for (int round = 0; round < 30; round++) {
-        reader.beginTurn(new Slice());
-        fast.beginTurn(new Slice());
+        reader.beginTurn(new Slice(Slices.DEFAULT));
+        fast.beginTurn(new Slice(Slices.DEFAULT));
         write(common, "k", writesMeetTurns ? 600 : 0);
         assertEquals(all, rest(fast));
         write(common, "k", 600);
@@ -112,10 +113,10 @@ class LogReaderTest {
       List<String> expected = new ArrayList<>();
       for (int turn = 0; turn < 200; turn++) {
         expected.addAll(write(common, turn + "/", 1));
-        reader.beginTurn(new Slice());
+        reader.beginTurn(new Slice(Slices.DEFAULT));
       }
       common.append(key("removed"), 0, 7);
-      reader.beginTurn(new Slice());
+      reader.beginTurn(new Slice(Slices.DEFAULT));
       expected.add(LogReader.MAX_WAITING_TURNS, "removed");
       assertEquals(expected, rest(reader));
       assertEquals(0, logs.changes());
@@ -140,12 +141,12 @@ class LogReaderTest {
             .append(key("k" + number), random.nextInt(5) == 0 ? 0 : stamp, 0);
         int who = random.nextInt(3);
         if (random.nextInt(1 + 10 * history) == 0) {
-          readers.get(who).beginTurn(new Slice());
+          readers.get(who).beginTurn(new Slice(Slices.DEFAULT));
         } else if (random.nextInt(1 + 20 * who) == 0) {
           readers
               .get(who)
               .poll(
-                  new Slice(),
+                  new Slice(Slices.DEFAULT),
                   (key, lastStamp) -> {
                     copies.get(who).put(key.id(), store.getOrDefault(key.id(), 0L));
                     return random.nextInt(10) > 0;
@@ -185,11 +186,11 @@ class LogReaderTest {
         since.put("own" + tick, now);
       }
       for (LogReader each : readers) {
-        each.beginTurn(new Slice());
+        each.beginTurn(new Slice(Slices.DEFAULT));
         int[] room = {each == reader ? 2 : 1 + random.nextInt(3)};
         while (room[0] > 0 && each.isInTurn()) {
           each.poll(
-              new Slice(),
+              new Slice(Slices.DEFAULT),
               (key, lastStamp) -> {
                 if (each == reader) {
                   since.remove(key.id());
@@ -247,13 +248,13 @@ class LogReaderTest {
   @Test
   void aLostWriteIsRemovedWithItsOwnTimestampAlsoAfterAnEarlyValue() {
     write(common, "k", 1);
-    reader.beginTurn(new Slice());
+    reader.beginTurn(new Slice(Slices.DEFAULT));
     reader.owe(key("k0"), 0, 99);
     common.append(key("k0"), 0, 1);
     rest(reader);
-    reader.beginTurn(new Slice());
+    reader.beginTurn(new Slice(Slices.DEFAULT));
     List<Long> stamps = new ArrayList<>();
-    reader.poll(new Slice(), (key, lastStamp) -> stamps.add(lastStamp));
+    reader.poll(new Slice(Slices.DEFAULT), (key, lastStamp) -> stamps.add(lastStamp));
     assertEquals(List.of(99L), stamps);
   }
 
@@ -277,7 +278,7 @@ class LogReaderTest {
         assertEquals(write(common, round + "/", 500), turn(reader));
       }
       assertEquals(1_024, logs.changes());
-      slow.beginTurn(new Slice());
+      slow.beginTurn(new Slice(Slices.DEFAULT));
       assertTrue(slow.hasMissed());
       assertFalse(reader.hasMissed());
       slow.close();
