@@ -66,6 +66,16 @@ public final class RightsInFile {
     }
   }
 
+  /** Returns the text behind the last line break. Only there can a failed job have cut a line. */
+  private String unendedLine(byte[] content) {
+    try {
+      String text = TextFile.of(file.toString(), content).lenientText();
+      return text.substring(Math.max(text.lastIndexOf('\n'), text.lastIndexOf('\r')) + 1).strip();
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
   private static Rights parse(Path file, String text) {
     try {
       return Rights.parse(text);
@@ -99,7 +109,7 @@ public final class RightsInFile {
       String now = Arrays.equals(content, bytes) ? null : text(content);
       if (now != null && !now.equals(text(bytes))) {
         Rights next = parse(file, now);
-        requireWhole(RightsAccess.of(rights), RightsAccess.of(next), now);
+        requireWhole(RightsAccess.of(rights), RightsAccess.of(next), unendedLine(content));
         bytes = content;
         rights = next;
         warnings().forEach(ForeignSyntax::warn);
@@ -117,9 +127,8 @@ public final class RightsInFile {
    * A job that fails while it writes the file leaves it empty or without its end. That is still
    * valid, but would let each vehicle, or any other name, read all shared data.
    */
-  private void requireWhole(RightsAccess<Rights> used, RightsAccess<Rights> next, String content) {
-    String lastLine = content.substring(content.lastIndexOf('\n') + 1).strip();
-    if (used.hasRestricted() && BARE_NAME.matcher(lastLine).matches()) {
+  private void requireWhole(RightsAccess<Rights> used, RightsAccess<Rights> next, String unended) {
+    if (used.hasRestricted() && BARE_NAME.matcher(unended).matches()) {
       throw new IllegalArgumentException(
           file
               + " ends after a name, so it seems to be incomplete; write it again, or end the line");

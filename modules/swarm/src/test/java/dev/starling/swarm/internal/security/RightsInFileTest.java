@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.grant.RightsAccess;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -143,6 +144,35 @@ class RightsInFileTest {
     rights.refresh(changes::add);
     assertEquals(isUsed ? 1 : 0, changes.size());
     assertFalse(RightsAccess.of(new RightsInFile(file).rights()).refuses("b@h"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
+  void aNameInTheLastLineIsWholeOnceTheLineEnds(String encoding, @TempDir Path folder)
+      throws Exception {
+    Charset charset = Charset.forName(encoding);
+    String stolen = "truck7@fleet restricted\n";
+    String before = "unlisted refuse\n" + stolen + "truck8@fleet restricted\ndisplay@hq";
+    for (String mark : List.of("", "\uFEFF")) {
+      for (String lineBreak : List.of("\n", "\r\n", "\r")) {
+        for (String end : List.of("\n", " \t\n", "\n\n", "\n  ", " # hall\n", "\n# end")) {
+          Path file = Files.writeString(folder.resolve("rights"), before + "\n");
+          RightsInFile rights = new RightsInFile(file);
+          String cut = mark + before.replace(stolen, "");
+          for (String blanks : List.of("", " ")) {
+            Files.writeString(file, (cut + blanks).replace("\n", lineBreak), charset);
+            rights.refresh(changed -> {});
+            assertTrue(String.valueOf(rights.failure()).contains("ends after a name"));
+            assertFalse(RightsAccess.of(rights.rights()).refuses("truck7@fleet"));
+          }
+          Files.writeString(file, (cut + end).replace("\n", lineBreak), charset);
+          rights.refresh(changed -> {});
+          assertNull(rights.failure());
+          assertTrue(RightsAccess.of(rights.rights()).refuses("truck7@fleet"));
+          assertFalse(RightsAccess.of(rights.rights()).refuses("display@hq"));
+        }
+      }
+    }
   }
 
   @Test
