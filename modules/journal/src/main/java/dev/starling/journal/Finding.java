@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param records the number of records that were read from the file
  * @param bytes the number of bytes that were not read
  * @param detail what was expected at the offset, or what was repaired there
- * @param setAside the name of the file that now holds the unread bytes or the whole file; null if
- *     there is none
+ * @param setAside the name of the file that now holds the unread bytes or the whole file, or of the
+ *     empty file that stands for a missing one; null if there is none
  */
 public record Finding(
     Kind kind,
@@ -35,7 +35,8 @@ public record Finding(
 
   @Override
   public String toString() {
-    String aside = setAside == null ? "" : "; kept as " + setAside;
+    boolean isEmpty = records == 0 && offset + bytes == 0;
+    String aside = setAside == null ? "" : (isEmpty ? "; noted as " : "; kept as ") + setAside;
     return switch (kind) {
       case NOT_CLOSED ->
           file

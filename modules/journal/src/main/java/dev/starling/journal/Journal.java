@@ -298,7 +298,7 @@ public final class Journal implements AutoCloseable {
       lockAgain();
     }
     long next = nextGeneration++;
-    NewGeneration generation = new NewGeneration(storage, next);
+    NewGeneration generation = new NewGeneration(storage, next, snapshotBytes > 0);
     try {
       generation.prepare(records, spareBuffer == null ? RecordWriter.newBuffer() : spareBuffer);
     } catch (JournalException e) {

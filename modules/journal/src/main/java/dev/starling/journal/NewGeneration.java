@@ -12,12 +12,21 @@ final class NewGeneration {
   private final Storage storage;
   private final FileName snapshot;
   private final FileName logName;
+
+  /**
+   * Whether this is a further attempt in a directory without a snapshot. An empty log that a power
+   * cut left there alone would look as if its snapshot had been lost. So its name is on the disk
+   * only while that of the temporary snapshot is.
+   */
+  private final boolean guardsLog;
+
   private @Nullable RecordWriter log;
   private long snapshotBytes;
   private boolean inDoubt;
 
-  NewGeneration(Storage storage, long generation) throws JournalException {
+  NewGeneration(Storage storage, long generation, boolean hasSnapshot) throws JournalException {
     this.storage = storage;
+    this.guardsLog = !hasSnapshot && generation > 1;
     this.snapshot = FileName.of(FileKind.SNAPSHOT, generation).checked(storage);
     this.logName = FileName.of(FileKind.LOG, generation);
   }
@@ -50,6 +59,9 @@ final class NewGeneration {
     boolean done = false;
     try {
       writeSnapshot(records, buffer);
+      if (guardsLog) {
+        storage.syncDirectory();
+      }
       at = logName;
       log = RecordWriter.create(storage, logName, logName, buffer);
       log.force();
@@ -78,8 +90,23 @@ final class NewGeneration {
 
   private void discard() {
     RecordWriter.closeQuietly(log);
-    deleteIfPossible(snapshot.temporary());
-    deleteIfPossible(logName);
+    if (guardsLog) {
+      deleteLogFirst(storage, snapshot.generation());
+    } else {
+      deleteIfPossible(snapshot.temporary());
+      deleteIfPossible(logName);
+    }
+  }
+
+  /** Deletes an unfinished generation in the order that {@link #guardsLog} needs. */
+  static void deleteLogFirst(Storage storage, long generation) {
+    try {
+      storage.delete(FileName.of(FileKind.LOG, generation).toString());
+      storage.syncDirectory();
+      storage.delete(FileName.of(FileKind.SNAPSHOT, generation).temporary().toString());
+    } catch (IOException e) {
+      // The next checkpoint or recovery deletes the rest.
+    }
   }
 
   /** Renames the snapshot to its final name, which makes the new generation current. */

@@ -10,6 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Reject files of a newer format version, before any change to the directory.
- *   <li>Delete temporary files. No committed generation refers to them.
  *   <li>Take the newest generation whose snapshot is complete. Set damaged snapshots aside together
  *       with their logs.
+ *   <li>Delete temporary files. No committed generation refers to them.
  *   <li>Read its log up to the first invalid record. Set the rest aside: a copy of the tail if the
  *       last write was torn, the whole file if valid records follow the damage.
  *   <li>Append to this log only if it is certain to be on the disk; otherwise the caller begins a
@@ -33,12 +36,18 @@ import org.jspecify.annotations.Nullable;
  * generation is deleted only after the name of the newer one is durable. A crash in any step
  * therefore leaves a directory in which the next recovery finds the same records.
  *
+ * <p>An empty file is set aside in place of a missing one. Otherwise the next generation would
+ * leave no trace of the loss, and only a single start could tell of it.
+ *
  * <p>See the table of cases in {@code docs/protocols/journal.md}.
  */
 final class Recovery {
   static final String DAMAGED = "damaged";
   static final String CUT = "cut";
   static final String TORN = "torn";
+
+  /** A snapshot with an ending that a user or a tool has added, such as {@code .gz}. */
+  private static final Pattern RENAMED = Pattern.compile("(snapshot-[0-9]+)\\.[A-Za-z0-9]+");
 
   private record Used(FileName writtenAs, int records) {}
 
@@ -64,15 +73,18 @@ final class Recovery {
   @Nullable RecordWriter run() throws JournalException {
     names.addAll(list(storage));
     refuseNewerFormats();
-    for (FileName name : select(FileName::isTemporary)) {
-      deleteIfPossible(name);
-    }
+    boolean looksNew = select(FileName::isLive).isEmpty();
     FileName snapshot = findSnapshot();
     long generation = snapshot == null ? 0 : snapshot.generation();
     for (FileName log : live(FileKind.LOG)) {
       if (log.generation() > generation) {
+        noteMissingSnapshot(log, snapshot != null);
         dropLogWithoutSnapshot(log);
       }
+    }
+    deleteTemporary(snapshot != null);
+    if (looksNew) {
+      noteRenamedGeneration();
     }
     if (snapshot == null) {
       return null;
@@ -82,6 +94,18 @@ final class Recovery {
     RecordWriter log = readLog(FileName.of(FileKind.LOG, generation), noRepairs);
     dropOlder(generation);
     return log;
+  }
+
+  /** Follows the logs, because a temporary snapshot proves that its log is no sign of a loss. */
+  private void deleteTemporary(boolean hasSnapshot) {
+    for (FileName name : select(FileName::isTemporary)) {
+      if (!hasSnapshot
+          && name.equals(FileName.of(FileKind.SNAPSHOT, name.generation()).temporary())) {
+        NewGeneration.deleteLogFirst(storage, name.generation());
+      } else {
+        deleteIfPossible(name);
+      }
+    }
   }
 
   /**
@@ -114,7 +138,12 @@ final class Recovery {
       throw JournalException.of(storage, "", "cannot be written", e);
     }
     for (FileName name : select(each -> each.isLive() && each.generation() < generation)) {
-      deleteIfPossible(name);
+      if (lastSetAside(name) == null) {
+        deleteIfPossible(name);
+      } else {
+        // Somebody has put a missing file back. It may be the only copy of its records.
+        setAside(name);
+      }
     }
   }
 
@@ -218,6 +247,56 @@ final class Recovery {
     return null;
   }
 
+  /**
+   * Notes that the snapshot before a log is gone. An unfinished checkpoint also leaves a log alone,
+   * but an empty one beside an older or a temporary snapshot. The first snapshot has no records.
+   */
+  private void noteMissingSnapshot(FileName log, boolean hasOlder) throws JournalException {
+    FileName snapshot = FileName.of(FileKind.SNAPSHOT, log.generation());
+    boolean mayBeUnfinished =
+        hasOlder || log.generation() == 1 || names.contains(snapshot.temporary());
+    if (lastSetAside(snapshot) == null
+        && (!mayBeUnfinished || FileReader.read(storage, log).size() > Format.HEADER_BYTES)) {
+      noteMissing(snapshot);
+    }
+  }
+
+  /** Without any file, only a pair under other names shows that this directory is not new. */
+  private void noteRenamedGeneration() throws JournalException {
+    List<String> all;
+    try {
+      all = storage.list();
+    } catch (IOException e) {
+      throw JournalException.of(storage, "", "cannot be read", e);
+    }
+    all.stream()
+        .filter(name -> FileName.parse(name) == null)
+        .filter(name -> all.contains(name.replaceFirst("snapshot", "log")))
+        .map(RENAMED::matcher)
+        .filter(Matcher::matches)
+        .flatMap(renamed -> Stream.ofNullable(FileName.parse(renamed.group(1))))
+        .max(Comparator.comparing(FileName::generation))
+        .filter(snapshot -> lastSetAside(snapshot) == null)
+        .ifPresent(
+            snapshot -> {
+              noteMissing(snapshot);
+              noteMissing(FileName.of(FileKind.LOG, snapshot.generation()));
+            });
+  }
+
+  private void noteMissing(FileName name) {
+    FileName standIn = name.setAside(DAMAGED, 1);
+    try {
+      storage.open(standIn.toString(), Storage.Mode.CREATE).close();
+      names.add(standIn);
+      storage.syncDirectory();
+    } catch (IOException e) {
+      // A full disk must not stop the start. The finding still tells of the loss.
+    }
+    FileName kept = names.contains(standIn) ? standIn : null;
+    noteUnused(name, 0, 0, "this file, which is missing", kept);
+  }
+
   /** Deletes a log without records, and sets any other log aside for a later repair. */
   private void dropLogWithoutSnapshot(FileName log) throws JournalException {
     Contents contents = FileReader.read(storage, log);
@@ -232,7 +311,7 @@ final class Recovery {
   private @Nullable RecordWriter readLog(FileName log, boolean noRepairs) throws JournalException {
     FileName file = names.contains(log) ? log : lastSetAside(log);
     if (file == null) {
-      findings.add(finding(Kind.DAMAGED, log, 0, 0, 0, "this file, which is missing", null));
+      noteMissing(log);
       return null;
     }
     Contents contents = FileReader.read(storage, file, log);
@@ -343,11 +422,11 @@ final class Recovery {
   }
 
   /**
-   * Returns the latest name under which a damaged log was set aside, or null. Needed if the
+   * Returns the latest name under which a damaged file was set aside, or null. Needed if the
    * previous recovery could not begin a new generation.
    */
-  private @Nullable FileName lastSetAside(FileName log) {
-    return last(names, log, DAMAGED);
+  private @Nullable FileName lastSetAside(FileName file) {
+    return last(names, file, DAMAGED);
   }
 
   static @Nullable FileName last(List<FileName> names, FileName name, String why) {

@@ -61,13 +61,17 @@ final class Salvage {
   private long newestGeneration() throws IOException {
     long ofSnapshot = 0;
     long ofLog = 0;
+    boolean hasLiveSnapshot = false;
     for (FileName name : names) {
       if (name.kind() == FileKind.SNAPSHOT) {
         ofSnapshot = name.generation();
+        hasLiveSnapshot |= name.isLive();
       } else if (storage.size(name.toString()) > Format.HEADER_BYTES) {
         ofLog = name.generation();
       }
     }
-    return ofSnapshot > 0 ? ofSnapshot : ofLog;
+    // If the snapshot is missing, files that an earlier power cut has left must not take its place:
+    // their outdated records would return, and the log would be deleted unread.
+    return hasLiveSnapshot ? ofSnapshot : Math.max(ofSnapshot, ofLog);
   }
 }

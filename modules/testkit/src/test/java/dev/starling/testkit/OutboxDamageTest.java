@@ -137,6 +137,46 @@ class OutboxDamageTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"log-\\d+", "snapshot-\\d+", "(log|snapshot)-\\d+"})
+  void missingFilesOfTheJournalAreALastingProblemAndTheBodiesStay(String missing) {
+    OutboxFleet fleet = new OutboxFleet();
+    fleet.swarm.start(BASE);
+    for (int round = 0; round < 2; round++) {
+      fleet.send("in the snapshot");
+      fleet.restartBase();
+      fleet.send("in the log");
+      startWithout(fleet, missing);
+      assertTrue(problems(fleet).contains("which ends this problem"), problems(fleet));
+      assertTrue(namesWith(fleet, ".damaged").toString().contains("bodies"));
+      startWithout(fleet, ".*\\.damaged.*");
+      assertFalse(fleet.hasProblem("outbox-damaged"), problems(fleet));
+    }
+  }
+
+  @Test
+  void theFilesOfAnEarlierPowerCutDoNotReplaceAMissingSnapshot() {
+    OutboxFleet fleet = new OutboxFleet();
+    fleet.swarm.start(BASE);
+    fleet.send("stored");
+    fleet.send("half written");
+    tearLastRecord(fleet);
+    String id = fleet.send("in the log");
+    startWithout(fleet, "snapshot-\\d+");
+    assertTrue(fleet.hasProblem("outbox-damaged"));
+    assertTrue(fleet.outbox().outcome(id).isPresent());
+  }
+
+  /** Restarts the base without some files, and waits until passing problems have ended. */
+  private static void startWithout(OutboxFleet fleet, String pattern) {
+    fleet.swarm.kill(BASE);
+    Map<String, byte[]> files = new TreeMap<>(folder(fleet).files());
+    files.keySet().removeIf(name -> name.matches(pattern));
+    folder(fleet).restore(files);
+    fleet.swarm.start(BASE);
+    fleet.pass(150);
+  }
+
   private static List<String> namesWith(OutboxFleet fleet, String part) {
     return folder(fleet).list().stream().filter(name -> name.contains(part)).toList();
   }

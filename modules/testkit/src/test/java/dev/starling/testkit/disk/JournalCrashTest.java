@@ -46,6 +46,33 @@ class JournalCrashTest {
     assertTrue(crashes > SEEDS && refused > SEEDS / 10 && checkpoints > SEEDS && lost > SEEDS / 10);
   }
 
+  /** A first start that fails leaves a log without a snapshot, as does the loss of a snapshot. */
+  @Test
+  void firstStartsThatFailAreNoLoss() throws JournalException {
+    for (long seed = 0; seed < 2 * SEEDS; seed++) {
+      SplittableRandom random = new SplittableRandom(seed);
+      VirtualDisk disk = new VirtualDisk(random.split(), 512);
+      for (int start = 0; start < 4; start++) {
+        disk.cutAt(disk.operations() + random.nextInt(24));
+        if (random.nextInt(3) == 0) {
+          disk.failAt(disk.operations() + random.nextInt(16), Reason.FULL);
+        }
+        try {
+          Journal journal = Records.open(disk).journal();
+          if (!journal.isUsable()) {
+            journal.checkpoint(List.of());
+          }
+        } catch (PowerCut | JournalException e) {
+          crashes++;
+        }
+        disk.crash();
+      }
+      RecoveryReport report = Records.open(disk).report();
+      assertEquals(List.of(), report.setAside(), "seed " + seed);
+    }
+    assertTrue(crashes > SEEDS);
+  }
+
   private final class Scenario {
     private final SplittableRandom random;
     private final VirtualDisk disk;
@@ -160,6 +187,9 @@ class JournalCrashTest {
         }
       }
       RecoveryReport report = opened.report();
+      assertTrue(
+          report.findings().stream().noneMatch(one -> one.detail().contains("missing")),
+          "a crash is taken for a missing file: " + report);
       assertTrue(
           snapshotRecords == 0 || snapshotRecords == SNAPSHOT_RECORDS, "the snapshot is complete");
       assertTrue(count >= synced, synced + " were synced, not " + count + ": " + report);

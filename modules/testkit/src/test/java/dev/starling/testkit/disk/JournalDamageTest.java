@@ -229,6 +229,39 @@ class JournalDamageTest {
     }
   }
 
+  @Test
+  void aMissingFileLeavesItsTraceWhereverTheRecoveryIsCut() throws Exception {
+    Map<String, byte[]> files = store(true);
+    for (String name : FILES) {
+      for (int step = 0; step < 60; step++) {
+        Map<String, byte[]> others = new TreeMap<>(files);
+        others.remove(name);
+        disk.restore(others);
+        disk.cutAt(disk.operations() + step);
+        try {
+          open(disk);
+        } catch (PowerCut e) {
+          // The next recovery must find the loss, or its trace.
+        }
+        disk.crash();
+        assertTrue(open(disk).report().setAside().contains(name + ".damaged-1"), name + step);
+      }
+    }
+  }
+
+  @Test
+  void aMissingFileThatIsPutBackLaterIsNotDeleted() throws Exception {
+    Map<String, byte[]> files = store(true);
+    for (String name : FILES) {
+      Map<String, byte[]> others = new TreeMap<>(files);
+      others.remove(name);
+      disk.restore(others);
+      open(disk).journal().close();
+      openWith(disk.files(), name, files.get(name));
+      assertArrayEquals(files.get(name), disk.files().get(name + ".damaged-2"), name);
+    }
+  }
+
   /**
    * A valid file of another kind or generation in the same directory is not accepted in place of
    * the expected one.

@@ -154,7 +154,7 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
     try {
       logRecovery(directory, opened.report(), endsWithMark.get());
       DiskJournal journal = recover(opened, sum, directory, proposed);
-      journal.setAside.noteEndOfLog(opened.report());
+      journal.setAside.noteLosses(opened.report());
       done = true;
       return journal;
     } finally {

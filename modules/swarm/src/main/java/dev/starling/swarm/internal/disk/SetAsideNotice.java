@@ -50,6 +50,9 @@ final class SetAsideNotice {
   /** The files whose changes the store has again. The event loop adds them. */
   private final Set<String> supplied = ConcurrentHashMap.newKeySet();
 
+  /** The files that were missing at this start, and for which no empty one could be created. */
+  private final List<String> untraced = new ArrayList<>();
+
   private @Nullable String lostEnd;
   private String reported = "";
   private boolean checked;
@@ -61,15 +64,21 @@ final class SetAsideNotice {
     this.isUsable = isUsable;
   }
 
-  /** Notes a last record that has its length but not its content, as after a bad sector. */
-  void noteEndOfLog(RecoveryReport report) {
+  /**
+   * Notes the losses that no damaged file shows. One is a last record that has its length but not
+   * its content, as after a bad sector.
+   */
+  void noteLosses(RecoveryReport report) {
     for (Finding finding : report.findings()) {
       String kept = finding.setAside();
       if (finding.kind() == Finding.Kind.TORN && kept != null && !isCutShort(kept)) {
         lostEnd =
             ("the last %s bytes of %s were unreadable. That is harmless after a power cut; otherwise"
-                    + " check the disk, since the last writes are lost unless members have them")
+                    + " check the disk, since the last writes are lost unless members have them."
+                    + " This problem ends after two minutes")
                 .formatted(finding.bytes(), finding.file());
+      } else if (finding.kind() == Finding.Kind.DAMAGED && kept == null) {
+        untraced.add(finding.file());
       }
     }
   }
@@ -100,13 +109,20 @@ final class SetAsideNotice {
           (core, now) -> core.problems().occurred(now, Kind.DISK, "the end of the log", 1, end));
     }
     List<String> texts = new ArrayList<>();
+    if (!untraced.isEmpty()) {
+      texts.add(
+          ("%s was missing at the start, so its writes are lost unless members have them; restore"
+                  + " a backup if data are missing. This problem ends when the node restarts")
+              .formatted(listed(untraced)));
+    }
     try {
       List<String> files = new ArrayList<>();
+      List<String> empty = new ArrayList<>();
       for (String file : SetAsideFile.notRestored(storage)) {
         Optional<VersionVector> changes =
             awaited.computeIfAbsent(file, name -> CasualTail.unusedIn(storage, name));
         if (changes.isEmpty()) {
-          files.add(file);
+          (storage.size(file) == 0 ? empty : files).add(file);
         } else if (supplied.contains(file) && isUsable.getAsBoolean()) {
           settle(file);
         } else {
@@ -116,10 +132,14 @@ final class SetAsideNotice {
                   + " has lost recent changes of other nodes, as after a power cut; this ends when members have supplied them");
         }
       }
+      if (!empty.isEmpty()) {
+        texts.add(describeMissing(empty));
+      }
       if (!files.isEmpty()) {
         texts.add(
             ("this node does not use the values in %s; \"./starling recover --data-dir %s\" shows"
-                    + " them, and --restore writes them back")
+                    + " them, and --restore writes them back. That ends this problem, as does"
+                    + " deleting the files")
                 .formatted(listed(files), directory));
       }
       List<String> copies = DirectoryCopy.in(directory);
@@ -143,6 +163,15 @@ final class SetAsideNotice {
     } else {
       inputs.accept((core, now) -> core.problems().solved(Kind.DISK, SUBJECT));
     }
+  }
+
+  private String describeMissing(List<String> standIns) {
+    List<String> originals = standIns.stream().map(name -> name.split("\\.", 2)[0]).toList();
+    return ("a start found %1$s missing or empty, so writes are lost unless members have them. If"
+            + " you have the content, save it as %2$s, and run \"./starling recover --data-dir %3$s\""
+            + " to show or restore its values. Otherwise restore a backup if data are missing, and"
+            + " delete %2$s, which ends this problem")
+        .formatted(listed(originals), listed(standIns), directory);
   }
 
   private void compare(SwarmCore core, String file, VersionVector changes) {

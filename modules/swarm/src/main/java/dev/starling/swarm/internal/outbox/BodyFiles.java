@@ -75,6 +75,11 @@ final class BodyFiles implements Closeable {
     }
   }
 
+  /** Returns whether there is no file of bodies, apart from those that were renamed. */
+  boolean isEmpty() {
+    return sizes.isEmpty();
+  }
+
   /** Keeps the files that have more bytes than their records explain. */
   void preserveBeyond(Map<Long, Long> namedBytes) {
     sizes.forEach(

@@ -53,6 +53,7 @@ public final class OutboxDisk implements OutboxStore {
       new Problems.Cause(Problem.Kind.DISK, "outbox-full");
   private static final Problems.Cause DAMAGED =
       new Problems.Cause(Problem.Kind.DISK, "outbox-damaged");
+  private static final String ENDS_SOON = ". This problem ends after two minutes";
   private static final Problems.Cause CROWDING =
       new Problems.Cause(Problem.Kind.DISK, "outbox-fills-disk");
   private static final Duration RETRY = Duration.ofSeconds(1);
@@ -154,7 +155,8 @@ public final class OutboxDisk implements OutboxStore {
         ("the last records in "
                 + directory
                 + " were unreadable. That is harmless after a power cut;")
-            + " otherwise check the disk, and look for lost orders with \"starling recover\"";
+            + " otherwise check the disk, and look for lost orders with \"starling recover\""
+            + ENDS_SOON;
     inputs.accept(
         (core, now) ->
             core.problems().occurred(now, DAMAGED, "the end of the outbox's log", 1, text));
@@ -168,10 +170,10 @@ public final class OutboxDisk implements OutboxStore {
     } else if (damaged) {
       String advice =
           "; check your orders with \"starling recover\" and by the outcome \"damaged\","
-              + " and then move the files *.damaged* away";
+              + " and then move the files *.damaged* away, which ends this problem";
       lasts(DAMAGED, directory, text + advice);
     } else {
-      occurred(DAMAGED, text);
+      occurred(DAMAGED, text + ENDS_SOON);
     }
   }
 

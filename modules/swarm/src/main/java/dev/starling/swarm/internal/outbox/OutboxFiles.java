@@ -74,12 +74,17 @@ final class OutboxFiles {
    */
   Loss open() throws IOException {
     Replay replay = new Replay(index);
+    boolean hadSnapshot = hasSnapshot();
     journal = Journal.salvage(storage, Options.DEFAULT, replay::add, replay::skip);
     inheritedBytes = journal.snapshotBytes();
     cancels.forEach(replay::addCopy);
     cancels.add(replay.uncopiedCancels());
-    long lostRecords = replay.finish();
     bodies.open(index.liveBytes().keySet());
+    if (!hadSnapshot && !bodies.isEmpty()) {
+      // Bodies are written only beside a journal. Without this, they would be deleted untold.
+      replay.noteMissingJournal();
+    }
+    long lostRecords = replay.finish();
     index.keepLoadedOutcomes(outcomeLimit.read());
     unfinished = lostRecords > 0;
     if (replay.isCut()) {
@@ -88,6 +93,15 @@ final class OutboxFiles {
       bodies.preserveBeyond(replay.namedBytes());
     }
     return new Loss(lostRecords, replay.isCut());
+  }
+
+  /** Returns whether there is a snapshot that is in use. */
+  private boolean hasSnapshot() {
+    try {
+      return storage.list().stream().anyMatch(name -> name.matches("snapshot-\\d+"));
+    } catch (IOException e) {
+      return true; // The journal creates the directory, or says what is wrong with it.
+    }
   }
 
   /** Until this is true, files that were set aside may be the only journal. */

@@ -47,6 +47,13 @@ final class Replay {
     }
   }
 
+  /** The directory has bodies but no snapshot. That is a loss, unless gaps have explained it. */
+  void noteMissingJournal() {
+    if (gaps.isEmpty()) {
+      lose(1);
+    }
+  }
+
   /** Returns whether the end of the log is unreadable, and nothing else. */
   boolean isCut() {
     return !gaps.isEmpty() && gaps.stream().allMatch(Gap::endsLog);
