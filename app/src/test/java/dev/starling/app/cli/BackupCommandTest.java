@@ -9,11 +9,18 @@ import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Value;
 import dev.starling.erldist.support.Ports;
 import dev.starling.server.SwarmServer;
+import dev.starling.server.backup.BackupWriter;
 import dev.starling.swarm.SharedSet;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmBuilder;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -59,6 +66,42 @@ class BackupCommandTest {
     done(swarm.set("blocked", String.class).add("203.0.113.7"));
     done(swarm.counter("hits").add(5));
     done(swarm.counter("hits").subtract(2));
+  }
+
+  @Test
+  void aNodeThatWaitsForItsSwarmLeavesTheFileAsItIs() throws Exception {
+    Path file = Files.writeString(folder.resolve("saved"), "last night");
+    SwarmBuilder empty =
+        Swarm.builder().name("a@127.0.0.1").cookie("backup").epmdPort(Ports.free()).joinOnly(true);
+    try (SwarmServer a = SwarmServer.builder(empty::start).http("127.0.0.1:0").start()) {
+      Run refused = Run.of("backup", "--url=" + a.url(), file.toString());
+      assertEquals(1, refused.exitCode());
+      assertTrue(refused.err().contains("--incomplete"), refused.err());
+      assertEquals("last night", Files.readString(file));
+      URL formatOne = URI.create(a.url() + "/api/v1/backup").toURL();
+      assertEquals(409, ((HttpURLConnection) formatOne.openConnection()).getResponseCode());
+
+      Run forced = Run.of("backup", "--url=" + a.url(), "--incomplete", file.toString());
+      assertEquals(0, forced.exitCode(), forced.err());
+      assertTrue(Files.readString(file).contains("a@127.0.0.1"));
+    }
+  }
+
+  @Test
+  void aNodeThatHasEndedBeforeItsSearchCanStillBeSaved() throws Exception {
+    Swarm node =
+        Swarm.builder()
+            .name("a@127.0.0.1")
+            .cookie("backup")
+            .epmdPort(Ports.free())
+            .discovery("epmd", Map.of("hosts", "b@127.0.0.1"))
+            .start();
+    try (node) {
+      fill(node);
+    }
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    BackupWriter.write(node, out);
+    assertTrue(out.toString(StandardCharsets.UTF_8).contains("ACME"));
   }
 
   @Test

@@ -22,6 +22,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
@@ -36,6 +37,13 @@ public final class BackupCommand extends AppCommand {
   @Parameters(paramLabel = "FILE", description = "File to write. Replaced once all data is there.")
   private Path file = Path.of("");
 
+  @Option(
+      names = "--incomplete",
+      description =
+          "Also saves a node that has begun empty and still waits for its data. Otherwise such a"
+              + " node refuses, and FILE stays as it is.")
+  private boolean incomplete;
+
   @Mixin private final ClientOptions client = new ClientOptions();
 
   @Override
@@ -48,7 +56,9 @@ public final class BackupCommand extends AppCommand {
         client
             .client()
             .download(
-                "/api/v1/backup?format=" + BackupWriter.FORMAT,
+                "/api/v1/backup?format="
+                    + BackupWriter.FORMAT
+                    + (incomplete ? "&incomplete=true" : ""),
                 temporary,
                 bytes -> progress.report(() -> "received " + ProgressLine.mebibytes(bytes)));
         String content = check(temporary);

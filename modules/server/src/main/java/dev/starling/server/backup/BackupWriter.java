@@ -10,6 +10,7 @@ import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
+import dev.starling.server.internal.BackupGuard;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.JsonValueWriter;
 import dev.starling.swarm.Swarm;
@@ -17,6 +18,7 @@ import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -35,6 +37,9 @@ import tools.jackson.core.JsonGenerator;
 public final class BackupWriter {
   /** The format that this class writes. */
   public static final int FORMAT = 2;
+
+  /** Longer than the default search of a first node whose partners do not answer. */
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private static final int WRITES_AT_ONCE = 256;
   private static final int MANY_WRITERS = 10_000;
@@ -57,9 +62,31 @@ public final class BackupWriter {
 
   /**
    * Writes all shared data that a node has now. Blocks until {@code out} has taken it, and does not
-   * close {@code out}.
+   * close {@code out}. Opening a file empties it, so give each backup a new file.
+   *
+   * <p>A node that has just begun empty first ends its search for other nodes. This method waits up
+   * to 20 s for that.
+   *
+   * @throws BackupException if the node has begun empty, and still waits for the data of its swarm
+   *     or for the history of its restricted leaves. Nothing is written then
    */
   public static void write(Swarm swarm, OutputStream out) throws IOException {
+    write(swarm, out, false);
+  }
+
+  /**
+   * Same as {@link #write(Swarm, OutputStream)}.
+   *
+   * @param incomplete whether to save at once what the node has, even if it still waits for data
+   */
+  public static void write(Swarm swarm, OutputStream out, boolean incomplete) throws IOException {
+    String lack = incomplete ? null : BackupGuard.lack(swarm, PATIENCE);
+    if (lack != null) {
+      throw new BackupException(
+          ("%s %s, so its backup would be incomplete; to save it anyway, call"
+                  + " BackupWriter.write(swarm, out, true) or \"starling backup --incomplete\"")
+              .formatted(swarm.self().name(), lack));
+    }
     OverlaySnapshot snapshot = swarm.overlay().snapshot();
     write(swarm.self().name(), snapshot.store(), swarm.overlay().raw().counters(snapshot), out);
   }

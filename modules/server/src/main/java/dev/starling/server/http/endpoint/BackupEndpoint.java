@@ -13,6 +13,7 @@ import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.http.transport.Query;
+import dev.starling.server.internal.BackupGuard;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.JsonValueWriter;
 import dev.starling.swarm.Swarm;
@@ -22,6 +23,7 @@ import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,9 @@ record BackupEndpoint(NodeHandle node) implements Endpoint {
 
   private static final int FORMAT = 1;
 
+  /** The command line of each release gives up after 16 s without an answer. */
+  private static final Duration PATIENCE = Duration.ofSeconds(15);
+
   @Override
   public String path() {
     return "/api/v1/backup";
@@ -47,18 +52,27 @@ record BackupEndpoint(NodeHandle node) implements Endpoint {
 
   @Override
   public List<String> parameters() {
-    return List.of("format");
+    return List.of("format", "incomplete");
   }
 
   @Override
   public void handle(Exchange exchange) throws IOException {
     Swarm swarm = replica(node);
-    int format = new Query(exchange).number("format", BackupWriter.FORMAT, FORMAT);
+    Query query = new Query(exchange);
+    int format = query.number("format", BackupWriter.FORMAT, FORMAT);
+    String lack = query.flag("incomplete") ? null : BackupGuard.lack(swarm, PATIENCE);
+    if (lack != null) {
+      throw new ApiError(
+          HttpStatus.CONFLICT,
+          ("This node %s, so its backup would be incomplete. Keep your earlier backup. To save the"
+                  + " node anyway, use another file and add --incomplete (incomplete=true).")
+              .formatted(lack));
+    }
     exchange.contentType(produces());
     if (format == FORMAT) {
       writeValues(swarm, exchange);
     } else {
-      BackupWriter.write(swarm, exchange.output());
+      BackupWriter.write(swarm, exchange.output(), true);
     }
   }
 

@@ -64,6 +64,13 @@ public record Query(Exchange exchange) {
         .orElseThrow(() -> unusable(name, accepted));
   }
 
+  /** Returns a flag; false without the parameter. */
+  public boolean flag(String name) {
+    String text = exchange.queryParam(name);
+    return text != null
+        && TypedValues.flag(text).orElseThrow(() -> unusable(name, "true or false"));
+  }
+
   /** Returns a text; an empty one without the parameter. */
   public String text(String name) {
     return Objects.requireNonNullElse(exchange.queryParam(name), "");

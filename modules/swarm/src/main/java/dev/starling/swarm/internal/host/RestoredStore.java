@@ -5,8 +5,11 @@ import dev.starling.core.api.Value;
 import dev.starling.swarm.RawStore;
 import java.util.concurrent.CompletionStage;
 
-/** What a restore needs of a base of restricted leaves. Thread-safe. */
+/** What backups and restores need of a node that may have begun empty. Thread-safe. */
 public interface RestoredStore extends RawStore {
+  /** Tells whether the node still lacks the data of its swarm. Does not block. */
+  FirstData firstData();
+
   /** Tells whether the node has begun empty so recently that it waits for older data. */
   CompletionStage<Boolean> mayAwaitHistory();
 

@@ -14,7 +14,9 @@ import dev.starling.core.api.Value;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.port.Now;
+import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
+import dev.starling.swarm.internal.host.FirstData;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -75,6 +77,7 @@ public final class SharedIndex {
   private final OverlayIndex overlay = new OverlayIndex();
   private final DataFaults faults = new DataFaults();
   private final EarlyReads early = new EarlyReads(() -> overlay.stored().vector());
+  private final FirstDataWatch firstData = new FirstDataWatch();
   private final DataUse use = new DataUse(this);
 
   /**
@@ -93,6 +96,9 @@ public final class SharedIndex {
   public synchronized void load(TacticalOverlay data) {
     restricted = data.upstream() != null;
     OverlaySnapshot snapshot = data.snapshot();
+    if (snapshot.store().vector().equals(VersionVector.EMPTY)) {
+      firstData.beginEmpty();
+    }
     List<Write<OverlayKey, Value.Dictionary>> others = new ArrayList<>();
     snapshot
         .store()
@@ -123,6 +129,7 @@ public final class SharedIndex {
   public void afterInput(SwarmCore core, Now now) {
     showChanges(core);
     faults.advance(core.problems(), now);
+    firstData.afterInput(core, now);
     if (core.lifecycle().knowsSwarm() != early.hasArrived()) {
       early.update(
           !early.hasArrived(),
@@ -140,6 +147,12 @@ public final class SharedIndex {
   /** The node has ended. */
   public void close() {
     faults.close();
+    firstData.close();
+  }
+
+  /** Tells whether readers still lack the data of the swarm after an empty start. */
+  public FirstData firstData() {
+    return firstData.phase();
   }
 
   public DataUse use() {

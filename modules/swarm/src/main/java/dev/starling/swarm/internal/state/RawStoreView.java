@@ -8,13 +8,20 @@ import dev.starling.core.overlay.counter.CounterShare;
 import dev.starling.core.restricted.base.HistoryWait;
 import dev.starling.core.restricted.leaf.Conversion;
 import dev.starling.swarm.RawStore;
+import dev.starling.swarm.internal.host.FirstData;
 import dev.starling.swarm.internal.host.RestoredStore;
+import dev.starling.swarm.internal.loop.SharedIndex;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
 /** Implements {@link RawStore}. */
-record RawStoreView(OverlayWrites writes) implements RestoredStore {
+record RawStoreView(OverlayWrites writes, SharedIndex index) implements RestoredStore {
+
+  @Override
+  public FirstData firstData() {
+    return index.firstData();
+  }
 
   @Override
   public CompletionStage<Void> put(OverlayKey key, Value.Dictionary value) {

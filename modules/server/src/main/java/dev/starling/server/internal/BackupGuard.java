@@ -1,0 +1,77 @@
+package dev.starling.server.internal;
+
+import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.internal.host.FirstData;
+import dev.starling.swarm.internal.host.RestoredStore;
+import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells when a node must refuse a backup. After the loss of a disk, a nightly job would otherwise
+ * replace the only copy of the data with an empty one.
+ */
+public final class BackupGuard {
+  /**
+   * Waits are counted in steps, not by a clock, because a node of the test kit has its own time.
+   */
+  private static final Duration STEP = Duration.ofMillis(500);
+
+  /** Each node lacks the data of a new member for a moment, which must not fail its backup. */
+  private static final int LOADING_STEPS = 4;
+
+  private static final long ANSWER_SECONDS = 5;
+
+  private BackupGuard() {}
+
+  /**
+   * Returns what a node lacks, as the rest of a sentence about it; null if its backup is complete.
+   *
+   * @param patience how long to wait for the end of its search. Until then, the first node of a new
+   *     swarm looks like one that has lost its disk
+   */
+  public static @Nullable String lack(Swarm swarm, Duration patience) {
+    if (!(swarm.overlay().raw() instanceof RestoredStore store)) {
+      return null;
+    } else if (!getsFirstData(swarm, store, patience)) {
+      return "has begun empty, and still waits for the data of its swarm";
+    }
+    return awaitsHistory(swarm, store)
+        ? "has begun empty, and waits for a restore or a partner with the history of its restricted"
+            + " leaves"
+        : null;
+  }
+
+  private static boolean getsFirstData(Swarm swarm, RestoredStore store, Duration patience) {
+    long stepsLeft = patience.dividedBy(STEP);
+    for (; stepsLeft > 0 && store.firstData() != FirstData.PRESENT; stepsLeft--) {
+      if (store.firstData() == FirstData.AWAITED) {
+        stepsLeft = Math.min(stepsLeft, LOADING_STEPS);
+      }
+      try {
+        swarm.awaitData(STEP);
+      } catch (SwarmException e) {
+        // That call also waits for tags, which a backup does not need, so the store decides.
+      }
+    }
+    return store.firstData() == FirstData.PRESENT;
+  }
+
+  /** The problem outlasts a restore by a second, in which a script may already make its backup. */
+  private static boolean awaitsHistory(Swarm swarm, RestoredStore store) {
+    if (swarm.problems().stream().noneMatch(each -> each.code().equals("history-awaited"))) {
+      return false;
+    }
+    try {
+      return store.mayAwaitHistory().toCompletableFuture().get(ANSWER_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return true;
+    } catch (ExecutionException | TimeoutException e) {
+      return true;
+    }
+  }
+}
