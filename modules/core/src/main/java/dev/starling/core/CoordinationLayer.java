@@ -69,6 +69,12 @@ final class CoordinationLayer {
             start.random(),
             network.output);
     topology.restore(config.swarm(), start.kept().resumable());
+    if (data.durability.confirmsOnlyStored()) {
+      data.overlay
+          .copies()
+          .confirmOnlyTo(
+              topology.precedeConfirmations(node -> network.links.isWriting(node, Lane.VOTES)));
+    }
     comms.preferRelays(later::isRelay);
     comms.waitForAbsent(config.waitForAbsent(), this::isKnown);
     this.rosters =

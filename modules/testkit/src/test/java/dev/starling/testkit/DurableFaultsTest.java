@@ -29,7 +29,8 @@ class DurableFaultsTest {
           "removal by a restricted leaf",
           "read under a lock",
           "write under a lock",
-          "other voters");
+          "other voters",
+          "other voters while some lag");
 
   @Test
   void noConfirmedWriteIsLost() {
@@ -44,6 +45,7 @@ class DurableFaultsTest {
         failures.add(option + e);
       }
       scenario.unstored.forEach(what -> failures.add(option + "not stored: " + what));
+      scenario.weakened.forEach(what -> failures.add(option + "weakened: " + what));
       scenario.lost.forEach(what -> failures.add(option + "lost: " + what));
       scenario.counts.forEach((kind, count) -> counts.merge(kind, count, Integer::sum));
     }
@@ -53,7 +55,7 @@ class DurableFaultsTest {
     for (String kind : KINDS) {
       assertTrue(SEEDS < 8 || counts.getOrDefault(kind, 0) >= SEEDS / 2, kind + " in " + counts);
     }
-    // Of two power cuts in each seed. With all disks, the check for losses would show little.
+    // Of three power cuts in each seed. With all disks, the check for losses would show little.
     assertTrue(SEEDS < 8 || counts.getOrDefault("start without a voter", 0) >= SEEDS);
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.testkit;
 
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
 import dev.starling.core.api.Quorum;
@@ -12,6 +13,7 @@ import dev.starling.testkit.world.Disks;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.function.Consumer;
 
 /** Three voters, a spare and a leaf of each kind, all with disks. The leaves lack the setting. */
@@ -32,6 +34,7 @@ final class DurableFleet {
   final VirtualSwarm swarm;
   final Disks disks;
   final SyncedKeys synced;
+  private int scans;
 
   /** Starts the voters, of which {@link #A} commands. */
   DurableFleet(long seed, boolean durableAcks) {
@@ -64,6 +67,19 @@ final class DurableFleet {
     swarm.advance(ofSeconds(15));
   }
 
+  /** Adds a further base with {@code durableAcks}. */
+  void addBase(String node) {
+    swarm.add(node);
+    swarm.configure(
+        node,
+        it ->
+            it.rights(RIGHTS)
+                .dataDirectory(Path.of("data"))
+                .discovery("epmd", HOSTS)
+                .quorum(Quorum.majorityOf(3))
+                .durableAcks(true));
+  }
+
   /** Adds a node that has neither a disk nor a quorum of its own. */
   void startObserver(String node) {
     startObserver(node, it -> {});
@@ -84,6 +100,40 @@ final class DurableFleet {
   /** Returns the voters that a node knows. */
   List<String> voters(String node) {
     return swarm.node(node).topology().voters().seats().stream().map(Voters.Voter::node).toList();
+  }
+
+  boolean commands(String node) {
+    return swarm.node(node).isAlive()
+        && swarm.node(node).topology().commander().filter(it -> it.node().equals(node)).isPresent();
+  }
+
+  /** Returns the voters of the node that commands; none during an election. */
+  List<String> commandedVoters() {
+    return swarm.nodes().stream()
+        .filter(this::commands)
+        .findFirst()
+        .map(this::voters)
+        .orElse(List.of());
+  }
+
+  /** Sets the rate of the links between some bases and the others. */
+  void separate(List<String> far, long bitsPerSecond) {
+    for (String near : BASES) {
+      if (!far.contains(near)) {
+        far.forEach(node -> swarm.link(near, node).rate(bitsPerSecond).roundTrip(ofMillis(30)));
+      }
+    }
+  }
+
+  /** Writes values of 8,000 bytes that do not compress, behind which later writes must queue. */
+  void importScans(String node, int count) {
+    Random random = new Random(scans);
+    for (int i = 0; i < count; i++) {
+      byte[] scan = new byte[8_000];
+      random.nextBytes(scan);
+      var unused =
+          swarm.node(node).map("scans", String.class, byte[].class).put("scan" + scans++, scan);
+    }
   }
 
   /** Kills all nodes, which ends the threads of their tasks. */

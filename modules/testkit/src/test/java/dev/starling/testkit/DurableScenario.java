@@ -35,6 +35,9 @@ import java.util.stream.Stream;
  * write is confirmed, the synced bytes of a majority of the voters must have it, and with {@code
  * Ack.ALL} those of all members. After a power cut, the swarm starts without one voter, and the
  * first holder of a lock must see all that was confirmed.
+ *
+ * <p>In the last round, the voters change while some bases lag behind an import. In all rounds,
+ * each majority of a commander's new set must include a disk with each confirmed write.
  */
 final class DurableScenario {
   private static final int ROUNDS = 2;
@@ -51,6 +54,9 @@ final class DurableScenario {
   /** What was gone after a power cut. */
   final List<String> lost = new ArrayList<>();
 
+  /** What a majority of a new set of voters did not have on any disk. */
+  final List<String> weakened = new ArrayList<>();
+
   /** How many writes of each kind were confirmed, and how often the voters have changed. */
   final Map<String, Integer> counts = new TreeMap<>();
 
@@ -62,6 +68,11 @@ final class DurableScenario {
   private final List<String> removable = new ArrayList<>();
   private final Map<String, CompletableFuture<Lease>> requests = new HashMap<>();
   private final List<String> casual = new ArrayList<>();
+
+  /** The confirmed keys that nobody has tried to remove. */
+  private final Set<String> kept = new LinkedHashSet<>();
+
+  private List<String> checkedVoters = List.of();
   private int words;
   private boolean cutsAtNextConfirmation;
   private boolean isCutDue;
@@ -86,17 +97,77 @@ final class DurableScenario {
         if (random.nextInt(6) == 0) {
           disturb(pick(BASES));
         }
-        work(pick(swarm.nodes()));
-        for (int left = 1 + random.nextInt(random.nextInt(10) == 0 ? 200 : 10);
-            left > 0 && !isCutDue;
-            left--) {
-          swarm.advance(ofMillis(cutsAtNextConfirmation ? 1 : 10));
-        }
+        workAndWait();
       }
       counts.merge("other voters", before.equals(voters()) ? 0 : 1, Integer::sum);
       cutPowerOfAll();
     }
+    changeVotersWhileSomeLag();
+    cutPowerOfAll();
     fleet.end();
+  }
+
+  private void workAndWait() {
+    work(pick(swarm.nodes()));
+    for (int left = 1 + random.nextInt(random.nextInt(10) == 0 ? 200 : 10);
+        left > 0 && !isCutDue;
+        left--) {
+      swarm.advance(ofMillis(cutsAtNextConfirmation ? 1 : 10));
+      checkNewVoters();
+    }
+  }
+
+  private void changeVotersWhileSomeLag() {
+    swarm.healAll();
+    swarm.advance(ofSeconds(15));
+    BASES.forEach(node -> fleet.disks.slowDown(node, ofMillis(1 + random.nextInt(40))));
+    List<String> voters = List.copyOf(voters());
+    // The near voters can confirm writes by themselves, so that the far bases fall behind.
+    String farVoter = pick(voters);
+    List<String> near = voters.stream().filter(node -> !node.equals(farVoter)).toList();
+    List<String> far = BASES.stream().filter(node -> !near.contains(node)).toList();
+    fleet.separate(far, 100_000 + random.nextInt(400_000));
+    near.forEach(node -> fleet.importScans(node, 10 + random.nextInt(20)));
+    for (int step = 0; step < STEPS && !isCutDue; step++) {
+      List<String> before = checkedVoters;
+      if (step % 15 == 10) {
+        changeVoters(pick(step < 15 ? near : BASES));
+      }
+      cutsAtNextConfirmation = step >= STEPS / 2 && random.nextInt(10) == 0;
+      workAndWait();
+      counts.merge(
+          "other voters while some lag", before.equals(checkedVoters) ? 0 : 1, Integer::sum);
+    }
+  }
+
+  private void changeVoters(String node) {
+    if (!swarm.node(node).isAlive()) {
+      swarm.start(node);
+      return;
+    }
+    switch (random.nextInt(5)) {
+      case 0, 1 -> swarm.leave(node);
+      case 2 -> swarm.kill(node);
+      default -> {
+        var unused = swarm.node(node).topology().setVoters(1 + random.nextInt(4));
+      }
+    }
+  }
+
+  private void checkNewVoters() {
+    List<String> voters = fleet.commandedVoters();
+    if (voters.isEmpty() || voters.equals(checkedVoters)) {
+      return;
+    }
+    checkedVoters = voters;
+    for (String word : kept) {
+      List<String> holders = fleet.synced.holders(voters, word);
+      if (2 * holders.size() < voters.size()) {
+        weakened.add(
+            word + " is on the disks of " + holders + " of " + voters + " at " + swarm.elapsed());
+        return;
+      }
+    }
   }
 
   private <T> T pick(Collection<T> all) {
@@ -217,6 +288,7 @@ final class DurableScenario {
       return;
     }
     facts.remove(word);
+    kept.remove(word);
     removals.observe(word);
     if (random.nextBoolean()) {
       var unused = fleet.map(first).remove(word);
@@ -293,6 +365,7 @@ final class DurableScenario {
   private void confirm(
       String kind, String word, Set<List<String>> earlier, Predicate<VirtualNode> holds) {
     addFact(kind, word, isMajority(earlier, fleet.synced.holders(BASES, word)::contains), holds);
+    kept.add(word);
   }
 
   private void confirmRemoval(String node, String word, Set<List<String>> earlier) {

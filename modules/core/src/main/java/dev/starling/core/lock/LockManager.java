@@ -6,6 +6,7 @@ import dev.starling.core.lock.data.CommanderLink;
 import dev.starling.core.lock.data.GrantData;
 import dev.starling.core.lock.data.JobData;
 import dev.starling.core.lock.data.LeaseStamps;
+import dev.starling.core.lock.data.VoterDisks;
 import dev.starling.core.lock.server.LockServer;
 import dev.starling.core.lock.server.SyncViaLeaderServer;
 import dev.starling.core.lock.table.LockProblems;
@@ -30,6 +31,7 @@ import dev.starling.core.port.SlownessView;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.topology.LockKeeper;
 import dev.starling.core.topology.Mandate;
+import dev.starling.core.topology.SeatGuard;
 import dev.starling.core.topology.Unfinished;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -97,6 +99,9 @@ public final class LockManager implements Protocol, LockKeeper {
   private final Transfers transfers;
   private final TableLimit limit;
 
+  /** Null without {@code durableAcks}. */
+  private final @Nullable VoterDisks voterDisks;
+
   /** The connected members that know locks. */
   private final Set<String> members = new TreeSet<>();
 
@@ -151,6 +156,10 @@ public final class LockManager implements Protocol, LockKeeper {
     this.journal = new TableJournal(table, durability);
     this.transfers = new Transfers(peers, connections.sendsParts(), effects);
     this.limit = new TableLimit(table, members, this.problems);
+    this.voterDisks =
+        durability.confirmsOnlyStored()
+            ? new VoterDisks(self, mandates, copies, peers, problems)
+            : null;
   }
 
   /** Returns the leases and requests of this node. */
@@ -472,6 +481,9 @@ public final class LockManager implements Protocol, LockKeeper {
         next.getValue().passTo(new Received(now, next.getKey()));
       }
     }
+    if (voterDisks != null) {
+      voterDisks.update(now, term);
+    }
     jobData(now).update(now, term);
     clients(now).syncServer().update(now, server != null);
     boolean changed = clients(now).link().takeChange(now);
@@ -497,9 +509,11 @@ public final class LockManager implements Protocol, LockKeeper {
   /** Returns the nanoseconds until {@link #settle} is due. */
   @Override
   public long untilNextNanos(Now now) {
-    return Math.min(
-        clients == null ? Long.MAX_VALUE : clients.untilNextNanos(now),
-        server == null ? Long.MAX_VALUE : server.untilNextNanos(now));
+    long untilNanos =
+        Math.min(
+            clients == null ? Long.MAX_VALUE : clients.untilNextNanos(now),
+            server == null ? Long.MAX_VALUE : server.untilNextNanos(now));
+    return voterDisks == null ? untilNanos : Math.min(untilNanos, voterDisks.untilNextNanos(now));
   }
 
   @Override
@@ -507,6 +521,11 @@ public final class LockManager implements Protocol, LockKeeper {
     return server != null
         && server.replication.term == term
         && server.replication.mayChangeVoters();
+  }
+
+  @Override
+  public SeatGuard seatGuard() {
+    return voterDisks == null ? SeatGuard.NONE : voterDisks;
   }
 
   @Override

@@ -112,6 +112,11 @@ public final class Copies {
     return peers.isAnyDurable();
   }
 
+  /** With {@code durableAcks}, holds back the confirmations for members that a test rejects. */
+  public void confirmOnlyTo(Predicate<String> mayConfirmTo) {
+    synchronizer.confirmOnlyTo(mayConfirmTo);
+  }
+
   /** Returns whether a connected member has confirmed these changes. */
   public boolean isConfirmedBy(String member, VersionVector changes) {
     return peers.hasConfirmed(member, changes);

@@ -65,6 +65,12 @@ public final class Survey {
     return answer == null ? null : answer.copy();
   }
 
+  /** Returns what a member had when it answered; null if it has not answered. */
+  public @Nullable VersionVector vectorOf(String member) {
+    OverlayMessage.State answer = answers.get(member);
+    return answer == null ? null : answer.vector();
+  }
+
   /** Returns whether this node has all that a member had when it answered. */
   public boolean isCaughtUpWith(String member) {
     OverlayMessage.State answer = answers.get(member);

@@ -365,6 +365,11 @@ final class Synchronizer {
     deltas.askToKeep(now, peer, wanted, isFirst);
   }
 
+  /** See {@link Copies#confirmOnlyTo}. */
+  void confirmOnlyTo(Predicate<String> mayConfirmTo) {
+    acks.confirmOnlyTo(mayConfirmTo);
+  }
+
   /** See {@link VectorSender#request}. */
   void requestState(Now now, String node, OverlayMessage.StateRequest request) {
     vectors.request(now, node, request);

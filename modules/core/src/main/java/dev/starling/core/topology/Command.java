@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Before each change it sends a request, and waits for the answers of two majorities. That of
  * the present set shows that the set is stored in this term, so that no candidate with an older one
- * can win any more. That of the next set shows that the change does not cost the quorum.
+ * can win any more. That of the next set shows that the change does not cost the quorum. With
+ * {@code durableAcks}, the change also waits for the {@link SeatGuard}.
  */
 final class Command {
   /**
@@ -49,6 +50,13 @@ final class Command {
   private int wanted;
   private boolean settled;
   private boolean anyoneStays = true;
+
+  /**
+   * Whether the planned change has long waited for data. That can last, so the set counts as
+   * settled for all that the change does not concern. Otherwise no restarted voter would become
+   * ready, and a commander that leaves would find no successor.
+   */
+  private boolean stalled;
 
   /** Whether voters that leave must still vote, because their seats may have to go. */
   private boolean awaitsLeavers;
@@ -80,7 +88,7 @@ final class Command {
     own.withdrawn.remove(node);
   }
 
-  /** Returns whether a majority has the present set, and no change is planned. */
+  /** Returns whether a majority has the present set, and no change is under way. */
   boolean isSettled() {
     return settled;
   }
@@ -116,6 +124,7 @@ final class Command {
       electorate.voter.store(now);
     }
     settled = electorate.voters() == null;
+    stalled = false;
     VoterSet voters = electorate.voters();
     while (voters != null && changeVoters(now, voters)) {
       voters = electorate.voters();
@@ -146,22 +155,63 @@ final class Command {
     if (next != null && next.isDissolved() && !electorate.hasResigned()) {
       next = null;
     }
+    boolean isStored = electorate.voter.isStored() && own.isAnsweredByMajority(voters, setNumber);
+    SeatGuard guard = electorate.locks.seatGuard();
+    VoterSet withData = next != null && isStored ? findWithData(now, plan, voters, next) : null;
+    if (next == null) {
+      guard.handleSettled();
+    }
+    stalled = isStored && withData == null && guard.isOverdue(now);
+    next = withData == null ? next : withData;
     if (next != null && !next.equals(planned)) {
       planNumber = renew(now);
     }
     planned = next;
     awaitsLeavers = plan.awaitsLeavers();
-    if (!electorate.voter.isStored() || !own.isAnsweredByMajority(voters, setNumber)) {
+    if (!isStored) {
       return false;
     }
-    settled = next == null;
-    if (next == null || !isConfirmed(voters, next) || !electorate.locks.mayChangeVoters(own.term)) {
+    settled = next == null || stalled;
+    if (next == null
+        || withData == null
+        || !isConfirmed(voters, next)
+        || !electorate.locks.mayChangeVoters(own.term)) {
       return false;
     }
     electorate.voter.adopt(now, next);
+    guard.handleChanged();
     wanted = next.wanted() == voters.wanted() ? wanted : 0;
     setNumber = next.isDissolved() ? setNumber : renew(now);
     return true;
+  }
+
+  /**
+   * Returns the planned set if its disks have the data, or else a detour; null if there is none.
+   */
+  private @Nullable VoterSet findWithData(Now now, SeatPlan plan, VoterSet voters, VoterSet next) {
+    SeatGuard guard = electorate.locks.seatGuard();
+    if (guard.await(now, step(voters, next))) {
+      return next;
+    }
+    return guard.isOverdue(now)
+        ? plan.detours(next, guard::lags)
+            .filter(other -> guard.allowsInstead(now, step(voters, other)))
+            .findFirst()
+            .orElse(null)
+        : null;
+  }
+
+  private SeatGuard.Step step(VoterSet voters, VoterSet next) {
+    return new SeatGuard.Step(voters, next, this::isInformed);
+  }
+
+  private boolean isInformed(VoterSet.Seat seat) {
+    PeerState peer = electorate.peers.get(seat.node());
+    return seat.equals(electorate.ownSeat())
+        || (peer != null
+            && peer.connected
+            && peer.voter() == seat.voter()
+            && own.hasAnswered(peer, setNumber));
   }
 
   private boolean isConfirmed(VoterSet voters, VoterSet next) {
@@ -177,7 +227,7 @@ final class Command {
 
   private List<SeatPlan.Member> others(Now now) {
     List<PeerState> reachable = electorate.peers.reachable();
-    reachable.sort(Comparator.comparing(order::rank));
+    reachable.sort(Comparator.comparing(this::isLaggingVoter).thenComparing(order::rank));
     List<SeatPlan.Member> others = new ArrayList<>();
     for (PeerState peer : reachable) {
       Profile profile = peer.state.profile();
@@ -201,6 +251,24 @@ final class Command {
     return others;
   }
 
+  /** Such a voter is the first to go if there are too many. */
+  private boolean isLaggingVoter(PeerState peer) {
+    return electorate.locks.seatGuard().lags(peer.node)
+        && electorate.isSeated(peer)
+        && order.rank(peer).tier() != 0;
+  }
+
+  /** Returns whether a member must wait for the change that has stalled, to go or to be ready. */
+  private boolean awaitsChange(PeerState peer) {
+    VoterSet voters = electorate.voters();
+    if (!stalled || voters == null || planned == null) {
+      return false;
+    }
+    return voters.hasSeat(peer.voter())
+        ? peer.isLeaving() && anyoneStays
+        : !peer.isLeaving() && planned.seats().size() > voters.seats().size();
+  }
+
   /** A member that has not voted yet has two leases to do so, since it may have just restarted. */
   private boolean isAwaited(Now now, PeerState peer) {
     Told last = told.get(peer.node);
@@ -212,9 +280,10 @@ final class Command {
   /** Sends the last request to a member, unless it has it with the same verdict. */
   private void tell(Now now, PeerState peer) {
     Verdict verdict = Verdict.NONE;
-    if (settled && peer.isLeaving()) {
+    boolean isDecided = settled && !awaitsChange(peer);
+    if (isDecided && peer.isLeaving()) {
       verdict = awaitsLeavers ? Verdict.NONE : Verdict.DISMISSED;
-    } else if (settled && !peer.isJoining() && own.isSupportedBy(now, peer)) {
+    } else if (isDecided && !peer.isJoining() && own.isSupportedBy(now, peer)) {
       verdict = Verdict.COUNTED;
     }
     Told last = told.get(peer.node);

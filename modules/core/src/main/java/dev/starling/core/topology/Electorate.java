@@ -56,6 +56,9 @@ final class Electorate {
   /** On a leaf, how its base elects; null on other nodes, and until a base has said so. */
   private @Nullable Profile ofBase;
 
+  /** On a leaf, the newest set that a base with {@code durableAcks} has announced. */
+  private @Nullable VoterSet ofDurableBase;
+
   Electorate(
       String self,
       long incarnation,
@@ -105,6 +108,18 @@ final class Electorate {
   /** This leaf takes the settings of a base in place of its own. */
   void adopt(@Nullable Profile base) {
     ofBase = base;
+  }
+
+  /**
+   * A base with {@code durableAcks} has told this leaf its set. That counts at once, even if the
+   * base that the leaf follows is late, because the next confirmation may rely on it.
+   */
+  void learnFromDurableBase(VoterSet voters) {
+    if (ofDurableBase == null
+        || ofDurableBase.id() != voters.id()
+        || voters.isNewerThan(ofDurableBase)) {
+      ofDurableBase = voters;
+    }
   }
 
   Profile.Mode swarmMode() {
@@ -188,6 +203,12 @@ final class Electorate {
   /** Returns the set of voters; null if this node knows none, or one that is dissolved. */
   @Nullable VoterSet voters() {
     VoterSet known = ofBase == null ? voter.lastVote().voters() : ofBase.voters();
+    if (known != null
+        && ofDurableBase != null
+        && ofDurableBase.id() == known.id()
+        && ofDurableBase.isNewerThan(known)) {
+      known = ofDurableBase;
+    }
     return known == null || known.isDissolved() ? null : known;
   }
 

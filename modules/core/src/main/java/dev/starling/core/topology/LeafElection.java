@@ -4,6 +4,7 @@ import dev.starling.core.api.Commander;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Token;
 import dev.starling.core.api.Voters;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
@@ -138,7 +139,14 @@ final class LeafElection implements Election {
   }
 
   @Override
-  public void handleState(Now now, PeerState peer, boolean reconnected) {}
+  public void handleState(Now now, PeerState peer, boolean reconnected) {
+    VoterSet voters = peer.voters();
+    if (voters != null
+        && sessions.mayBeBase(peer.node)
+        && sessions.supports(peer.node, Feature.DURABLE_ACKS)) {
+      electorate.learnFromDurableBase(voters);
+    }
+  }
 
   @Override
   public boolean hasVoters() {

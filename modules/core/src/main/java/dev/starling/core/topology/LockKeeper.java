@@ -12,6 +12,11 @@ public interface LockKeeper {
     return true;
   }
 
+  /** Returns what makes the shared data outlast the voters. */
+  default SeatGuard seatGuard() {
+    return SeatGuard.NONE;
+  }
+
   /** Returns the table for the record that this node writes to the lease store. */
   default String toRecord(Now now) {
     return "";

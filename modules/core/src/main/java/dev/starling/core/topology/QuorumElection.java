@@ -604,7 +604,11 @@ final class QuorumElection implements Election {
     return new Unfinished(
         "its seat as a voter, because "
             + (possible ? "no commander has passed it on" : "no majority can be reached")
-            + "; \"starling voters\" shows whether the others have a majority",
+            + "; \"starling voters\" shows whether the others have a majority"
+            + (possible && electorate.locks.seatGuard().isActive()
+                ? ". It keeps the seat until the nodes that stay have stored all confirmed writes;"
+                    + " the problems of the commander name those that lag"
+                : ""),
         worthWaiting);
   }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -91,11 +92,7 @@ final class SeatPlan {
   private @Nullable List<Seat> nextSeats() {
     int size = voters.seats().size();
     List<Member> staying = seated.stream().filter(Member::stays).toList();
-    Member spare =
-        members.stream()
-            .filter(m -> m.stays() && m.prepared() && !voters.hasSeat(m.seat().voter()))
-            .findFirst()
-            .orElse(null);
+    Member spare = spares().findFirst().orElse(null);
     boolean shrinks = size > voters.wanted() || mustShrink();
 
     // A missing voter goes before its replacement comes: with both, the majority would be larger.
@@ -119,6 +116,32 @@ final class SeatPlan {
     // Otherwise members without a seat, such as observers, would remember the set for ever.
     boolean isLast = size == 1 && self.profile().isLeaving() && !anyoneStays;
     return isLast && !self.profile().durable() ? List.of() : null;
+  }
+
+  private Stream<Member> spares() {
+    return members.stream()
+        .filter(m -> m.stays() && m.prepared() && !voters.hasSeat(m.seat().voter()));
+  }
+
+  /**
+   * Returns the sets with one more spare, which could end the wait for a set that lacks data. The
+   * spare comes in place of the planned one, or of a voter that lags and goes afterwards. If no
+   * such voter could go, there are none: the commander would add and remove the spare for ever.
+   */
+  Stream<VoterSet> detours(VoterSet stalled, Predicate<String> lags) {
+    int size = voters.seats().size();
+    boolean helps =
+        stalled.seats().size() > size
+            || seated.stream()
+                .anyMatch(
+                    m ->
+                        !m.equals(self)
+                            && m.stays()
+                            && !m.promoted()
+                            && lags.test(m.seat().node()));
+    return helps && size < Quorum.MAX_SEATS
+        ? spares().map(spare -> voters.withSeats(with(voters.seats(), spare.seat())))
+        : Stream.empty();
   }
 
   /**

@@ -3,11 +3,15 @@ package dev.starling.core.topology;
 import dev.starling.core.api.Commander;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.TopologyMessage.State;
+import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.port.SlownessView;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the state of this node to the members when it has changed. */
@@ -31,6 +35,12 @@ final class StateSender {
   /** When the connection to a commander last ended; null if none has. */
   private @Nullable Long lostNanos;
 
+  /** Whether a state may wait for room on the link to a node; null without {@code durableAcks}. */
+  private @Nullable Predicate<String> mayWaitFor;
+
+  /** The nodes whose links are known to have taken the last set of voters. */
+  private final Set<String> informed = new HashSet<>();
+
   StateSender(
       String self, ConnectedMembers members, SlownessView slowness, ProtocolEffects effects) {
     this.self = self;
@@ -47,6 +57,41 @@ final class StateSender {
     lostNanos = now.nanos();
   }
 
+  /** From now on, a voter sends each new set at once, so that it goes before confirmations. */
+  void precedeConfirmations(Predicate<String> mayWaitForLink) {
+    mayWaitFor = mayWaitForLink;
+  }
+
+  /**
+   * Returns whether a confirmation that is sent now reaches a node after the last set of voters.
+   * Otherwise a writer could complete a write with a majority of voters that are being replaced,
+   * after the commander has looked for such writes.
+   */
+  boolean mayConfirmTo(String node) {
+    if (mayWaitFor == null || informed.contains(node)) {
+      return true;
+    }
+    members.leaves().catchUp(node);
+    return !mayWaitFor.test(node) && informed.add(node);
+  }
+
+  void handleDisconnected(String node) {
+    informed.remove(node);
+  }
+
+  /**
+   * Returns whether this node is a voter with {@code durableAcks} in a set that it has not sent.
+   */
+  private boolean isNewVoterSet(State current, State last) {
+    Profile profile = current.profile();
+    Profile before = last.profile();
+    if (mayWaitFor == null || profile == null || before == null) {
+      return false;
+    }
+    VoterSet voters = profile.voters();
+    return voters != null && voters.hasSeat(profile.voter()) && !voters.equals(before.voters());
+  }
+
   /**
    * Sends the current state if that is due.
    *
@@ -56,7 +101,9 @@ final class StateSender {
     State last = sent;
     // Each new member changes the highest birth. Usually it informs all members itself.
     boolean known = last != null && isSameButForHighest(current, last);
-    if (last != null && !isDeparture(current, last)) {
+    if (last != null && isNewVoterSet(current, last)) {
+      informed.clear();
+    } else if (last != null && !isDeparture(current, last)) {
       if (known && current.highest() == last.highest()) {
         return Long.MAX_VALUE;
       }

@@ -192,6 +192,17 @@ public final class TopologyManager implements Protocol, ElectionView {
     lastReady = stored;
   }
 
+  /**
+   * Makes the sets of voters go before the confirmations of a node with {@code durableAcks}.
+   *
+   * @param isWritingVotes whether the lane of states to a node has more to write
+   * @return a test for whether this node may confirm a write to a node now
+   */
+  public Predicate<String> precedeConfirmations(Predicate<String> isWritingVotes) {
+    sender.precedeConfirmations(isWritingVotes);
+    return sender::mayConfirmTo;
+  }
+
   /** Returns what the named locks need from the election. */
   public Mandate mandate(Now now) {
     return running(now).mandate;
@@ -251,6 +262,7 @@ public final class TopologyManager implements Protocol, ElectionView {
   @Override
   public void handleDisconnected(Now now, String node) {
     connected.leaves().remove(node);
+    sender.handleDisconnected(node);
     if (connected.remove(node)) {
       peers.disconnected(node);
       Running run = running(now);

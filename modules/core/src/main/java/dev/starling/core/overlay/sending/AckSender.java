@@ -45,6 +45,13 @@ public final class AckSender {
     this.syncNanos = syncNanos;
   }
 
+  /** Holds back the answers that prove a disk for as long as a test rejects their member. */
+  public void confirmOnlyTo(Predicate<String> mayConfirmTo) {
+    if (held != null) {
+      held.confirmOnlyTo(mayConfirmTo);
+    }
+  }
+
   /** This node has applied changes. Returns whether an awaited answer waits for the disk. */
   public boolean applied(Now now, SyncPeer peer, OverlayMessage.Changes changes, boolean goOn) {
     if (owed.isEmpty()) {

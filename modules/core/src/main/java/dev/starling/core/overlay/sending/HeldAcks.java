@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * The acknowledgements of a node with {@code durableAcks} that wait for its disk.
@@ -33,9 +34,23 @@ final class HeldAcks {
   private final Disk disk;
   private final Map<SyncPeer, Deque<Held>> held = new LinkedHashMap<>();
   private long releasedMark;
+  private Predicate<String> mayConfirmTo = node -> true;
+
+  /** Whether {@link #mayConfirmTo} holds back one that the disk may have stored. */
+  private boolean isBlocked;
 
   HeldAcks(Disk disk) {
     this.disk = disk;
+  }
+
+  void confirmOnlyTo(Predicate<String> test) {
+    mayConfirmTo = test;
+  }
+
+  private boolean mayConfirmTo(SyncPeer peer) {
+    boolean may = mayConfirmTo.test(peer.node());
+    isBlocked |= !may;
+    return may;
   }
 
   /**
@@ -47,7 +62,7 @@ final class HeldAcks {
     Deque<Held> queue = held.get(peer);
     long mark = awaited ? disk.mark() : NO_MARK;
     if (queue == null) {
-      if (mark <= disk.storedMark()) {
+      if (mark <= disk.storedMark() && (!awaited || mayConfirmTo(peer))) {
         return false;
       }
       queue = new ArrayDeque<>();
@@ -61,19 +76,21 @@ final class HeldAcks {
   /** Sends those whose changes are stored. */
   void release(BiConsumer<SyncPeer, Ack> send) {
     long stored = disk.storedMark();
-    if (held.isEmpty() || stored == releasedMark) {
+    if (held.isEmpty() || (stored == releasedMark && !isBlocked)) {
       return;
     }
     releasedMark = stored;
+    isBlocked = false;
     // A connection may end within a call that sends to it.
     List<Runnable> due = new ArrayList<>();
-    held.forEach(
-        (peer, queue) -> {
-          while (!queue.isEmpty() && queue.getFirst().mark() <= stored) {
-            Ack ack = queue.removeFirst().ack();
-            due.add(() -> send.accept(peer, ack));
-          }
-        });
+    new LinkedHashMap<>(held)
+        .forEach(
+            (peer, queue) -> {
+              while (!queue.isEmpty() && queue.getFirst().mark() <= stored && mayConfirmTo(peer)) {
+                Ack ack = queue.removeFirst().ack();
+                due.add(() -> send.accept(peer, ack));
+              }
+            });
     held.values().removeIf(Deque::isEmpty);
     due.forEach(Runnable::run);
   }

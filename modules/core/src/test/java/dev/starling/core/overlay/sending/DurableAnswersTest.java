@@ -95,6 +95,22 @@ class DurableAnswersTest implements OverlayOutput, StateJournal {
   }
 
   @Test
+  void aStoredWriteIsConfirmedOnlyAfterTheVotersWereSent() {
+    Set<String> informed = new HashSet<>();
+    acks.confirmOnlyTo(informed::contains);
+    for (long number : List.of(1L, 2L)) {
+      informed.clear();
+      receive(number, false, true);
+      assertEquals(List.of(), answersAfterStoring(journaled));
+
+      informed.add(peer.node());
+      acks.settle();
+      assertEquals(List.of(new Ack(number, true)), answers);
+      answers.clear();
+    }
+  }
+
+  @Test
   void aFailedDiskHoldsALimitedNumberOfAnswersUntilItHasAnImage() {
     for (long first : List.of(0L, 1_000L)) {
       disk.handleFailed(NOW, "full");
