@@ -100,7 +100,7 @@ public final class VoterDisks implements SeatGuard {
   private final Set<String> lagging = new HashSet<>();
   private final Alarm alarm = new Alarm();
   private Set<String> reported = Set.of();
-  private @Nullable Wait wait;
+  private @Nullable Wait pending;
 
   /** The term of the last step that had to wait. */
   private long term;
@@ -129,12 +129,12 @@ public final class VoterDisks implements SeatGuard {
       handleChanged();
       return true;
     }
-    if (wait == null || !wait.step.present().equals(step.present())) {
+    if (pending == null || !pending.step.present().equals(step.present())) {
       handleChanged();
-      wait = new Wait(now, step);
+      pending = new Wait(now, step);
       term = step.present().term();
     }
-    Wait running = wait;
+    Wait running = pending;
     running.step = step;
     long leaseNanos = mandates.apply(now).leaseNanos();
     running.isAllowed = advance(now, running, step);
@@ -147,7 +147,7 @@ public final class VoterDisks implements SeatGuard {
 
   @Override
   public boolean allowsInstead(Now now, Step step) {
-    return wait != null && isDurable(step) && advance(now, wait, step);
+    return pending != null && isDurable(step) && advance(now, pending, step);
   }
 
   /** Called after each input, because the election does not hear of surveys and disks. */
@@ -155,10 +155,10 @@ public final class VoterDisks implements SeatGuard {
     alarm.take(now);
     if (ownTerm != term) {
       handleSettled();
-    } else if (wait != null && !wait.isAllowed && !isOverdue(now)) {
+    } else if (pending != null && !pending.isAllowed && !isOverdue(now)) {
       // A wait that is overdue can last for hours. The regular decisions are enough for it.
-      wait.isAllowed = advance(now, wait, wait.step);
-      if (wait.isAllowed) {
+      pending.isAllowed = advance(now, pending, pending.step);
+      if (pending.isAllowed) {
         mandates.apply(now).decideSoon();
       }
     }
@@ -301,7 +301,7 @@ public final class VoterDisks implements SeatGuard {
 
   @Override
   public boolean isOverdue(Now now) {
-    return wait != null && now.nanos() - wait.sinceNanos >= mandates.apply(now).leaseNanos();
+    return pending != null && now.nanos() - pending.sinceNanos >= mandates.apply(now).leaseNanos();
   }
 
   @Override
@@ -311,9 +311,9 @@ public final class VoterDisks implements SeatGuard {
 
   @Override
   public void handleChanged() {
-    if (wait != null) {
-      copies.endSurvey(wait.survey);
-      wait = null;
+    if (pending != null) {
+      copies.endSurvey(pending.survey);
+      pending = null;
       endReportsExcept(Set.of());
     }
   }
