@@ -190,6 +190,23 @@ class FleetPlacesTest {
     }
   }
 
+  @Test
+  void theWithheldLeavesFollowARepeatedHelloInSlices() {
+    fleet.call(0, 4_200);
+    for (String node : List.of(B, C)) {
+      fleet.joinBase(node, "comms", "leaves");
+      base.advanceWithAnswers(Duration.ofSeconds(3), node);
+      long before = shownTo(node);
+
+      base.receive(
+          node, new SessionMessage.Hello(1, OptionalLong.empty(), "test", List.of("fleets")));
+
+      assertTrue(shownTo(node) - before <= 128, shownTo(node) - before + " in one step");
+      base.advanceWithAnswers(Duration.ofMillis(100), node);
+      assertEquals(4_200, shownTo(node));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"leaf", "roster", "neighbor"})
   void aNodeAnnouncesLargeFleetsFromTheFirstSignOfALeaf(String sign) {

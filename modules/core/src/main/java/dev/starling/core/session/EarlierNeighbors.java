@@ -10,6 +10,7 @@ import dev.starling.core.port.PeerView;
 import dev.starling.core.port.SwarmSize;
 import dev.starling.core.port.Timed;
 import dev.starling.core.problem.Problems;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -40,12 +41,19 @@ final class EarlierNeighbors implements Timed {
   private static final long LOOK_NANOS = 1_000_000_000;
   private static final long STEP_NANOS = 20_000_000;
 
+  /** A neighbor that turns out to read large fleets gets so many groups in a step. */
+  private static final int GROUPS_AT_ONCE = 2;
+
   private final MemberPlaces members;
   private final PeerView peers;
   private final LinkScheduler links;
   private final LabelExchange labels;
   private final Problems problems;
   private final Map<String, ShownLeaves> readers = new LinkedHashMap<>();
+
+  /** The former readers that are yet to get some of the leaves. */
+  private final Map<String, ShownLeaves> released = new LinkedHashMap<>();
+
   private boolean withholds;
   private @Nullable Long dueNanos;
 
@@ -91,14 +99,26 @@ final class EarlierNeighbors implements Timed {
   private void release(Session session) {
     ShownLeaves shown = session.shown;
     if (shown != null) {
-      while (shown.groups() < ShownLeaves.GROUPS) {
-        shown.showGroup(links, labels.snapshot());
-      }
       handleEnded(session.node());
+      if (shown.groups() < ShownLeaves.GROUPS) {
+        released.put(session.node(), shown);
+      }
+    }
+  }
+
+  private void showReleased() {
+    Iterator<ShownLeaves> first = released.values().iterator();
+    ShownLeaves shown = first.next();
+    for (int i = 0; i < GROUPS_AT_ONCE && shown.groups() < ShownLeaves.GROUPS; i++) {
+      shown.showGroup(links, labels.snapshot());
+    }
+    if (shown.groups() == ShownLeaves.GROUPS) {
+      first.remove();
     }
   }
 
   void handleEnded(String node) {
+    released.remove(node);
     if (readers.remove(node) != null) {
       problems.solved(PARTIAL, node);
     }
@@ -116,7 +136,10 @@ final class EarlierNeighbors implements Timed {
 
   @Override
   public void advance(Now now) {
-    if (untilNextNanos(now) > 0) {
+    if (!released.isEmpty()) {
+      showReleased();
+    }
+    if (untilLookNanos(now) > 0) {
       return;
     }
     withholds = false;
@@ -145,6 +168,10 @@ final class EarlierNeighbors implements Timed {
 
   @Override
   public long untilNextNanos(Now now) {
+    return released.isEmpty() ? untilLookNanos(now) : 0;
+  }
+
+  private long untilLookNanos(Now now) {
     if (readers.isEmpty() || (!withholds && fits())) {
       return Long.MAX_VALUE;
     }
