@@ -3,41 +3,89 @@ package dev.starling.erldist.connection;
 import dev.starling.erldist.internal.Callers;
 import dev.starling.erldist.internal.Eviction;
 import dev.starling.erldist.internal.Listening;
+import io.netty.channel.Channel;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the inbound handshake that makes room for a new one.
+ * Decides which callers a node serves when more of them dial than it can serve: how many sockets it
+ * accepts in a turn, who gets the thread for TLS next, and who makes room for a new caller. Must be
+ * used on the event loop, except for {@link #handleThreadFree}.
  *
- * <p>That is usually the oldest. But if thousands of peers keep dialing, each would be closed
- * before its last round trip, and none would ever connect. So a node that expects {@link Callers}
- * has further places, in which the oldest handshakes and those of other nodes can finish. Whoever
- * holds these places without a right leaves the usual ones as they are.
+ * <p><b>Invariant: a handshake that has begun does not wait behind those that have not.</b> In one
+ * queue, each caller of a crowd would get its first answer just before its timeout, and nobody a
+ * second one. So a caller with TLS waits in a line, where it costs almost nothing, until the thread
+ * has little else to do.
+ *
+ * <p>TLS hides a name for most of a handshake, so partners are known by their addresses. They have
+ * a line of their own, and the two lines take turns.
+ *
+ * <p>Without a long line, the oldest handshake makes room for a new one. But if thousands of peers
+ * keep dialing, each would be closed before its last round trip. So a node that expects {@link
+ * Callers} has further places, in which the oldest handshakes and those of partners can finish.
+ * Whoever holds these places without a right leaves the usual ones as they are.
  */
-final class HandshakePlaces {
+final class Admission {
+  /** A shorter line is no crowd, so its callers may wait as long as they like. */
+  static final int LONG_LINE = 16;
+
   private static final int MAX_PREFERRED = 64;
   private static final int MAX_HOSTS = 1_024;
   private static final int MANY_SOCKETS = 100;
 
-  private final DistSettings settings;
+  /**
+   * Each accepted socket costs work in the following turns, and the messages of connected nodes
+   * wait for a whole turn. So when thousands dial at once, long turns would cost a node its lease.
+   */
+  private static final int CROWDED_ACCEPTS = 8;
 
-  /** Where nodes outside the crowd have been, since TLS hides a name for most of a handshake. */
+  /** Joining a line is cheap, and a partner must not wait behind a crowd in the kernel's queue. */
+  private static final int ACCEPTS_INTO_LINE = 32;
+
+  private final DistSettings settings;
+  private final BooleanSupplier isThreadFree;
+  private final Consumer<InboundHandshake> turnedAway;
+
+  /** All inbound handshakes, oldest first, including those that wait in a line. */
+  private final Set<InboundHandshake> incoming = new LinkedHashSet<>();
+
+  /** The hosts that this node has dialed, and those where nodes outside the crowd have been. */
   private final Set<Object> hosts = new LinkedHashSet<>();
 
-  HandshakePlaces(DistSettings settings) {
+  private final CallerLine partners = new CallerLine();
+  private final CallerLine others = new CallerLine();
+  private boolean servedPartner;
+
+  /** True from the first caller in a line until a check has found both lines empty. */
+  private volatile boolean watchesLines;
+
+  /**
+   * @param isThreadFree tells whether the thread for TLS can take another handshake
+   * @param turnedAway gets each caller that is closed before its turn
+   */
+  Admission(
+      DistSettings settings, BooleanSupplier isThreadFree, Consumer<InboundHandshake> turnedAway) {
     this.settings = settings;
+    this.isThreadFree = isThreadFree;
+    this.turnedAway = turnedAway;
+  }
+
+  Set<InboundHandshake> incoming() {
+    return Collections.unmodifiableSet(incoming);
   }
 
   private @Nullable Callers callers() {
     return settings.handler() instanceof Listening owner ? owner.callers() : null;
-  }
-
-  boolean isCrowded(int sockets) {
-    return sockets >= MANY_SOCKETS && callers() != null;
   }
 
   boolean isOutsideCrowd(String node) {
@@ -45,31 +93,69 @@ final class HandshakePlaces {
     return crowd != null && !crowd.includes(node);
   }
 
-  void handleConnected(String node, @Nullable InetSocketAddress address) {
-    if (address != null && isOutsideCrowd(node)) {
-      hosts.remove(address.getAddress());
-      hosts.add(address.getAddress());
+  void handleConnected(String node, @Nullable SocketAddress address) {
+    if (isOutsideCrowd(node)) {
+      expectPartnerFrom(address);
+    }
+  }
+
+  void expectPartnerFrom(@Nullable SocketAddress address) {
+    if (address instanceof InetSocketAddress internet) {
+      hosts.remove(internet.getAddress());
+      hosts.add(internet.getAddress());
       if (hosts.size() > MAX_HOSTS) {
         hosts.remove(hosts.iterator().next());
       }
     }
   }
 
-  /** Returns which of the handshakes, oldest first, has to end; null if there is room. */
-  @Nullable InboundHandshake toClose(Set<InboundHandshake> incoming, int connections) {
-    int usual = settings.maxHandshakes();
-    if (incoming.size() < usual) {
-      return null;
+  /** Adds a new handshake. Returns the begun one that was closed to make room for it, if any. */
+  @Nullable InboundHandshake add(
+      InboundHandshake caller, @Nullable Channel server, int connections) {
+    CallerLine longest = partners.size() > others.size() ? partners : others;
+    boolean hasLongLine = longest.size() > LONG_LINE;
+    if (server != null) {
+      boolean isCrowded = incoming.size() + connections >= MANY_SOCKETS && callers() != null;
+      SocketTransport.limitAccepts(
+          server,
+          hasLongLine
+              ? ACCEPTS_INTO_LINE
+              : isCrowded ? CROWDED_ACCEPTS : SocketTransport.ACCEPTS_PER_TURN);
     }
+    InboundHandshake closed = null;
+    if (isFull(connections) && hasLongLine) {
+      turnAway(longest.oldestLike(caller));
+    } else if (isFull(connections) && (closed = toClose(connections)) != null) {
+      remove(closed);
+      closed.close();
+    }
+    incoming.add(caller);
+    return closed;
+  }
+
+  /** Returns false if the handshake was closed to make room. */
+  boolean remove(InboundHandshake caller) {
+    partners.remove(caller);
+    others.remove(caller);
+    return incoming.remove(caller);
+  }
+
+  private boolean isFull(int connections) {
+    Callers crowd = incoming.size() < settings.maxHandshakes() ? null : callers();
+    int further = crowd != null && hasFiles(crowd, connections) ? crowd.sparedHandshakes() : 0;
+    return incoming.size() - further >= settings.maxHandshakes();
+  }
+
+  private boolean hasFiles(Callers crowd, int connections) {
+    return connections + incoming.size() < crowd.maxSockets();
+  }
+
+  private @Nullable InboundHandshake toClose(int connections) {
     Callers crowd = callers();
     if (crowd == null) {
       return Eviction.oldestFromBusiestHost(incoming, InboundHandshake::host);
     }
-    boolean hasFiles = connections + incoming.size() < crowd.maxSockets();
-    if (hasFiles && incoming.size() < usual + crowd.sparedHandshakes()) {
-      return null;
-    }
-    int spared = hasFiles ? crowd.sparedHandshakes() : incoming.size() / 2;
+    int spared = hasFiles(crowd, connections) ? crowd.sparedHandshakes() : incoming.size() / 2;
     int preferred = Math.min(MAX_PREFERRED, spared / 2);
     Set<InboundHandshake> exposed = new LinkedHashSet<>();
     incoming.stream().skip(spared - preferred).forEach(exposed::add);
@@ -89,5 +175,76 @@ final class HandshakePlaces {
       }
     }
     return places;
+  }
+
+  /** A caller has sent the first bytes of TLS. Runs {@code begin} now, or in the caller's turn. */
+  void awaitTurn(InboundHandshake caller, Runnable begin) {
+    if (!watchesLines && isThreadFree.getAsBoolean()) {
+      begin.run();
+    } else if (incoming.contains(caller)) {
+      (hosts.contains(caller.host()) ? partners : others).add(caller, begin);
+      if (!watchesLines) {
+        watchesLines = true;
+        checkLinesLater();
+      }
+      handleThreadFree();
+    }
+  }
+
+  boolean isWaiting(InboundHandshake caller) {
+    return partners.contains(caller) || others.contains(caller);
+  }
+
+  /** The thread for TLS may have room. Thread-safe. */
+  void handleThreadFree() {
+    try {
+      if (watchesLines) {
+        settings.eventLoop().execute(this::serveLines);
+      }
+    } catch (RejectedExecutionException stopped) {
+      // The loop has closed all callers.
+    }
+  }
+
+  private void serveLines() {
+    while (partners.size() + others.size() > 0 && isThreadFree.getAsBoolean()) {
+      servedPartner = others.size() == 0 || (partners.size() > 0 && !servedPartner);
+      (servedPartner ? partners : others).takeNext().run();
+    }
+  }
+
+  /**
+   * A caller of a crowd is closed well before its own timeout. An answer at the last moment would
+   * be wasted, and a caller that hears nothing takes that for a path that drops large packets.
+   */
+  private long patienceNanos() {
+    return settings.handshakeTimeout().toNanos() / 7 * 3;
+  }
+
+  private void checkLinesLater() {
+    var unused =
+        settings.eventLoop().schedule(this::checkLines, patienceNanos() / 12, TimeUnit.NANOSECONDS);
+  }
+
+  private void checkLines() {
+    serveLines();
+    turnAwayLate(partners);
+    turnAwayLate(others);
+    watchesLines = partners.size() + others.size() > 0;
+    if (watchesLines) {
+      checkLinesLater();
+    }
+  }
+
+  private void turnAwayLate(CallerLine line) {
+    while (line.size() > LONG_LINE && line.oldest().ageNanos() >= patienceNanos()) {
+      turnAway(line.oldest());
+    }
+  }
+
+  void turnAway(InboundHandshake caller) {
+    remove(caller);
+    caller.close();
+    turnedAway.accept(caller);
   }
 }

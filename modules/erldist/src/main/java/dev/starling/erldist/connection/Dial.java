@@ -300,6 +300,7 @@ final class Dial implements HandshakeHandler.Listener {
       end(ConnectFailure.UNREACHABLE, "the host " + address.getHostString() + " is not known");
       return;
     }
+    table.admission().expectPartnerFrom(address);
     long startNanos = System.nanoTime();
     Bootstrap client = SocketTransport.client(settings.eventLoop());
     table
@@ -345,6 +346,8 @@ final class Dial implements HandshakeHandler.Listener {
       end(ConnectFailure.LOCAL, "its connection works again");
       return;
     }
+    // A partner on this host dials from the same address, whichever it listens on.
+    table.admission().expectPartnerFrom(opened.localAddress());
     state = State.HANDSHAKE;
     Sockets.configure(opened, settings);
     Initiator started =

@@ -13,6 +13,7 @@ final class InboundHandshake implements HandshakeHandler.Listener {
   private final PeerTable table;
   private final SocketAddress address;
   private final int challenge;
+  private final long acceptedNanos = System.nanoTime();
 
   /** The name that the peer sent; null until then. */
   private @Nullable String node;
@@ -37,6 +38,10 @@ final class InboundHandshake implements HandshakeHandler.Listener {
     return outsideCrowd;
   }
 
+  long ageNanos() {
+    return System.nanoTime() - acceptedNanos;
+  }
+
   int challenge() {
     return challenge;
   }
@@ -55,7 +60,7 @@ final class InboundHandshake implements HandshakeHandler.Listener {
     if (tls != null) {
       tls.verifyDialing(channel, peer.node());
     }
-    outsideCrowd = table.places().isOutsideCrowd(peer.node());
+    outsideCrowd = table.admission().isOutsideCrowd(peer.node());
     return table.answer(peer);
   }
 

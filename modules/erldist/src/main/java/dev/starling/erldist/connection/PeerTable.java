@@ -1,6 +1,7 @@
 package dev.starling.erldist.connection;
 
 import dev.starling.erldist.bytes.MemoryBudget;
+import dev.starling.erldist.internal.BusyListener;
 import dev.starling.erldist.internal.HostPort;
 import dev.starling.erldist.internal.LogLimiter;
 import io.netty.channel.Channel;
@@ -14,10 +15,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class PeerTable implements TcpConnection.Table {
   private enum LogKind {
     TOO_MANY_HANDSHAKES,
+    BUSY,
     PLAIN_CONNECTION,
     HANDLER_FAILED,
     REVOKED
@@ -67,12 +67,9 @@ final class PeerTable implements TcpConnection.Table {
 
   private final Map<String, Dial> dials = new HashMap<>();
 
-  /** Oldest first. */
-  private final Set<InboundHandshake> incoming = new LinkedHashSet<>();
-
   private final Stalls stalls = new Stalls(System::nanoTime);
   private final Recovery recovery;
-  private final HandshakePlaces places;
+  private final Admission admission;
   private final AddressBook addresses;
 
   private @Nullable InetSocketAddress listenAddress;
@@ -81,12 +78,14 @@ final class PeerTable implements TcpConnection.Table {
   PeerTable(DistSettings settings, LogLimiter log) {
     this.settings = settings;
     this.log = log;
-    this.places = new HandshakePlaces(settings);
+    this.admission = new Admission(settings, this::isTlsThreadFree, this::handleBusy);
     this.addresses = new AddressBook(settings.resolver());
     this.recovery = new Recovery(settings, stalls, log);
     this.unfinished = new MemoryBudget(settings.maxUnfinishedBytes());
     this.tls =
-        settings.tls() == null ? null : new TlsHandlers(settings.tls(), settings.plainAllowed());
+        settings.tls() == null
+            ? null
+            : new TlsHandlers(settings.tls(), settings.plainAllowed(), admission::handleThreadFree);
     this.parser = new FrameParser(settings.maxFrameBytes(), unfinished);
     this.largeTerms =
         new LargeTerms(
@@ -199,7 +198,7 @@ final class PeerTable implements TcpConnection.Table {
     Dial dial = dials.get(node);
     return (dial != null && dial.hasSocket())
         || peerDials(node)
-        || incoming.stream().anyMatch(handshake -> handshake.node() == null);
+        || admission.incoming().stream().anyMatch(handshake -> handshake.node() == null);
   }
 
   @Override
@@ -289,35 +288,44 @@ final class PeerTable implements TcpConnection.Table {
       Sockets.close(channel);
       return;
     }
-    if (channel.parent() != null) {
-      SocketTransport.setCrowded(
-          channel.parent(), places.isCrowded(incoming.size() + connections.size()));
-    }
-    InboundHandshake oldest = places.toClose(incoming, connections.size());
+    InboundHandshake started = new InboundHandshake(channel, this, newChallenge());
+    InboundHandshake oldest = admission.add(started, channel.parent(), connections.size());
     if (oldest != null) {
       log.log(
           LogKind.TOO_MANY_HANDSHAKES,
           Level.WARNING,
-          incoming.size()
+          admission.incoming().size()
               + " handshakes in progress: the one from "
               + oldest.address()
               + " makes room for "
               + channel.remoteAddress());
-      incoming.remove(oldest);
-      oldest.close();
     }
-    InboundHandshake started = new InboundHandshake(channel, this, newChallenge());
-    incoming.add(started);
     Sockets.configure(channel, settings);
     Acceptor acceptor =
         new Acceptor(
             settings.self(), settings.cookies().get(), started.challenge(), started::answer);
     if (tls != null) {
-      tls.accept(channel, acceptor);
+      tls.accept(channel, acceptor, begin -> admission.awaitTurn(started, begin));
     }
     acceptor.use(resumptionOn(channel));
     Duration timeout = settings.handshakeTimeout();
     channel.pipeline().addLast(new HandshakeHandler(acceptor, started, timeout, timeout));
+  }
+
+  private boolean isTlsThreadFree() {
+    return tls != null && tls.hasRoom();
+  }
+
+  private void handleBusy(InboundHandshake caller) {
+    log.log(
+        LogKind.BUSY,
+        Level.WARNING,
+        "this node is busy with other TLS handshakes, so "
+            + caller.address()
+            + " has to dial again");
+    if (settings.handler() instanceof BusyListener owner) {
+      owner.callerTurnedAway();
+    }
   }
 
   /** Returns the status to send to a peer that dials. */
@@ -358,7 +366,7 @@ final class PeerTable implements TcpConnection.Table {
       HandshakePeer peer,
       Resumption resumption,
       Duration took) {
-    incoming.remove(from);
+    admission.remove(from);
     established(context, peer, resumption, null, took);
     // The resolver remembers the last address of each node. A node that has only dialed us is
     // looked up now: if its EPMD dies together with it, the refused port is the only proof that it
@@ -393,7 +401,10 @@ final class PeerTable implements TcpConnection.Table {
   }
 
   void inboundFailed(InboundHandshake from, ConnectFailure failure, String message) {
-    boolean counted = incoming.remove(from);
+    if (failure == ConnectFailure.TIMEOUT && admission.isWaiting(from)) {
+      admission.turnAway(from); // The delay is not the caller's fault.
+    }
+    boolean counted = admission.remove(from);
     if (counted) {
       boolean expected =
           failure == ConnectFailure.CLOSED
@@ -465,7 +476,7 @@ final class PeerTable implements TcpConnection.Table {
     }
     settings.resolver().handleConnected(peer.node());
     stalls.handleConnected(peer.node());
-    places.handleConnected(peer.node(), (InetSocketAddress) channel.remoteAddress());
+    admission.handleConnected(peer.node(), channel.remoteAddress());
     boolean visible = (peer.flags() & settings.self().flags() & DistFlags.PUBLISHED) != 0;
     PeerInfo info =
         new PeerInfo(
@@ -515,8 +526,8 @@ final class PeerTable implements TcpConnection.Table {
     }
   }
 
-  HandshakePlaces places() {
-    return places;
+  Admission admission() {
+    return admission;
   }
 
   Stalls stalls() {
@@ -564,7 +575,7 @@ final class PeerTable implements TcpConnection.Table {
 
   void close() {
     closed = true;
-    List.copyOf(incoming).forEach(InboundHandshake::close);
+    List.copyOf(admission.incoming()).forEach(InboundHandshake::close);
     List<Dial> cancelled = List.copyOf(dials.values());
     dials.clear();
     cancelled.forEach(dial -> dial.fail(ConnectFailure.LOCAL, "this node closes"));
@@ -584,7 +595,7 @@ final class PeerTable implements TcpConnection.Table {
   void checkChallenge(
       Channel opened, HandshakeMessages.Challenge message, @Nullable HostPort dialed)
       throws HandshakeException {
-    if (incoming.stream().anyMatch(other -> other.challenge() == message.challenge())) {
+    if (admission.incoming().stream().anyMatch(other -> other.challenge() == message.challenge())) {
       throw new HandshakeException(
           ConnectFailure.COOKIE_REJECTED,
           "the peer repeats a challenge of this node instead of proving that it knows the cookie");
@@ -636,6 +647,6 @@ final class PeerTable implements TcpConnection.Table {
 
   /** Returns whether an inbound handshake from {@code node} is in progress. */
   private boolean peerDials(String node) {
-    return incoming.stream().anyMatch(handshake -> node.equals(handshake.node()));
+    return admission.incoming().stream().anyMatch(handshake -> node.equals(handshake.node()));
   }
 }

@@ -128,8 +128,7 @@ public enum SocketTransport {
   private static final int USUAL_RTO_MILLIS = 120_000;
 
   private static final int UNLIMITED_EVENTS = 0;
-  private static final int ACCEPTS_PER_TURN = 128;
-  private static final int CROWDED_ACCEPTS_PER_TURN = 8;
+  static final int ACCEPTS_PER_TURN = 128;
 
   private static final int SEND_BUFFER_BYTES = 128 * 1024;
 
@@ -201,17 +200,12 @@ public enum SocketTransport {
         .option(ChannelOption.RECVBUF_ALLOCATOR, accepts);
   }
 
-  /**
-   * Sets whether a {@link #server} accepts only a few connections in each turn. Each costs work in
-   * the following turns, and the messages of connected nodes wait for a whole turn. So when
-   * thousands of peers dial at once, long turns would cost a node its lease. Short ones accept as
-   * many in a second.
-   */
-  static void setCrowded(Channel server, boolean isCrowded) {
+  /** Sets how many connections a {@link #server} accepts in each turn. */
+  static void limitAccepts(Channel server, int most) {
     server
         .config()
         .<ServerChannelRecvByteBufAllocator>getRecvByteBufAllocator()
-        .maxMessagesPerRead(isCrowded ? CROWDED_ACCEPTS_PER_TURN : ACCEPTS_PER_TURN);
+        .maxMessagesPerRead(most);
   }
 
   /** Returns a bootstrap for an outbound connection on {@code loop}. */

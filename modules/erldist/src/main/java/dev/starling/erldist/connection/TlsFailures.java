@@ -18,7 +18,8 @@ final class TlsFailures {
           + " If so, the path may drop large packets: lower the MTU";
 
   static final String CLOSED =
-      "the peer closed the connection during the TLS handshake; does it use TLS?";
+      "the peer closed the connection during the TLS handshake; does it use TLS?"
+          + " If so, it may be busy with other callers";
 
   private static final String ALERT = "Received fatal alert: ";
 

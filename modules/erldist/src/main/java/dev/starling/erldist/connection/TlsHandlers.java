@@ -9,6 +9,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
@@ -25,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds TLS to the sockets of an endpoint. Certificates are signed and verified on a thread of their
- * own, because that takes milliseconds. The limit for concurrent handshakes also limits its queue.
+ * own, because that takes milliseconds. {@link Admission} keeps its queue short.
  */
 final class TlsHandlers {
   /** The time that a peer has to answer, if it may turn out not to use TLS at all. */
@@ -36,16 +39,35 @@ final class TlsHandlers {
 
   private static final long IDLE_SECONDS = 10;
 
+  /** So many waiting tasks keep the thread busy until the event loop brings more. */
+  private static final int FEW_TASKS = 4;
+
+  /** The JDK accepts no larger message, and a caller sends only one before it is answered. */
+  private static final int MAX_FIRST_BYTES = 33 << 10;
+
   private final TlsIdentity identity;
   private final boolean plainAllowed;
   private final ThreadPoolExecutor thread;
 
-  TlsHandlers(TlsIdentity identity, boolean plainAllowed) {
+  /**
+   * @param taskTaken runs on the thread whenever its queue has become shorter
+   */
+  TlsHandlers(TlsIdentity identity, boolean plainAllowed, Runnable taskTaken) {
     this.identity = identity;
     this.plainAllowed = plainAllowed;
     this.thread =
         new ThreadPoolExecutor(
-            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), TlsHandlers::daemon);
+            1,
+            1,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            TlsHandlers::daemon) {
+          @Override
+          protected void beforeExecute(Thread worker, Runnable task) {
+            taskTaken.run();
+          }
+        };
     thread.allowCoreThreadTimeOut(true);
   }
 
@@ -85,9 +107,13 @@ final class TlsHandlers {
     return plainAllowed && probe.compareTo(usual) < 0 ? probe : usual;
   }
 
-  /** Starts TLS on a socket that a peer has opened, if the peer begins with it. */
-  void accept(Channel channel, Handshake handshake) {
-    channel.pipeline().addLast(new Detector(handshake));
+  /**
+   * Starts TLS on a socket that a peer has opened, if the peer begins with it.
+   *
+   * @param turn begins the handshake when it is this peer's turn
+   */
+  void accept(Channel channel, Handshake handshake, Executor turn) {
+    channel.pipeline().addLast(new Detector(handshake, turn));
   }
 
   /**
@@ -154,34 +180,77 @@ final class TlsHandlers {
 
   /** The timeout of the whole handshake limits that of TLS. */
   private SslHandler handler(SSLEngine engine, Channel channel) {
-    SslHandler handler = new Tls(engine, work -> submit(new HandshakeTask(channel, work)));
+    SslHandler handler = new Tls(engine, new Tasks(channel));
     handler.setHandshakeTimeoutMillis(0);
     return handler;
   }
 
-  /**
-   * Queues a task, and drops those of closed connections. Anybody can start and abandon handshakes
-   * faster than the thread completes them.
-   */
-  private void submit(HandshakeTask task) {
-    thread
-        .getQueue()
-        .removeIf(queued -> queued instanceof HandshakeTask other && !other.channel.isOpen());
-    thread.execute(task);
+  /** Returns whether the thread has so little to do that a further caller may begin. */
+  boolean hasRoom() {
+    dropAbandoned();
+    return thread.getQueue().stream().filter(HandshakeTask.class::isInstance).count() < FEW_TASKS;
   }
 
-  private record HandshakeTask(Channel channel, Runnable work) implements Runnable {
+  /** Anybody can start and abandon handshakes faster than the thread completes them. */
+  private void dropAbandoned() {
+    thread
+        .getQueue()
+        .removeIf(queued -> queued instanceof HandshakeTask task && !task.owner.channel.isOpen());
+  }
+
+  /** Passes the work of one socket to the thread. */
+  private final class Tasks implements Executor {
+    final Channel channel;
+
+    /** Meanwhile, the thread holds the lock of the engine. */
+    final AtomicBoolean isRunning = new AtomicBoolean();
+
+    Tasks(Channel channel) {
+      this.channel = channel;
+    }
+
+    @Override
+    public void execute(Runnable work) {
+      dropAbandoned();
+      thread.execute(new HandshakeTask(this, work));
+    }
+  }
+
+  private record HandshakeTask(Tasks owner, Runnable work) implements Runnable {
     @Override
     public void run() {
-      if (channel.isOpen()) {
-        work.run();
+      owner.isRunning.set(true);
+      try {
+        if (owner.channel.isOpen()) {
+          work.run();
+        }
+      } finally {
+        owner.isRunning.set(false);
       }
     }
   }
 
   private static final class Tls extends SslHandler {
-    Tls(SSLEngine engine, Executor thread) {
-      super(engine, false, thread);
+    private final Tasks tasks;
+
+    Tls(SSLEngine engine, Tasks tasks) {
+      super(engine, false, tasks);
+      this.tasks = tasks;
+    }
+
+    /**
+     * Leaves the engine to the garbage collector if the thread is using it. Netty would close it,
+     * and the event loop would wait for its lock.
+     */
+    @Override
+    public void channelInactive(ChannelHandlerContext context) throws Exception {
+      if (tasks.isRunning.get() && !handshakeFuture().isDone()) {
+        context.fireUserEventTriggered(
+            new SslHandshakeCompletionEvent(new ClosedChannelException()));
+        context.fireChannelInactive();
+      } else {
+        super.channelInactive(context);
+      }
     }
 
     /**
@@ -209,21 +278,40 @@ final class TlsHandlers {
     }
   }
 
-  /** Replaces itself by TLS if the first byte is that of a TLS connection. */
+  /**
+   * Replaces itself by TLS, in the caller's turn, if the first byte is that of a TLS connection.
+   */
   private final class Detector extends ByteToMessageDecoder {
     private final Handshake handshake;
+    private final Executor turn;
+    private boolean hasAsked;
 
-    Detector(Handshake handshake) {
+    Detector(Handshake handshake, Executor turn) {
       this.handshake = handshake;
+      this.turn = turn;
     }
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-      if (in.getUnsignedByte(in.readerIndex()) == Handshake.TLS_RECORD) {
-        handshake.useTls();
-        context.pipeline().replace(this, null, handler(identity.accept(), context.channel()));
-      } else {
+      if (in.getUnsignedByte(in.readerIndex()) != Handshake.TLS_RECORD) {
         context.pipeline().remove(this);
+      } else if (!hasAsked) {
+        hasAsked = true;
+        handshake.useTls();
+        turn.execute(() -> begin(context));
+      } else if (in.readableBytes() > MAX_FIRST_BYTES) {
+        Sockets.close(context.channel());
+      }
+    }
+
+    private void begin(ChannelHandlerContext context) {
+      try {
+        if (context.channel().isOpen()) {
+          context.pipeline().get(HandshakeTimer.class).handleProgress();
+          context.pipeline().replace(this, null, handler(identity.accept(), context.channel()));
+        }
+      } catch (RuntimeException e) {
+        context.fireExceptionCaught(e);
       }
     }
   }

@@ -5,6 +5,7 @@ import dev.starling.erldist.connection.ConnectFailure;
 import dev.starling.erldist.connection.Connection;
 import dev.starling.erldist.connection.DistHandler;
 import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.internal.BusyListener;
 import dev.starling.erldist.internal.Callers;
 import dev.starling.erldist.internal.Doorkeeper;
 import dev.starling.erldist.internal.Listening;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * All parts of a node above the transport: control messages, processes and calls. It runs on the
  * event loop and never blocks.
  */
-final class NodeCore implements DistHandler, Listening {
+final class NodeCore implements DistHandler, Listening, BusyListener {
   private static final int MAX_REASON_CHARACTERS = 100;
   private static final Atom LOGGER_PROXY = Atom.of("logger_proxy");
 
@@ -221,6 +222,15 @@ final class NodeCore implements DistHandler, Listening {
   public void turnedAway(String node, ConnectFailure failure, String detail) {
     for (NodeListener listener : listeners) {
       guard(() -> listener.turnedAway(node, failure, detail));
+    }
+  }
+
+  @Override
+  public void callerTurnedAway() {
+    for (NodeListener listener : listeners) {
+      if (listener instanceof BusyListener interested) {
+        guard(interested::callerTurnedAway);
+      }
     }
   }
 

@@ -9,6 +9,7 @@ final class MetricHelp {
 
   static String of(String name) {
     return switch (name) {
+      case "callers_turned_away" -> "Number of callers that this node was too busy to answer";
       case "candidates" ->
           "Number of nodes that are connected, being dialed, or known to discovery";
       case "candidates_refused" ->

@@ -6,6 +6,7 @@ import dev.starling.swarm.internal.beam.Receivers;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.leader.CommanderTasks;
 import dev.starling.swarm.internal.loop.CoreLoop;
+import dev.starling.swarm.internal.messaging.BusyReports;
 import dev.starling.swarm.internal.messaging.MessageInbox;
 import dev.starling.swarm.internal.messaging.PlainMessageServer;
 import dev.starling.swarm.internal.messaging.StarlingServer;
@@ -20,6 +21,7 @@ import java.util.Map;
  */
 record NodeCounters(
     ErlNode node,
+    BusyReports busy,
     CoreLoop loop,
     StarlingServer server,
     PlainMessageServer plain,
@@ -44,6 +46,7 @@ record NodeCounters(
     counters.put("messages_lost", stats.lostMessages() + server.lostMessages());
     counters.put("messages_undeliverable", stats.undeliverableMessages());
     counters.put("refused_at_limit", stats.refusedAtLimit());
+    counters.put("callers_turned_away", busy.turnedAwayCallers());
     counters.put(
         "handlers_failed",
         stats.failedHandlers()

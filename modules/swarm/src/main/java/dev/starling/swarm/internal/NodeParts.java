@@ -39,6 +39,7 @@ import dev.starling.swarm.internal.leader.LeaseCalls;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.messaging.Bundles;
+import dev.starling.swarm.internal.messaging.BusyReports;
 import dev.starling.swarm.internal.messaging.ConnectionReports;
 import dev.starling.swarm.internal.messaging.ErlTransport;
 import dev.starling.swarm.internal.messaging.InboxProblems;
@@ -330,8 +331,11 @@ final class NodeParts {
         new PlainMessageServer(
             settings.messaging().comms().maxMessageBytes(), this::receivedPlain, this::refused);
     node.spawn(ErlTransport.COMMS, plain).permanent();
+    BusyReports busy = new BusyReports(loop);
+    node.addListener(busy);
     return new NodeCounters(
         node,
+        busy,
         loop,
         server,
         plain,

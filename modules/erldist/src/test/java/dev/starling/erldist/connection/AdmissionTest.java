@@ -1,0 +1,253 @@
+package dev.starling.erldist.connection;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.erldist.internal.BusyListener;
+import dev.starling.erldist.tls.PrivateAuthority;
+import dev.starling.erldist.tls.TlsFiles;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node whose thread for TLS is busy, and callers that send only a first message. */
+@Tag("full")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "callers use many loopback addresses")
+class AdmissionTest {
+  private static final String HOST = "127.0.0.1";
+  private static final String BASE = "base@" + HOST;
+  private static final String PARTNER = "partner@" + HOST;
+
+  /** One is with the thread, and four are in its queue. */
+  private static final int BEGUN = 5;
+
+  @TempDir static Path directory;
+  private static PrivateAuthority authority;
+
+  private final List<Socket> callers = new ArrayList<>();
+  private final Base handler = new Base();
+  private final HeldIdentity identity = new HeldIdentity(files(BASE));
+  private final byte[] hello = clientHello();
+
+  AdmissionTest() throws IOException {}
+
+  @BeforeAll
+  static void issueCertificates() throws IOException {
+    authority = PrivateAuthority.open(directory);
+    authority.issue(HOST, List.of(), Duration.ofDays(1));
+  }
+
+  @AfterEach
+  void endCallers() throws IOException {
+    identity.release();
+    for (Socket caller : callers) {
+      caller.close();
+    }
+    callers.clear();
+  }
+
+  private static final class Base extends RecordingHandler implements BusyListener {
+    final AtomicInteger turnedAway = new AtomicInteger();
+
+    @Override
+    public void callerTurnedAway() {
+      turnedAway.incrementAndGet();
+    }
+  }
+
+  private TestNode startBase(Duration timeout, int places) {
+    return TestNode.startWithHandler(
+        BASE, handler, it -> it.tls(identity).handshakeTimeout(timeout).maxHandshakes(places));
+  }
+
+  private static TestNode startPartner() throws IOException {
+    TlsFiles files = files(PARTNER);
+    return TestNode.start(PARTNER, it -> it.tls(files).handshakeTimeout(Duration.ofMinutes(1)));
+  }
+
+  /** Returns when the base has read the caller's message. */
+  private Socket call(TestNode base, int host) throws IOException {
+    InetAddress from = InetAddress.getByAddress(new byte[] {127, 1, 0, (byte) host});
+    Socket caller = new Socket(InetAddress.getByName(HOST), base.endpoint.port(), from, 0);
+    callers.add(caller);
+    caller.getOutputStream().write(hello);
+    for (int turn = 0; turn < 3; turn++) {
+      CompletableFuture<Void> next = new CompletableFuture<>();
+      var unused = base.eventLoop.schedule(() -> next.complete(null), 1, TimeUnit.MILLISECONDS);
+      Await.result(next);
+    }
+    return caller;
+  }
+
+  private void occupyThread(TestNode base) throws IOException {
+    identity.hold();
+    call(base, 250);
+    identity.entered.acquireUninterruptibly();
+    int before = identity.engines.get();
+    for (int i = 1; i < BEGUN; i++) {
+      call(base, 250);
+    }
+    Await.until("the queue is full", () -> identity.engines.get() == before + BEGUN - 1);
+  }
+
+  private static boolean isClosed(Socket caller) throws IOException {
+    caller.setSoTimeout(1);
+    try {
+      return caller.getInputStream().read() < 0;
+    } catch (SocketTimeoutException open) {
+      return false;
+    } catch (IOException reset) {
+      return true;
+    }
+  }
+
+  @Test
+  void callersOfACrowdAreClosedBeforeTheirTimeoutAndCostNoEngine() throws IOException {
+    try (EndpointLog log = new EndpointLog();
+        TestNode base = startBase(Duration.ofSeconds(7), 256)) {
+      for (int round = 1; round <= 2; round++) {
+        occupyThread(base);
+        int engines = identity.engines.get();
+        handler.turnedAway.set(0);
+        for (int i = 0; i < Admission.LONG_LINE + 10; i++) {
+          call(base, i);
+        }
+
+        Await.until("the oldest are closed", () -> handler.turnedAway.get() >= 10);
+
+        assertEquals(engines, identity.engines.get());
+        assertTrue(isClosed(callers.get(BEGUN + 9)));
+        assertFalse(isClosed(callers.get(BEGUN + 10)));
+        assertFalse(isClosed(callers.get(0)));
+        identity.release();
+        Await.until(
+            "the rest begin", () -> identity.engines.get() == engines + Admission.LONG_LINE);
+        endCallers();
+      }
+      log.await("this node is busy with other TLS handshakes");
+    }
+  }
+
+  @Test
+  void aCallerThatWaitsUntilItsTimeoutIsNotBlamed() throws IOException {
+    try (EndpointLog log = new EndpointLog();
+        TestNode base = startBase(Duration.ofSeconds(3), 256)) {
+      occupyThread(base);
+      Socket late = call(base, 1);
+      String address = late.getLocalSocketAddress().toString();
+      // The begun ones must outlast it, or it would get their place in the queue.
+      while (handler.turnedAway.get() == 0 && identity.engines.get() == BEGUN) {
+        for (Socket begun : callers.subList(0, BEGUN)) {
+          begun.getOutputStream().write(new byte[256]);
+        }
+        late.setSoTimeout(200);
+        try {
+          assertEquals(-1, late.getInputStream().read());
+        } catch (SocketTimeoutException waits) {
+          // Not yet.
+        }
+      }
+
+      log.await("busy with other TLS handshakes, so " + address);
+      assertFalse(log.lines().stream().anyMatch(line -> line.contains(address + " failed")));
+    }
+  }
+
+  @Test
+  void aPartnerAndBegunHandshakesOutlastACrowdThatFillsAllPlaces() throws IOException {
+    try (TestNode base = startBase(Duration.ofMinutes(1), 30);
+        TestNode partner = startPartner()) {
+      base.connect(partner);
+      for (int round = 1; round <= 2; round++) {
+        Await.result(base.endpoint.disconnect(PARTNER));
+        Await.until("the partner has noticed", () -> partner.endpoint.connection(BASE) == null);
+        occupyThread(base);
+        var connecting = partner.knows(base).endpoint.connect(BASE);
+        for (int i = 0; i < 100; i++) {
+          call(base, i);
+        }
+        assertFalse(isClosed(callers.get(0)));
+
+        identity.release();
+
+        assertTrue(Await.result(connecting).peer().encrypted());
+        endCallers();
+      }
+    }
+  }
+
+  @Test
+  void aFloodFromOneHostDisplacesAndDelaysOnlyItself() throws IOException {
+    try (TestNode base = startBase(Duration.ofMinutes(1), 30)) {
+      occupyThread(base);
+      for (int i = 0; i < 20; i++) {
+        call(base, 1);
+      }
+      Socket vehicle = call(base, 2);
+      for (int i = 0; i < 50; i++) {
+        call(base, 1);
+      }
+      assertFalse(isClosed(vehicle));
+
+      // Of the next two turns, the flood gets one.
+      identity.pass(BEGUN + 2);
+
+      vehicle.setSoTimeout(30_000);
+      assertTrue(vehicle.getInputStream().read() > 0, "it gets an alert");
+    }
+  }
+
+  @Test
+  void theLoopDoesNotWaitForTheThreadWhenACallerLeaves() throws IOException {
+    try (TestNode base = startBase(Duration.ofMinutes(1), 256);
+        TestNode partner = startPartner()) {
+      try {
+        for (int round = 1; round <= 2; round++) {
+          identity.hold();
+          Socket leaver = call(base, 1);
+          identity.entered.acquireUninterruptibly();
+          leaver.shutdownOutput();
+
+          Await.until("its socket is closed", () -> isClosed(leaver));
+          call(base, 2);
+          endCallers();
+        }
+      } finally {
+        identity.release();
+      }
+      assertTrue(partner.connect(base).peer().encrypted());
+    }
+  }
+
+  private static TlsFiles files(String node) throws IOException {
+    return new TlsFiles(
+        NodeName.parse(node),
+        authority.certificate(HOST),
+        authority.key(HOST),
+        authority.certificate());
+  }
+
+  private static byte[] clientHello() throws IOException {
+    ByteBuffer hello = ByteBuffer.allocate(64 << 10);
+    files(PARTNER).dial().wrap(ByteBuffer.allocate(0), hello);
+    return Arrays.copyOf(hello.array(), hello.position());
+  }
+}

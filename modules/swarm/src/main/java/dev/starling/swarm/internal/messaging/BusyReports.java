@@ -1,0 +1,49 @@
+package dev.starling.swarm.internal.messaging;
+
+import dev.starling.core.api.Problem;
+import dev.starling.core.problem.Problems;
+import dev.starling.erldist.connection.CloseReason;
+import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.internal.BusyListener;
+import dev.starling.erldist.internal.Throttle;
+import dev.starling.erldist.node.NodeListener;
+import dev.starling.swarm.internal.loop.CoreLoop;
+import java.time.Duration;
+import java.util.concurrent.atomic.LongAdder;
+
+/** Counts the callers for which this node had no time, and shows a problem if that lasts. */
+public final class BusyReports implements NodeListener, BusyListener {
+  private static final Problems.Cause BUSY = new Problems.Cause(Problem.Kind.PROCESS, "busy");
+  private static final String TEXT =
+      "more nodes dial than this one has processor time for their TLS handshakes, so some have to"
+          + " dial again. This ends when all are connected; more CPU shortens it";
+
+  /** Callers must be turned away for half a minute, as a short rush harms nobody. */
+  private static final int INTERVALS = 4;
+
+  private final Throttle intervals = new Throttle(1, Duration.ofSeconds(10), System::nanoTime);
+  private final LongAdder turnedAway = new LongAdder();
+  private final CoreLoop loop;
+
+  public BusyReports(CoreLoop loop) {
+    this.loop = loop;
+  }
+
+  public long turnedAwayCallers() {
+    return turnedAway.sum();
+  }
+
+  @Override
+  public void callerTurnedAway() {
+    turnedAway.increment();
+    if (intervals.take()) {
+      loop.input((core, now) -> core.problems().occurred(now, BUSY, "handshakes", INTERVALS, TEXT));
+    }
+  }
+
+  @Override
+  public void up(PeerInfo peer) {}
+
+  @Override
+  public void down(PeerInfo peer, CloseReason reason) {}
+}
