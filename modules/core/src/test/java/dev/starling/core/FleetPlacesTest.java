@@ -198,11 +198,11 @@ class FleetPlacesTest {
       base.advanceWithAnswers(Duration.ofSeconds(3), node);
       long before = shownTo(node);
 
-      base.receive(
-          node, new SessionMessage.Hello(1, OptionalLong.empty(), "test", List.of("fleets")));
+      var hello = new SessionMessage.Hello(1, OptionalLong.empty(), "test", List.of("fleets"));
+      base.input((core, now) -> core.sessions().handleMessage(now, node, hello));
 
       assertTrue(shownTo(node) - before <= 128, shownTo(node) - before + " in one step");
-      base.advanceWithAnswers(Duration.ofMillis(100), node);
+      base.advance(Duration.ofMillis(100));
       assertEquals(4_200, shownTo(node));
     }
   }

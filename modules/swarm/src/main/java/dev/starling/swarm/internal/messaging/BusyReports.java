@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.messaging;
 
 import dev.starling.core.api.Problem;
+import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
 import dev.starling.erldist.connection.CloseReason;
 import dev.starling.erldist.connection.PeerInfo;
@@ -10,6 +11,9 @@ import dev.starling.erldist.node.NodeListener;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** Counts the callers for which this node had no time, and shows a problem if that lasts. */
 public final class BusyReports implements NodeListener, BusyListener {
@@ -21,12 +25,18 @@ public final class BusyReports implements NodeListener, BusyListener {
   /** Callers must be turned away for half a minute, as a short rush harms nobody. */
   private static final int INTERVALS = 4;
 
-  private final Throttle intervals = new Throttle(1, Duration.ofSeconds(10), System::nanoTime);
+  private final Throttle intervals;
   private final LongAdder turnedAway = new LongAdder();
-  private final CoreLoop loop;
+  private final Consumer<BiConsumer<Problems, Now>> onLoop;
 
   public BusyReports(CoreLoop loop) {
-    this.loop = loop;
+    this(
+        report -> loop.input((core, now) -> report.accept(core.problems(), now)), System::nanoTime);
+  }
+
+  BusyReports(Consumer<BiConsumer<Problems, Now>> onLoop, LongSupplier nanoTime) {
+    this.onLoop = onLoop;
+    this.intervals = new Throttle(1, Duration.ofSeconds(10), nanoTime);
   }
 
   public long turnedAwayCallers() {
@@ -37,7 +47,7 @@ public final class BusyReports implements NodeListener, BusyListener {
   public void callerTurnedAway() {
     turnedAway.increment();
     if (intervals.take()) {
-      loop.input((core, now) -> core.problems().occurred(now, BUSY, "handshakes", INTERVALS, TEXT));
+      onLoop.accept((problems, now) -> problems.occurred(now, BUSY, "handshakes", INTERVALS, TEXT));
     }
   }
 
