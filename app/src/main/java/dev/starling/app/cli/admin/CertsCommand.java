@@ -3,6 +3,8 @@ package dev.starling.app.cli.admin;
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.cli.options.WordList;
+import dev.starling.app.cli.text.ProgressLine;
+import dev.starling.erldist.internal.CertificateSubject;
 import dev.starling.erldist.internal.CertifiedNames;
 import dev.starling.erldist.tls.PemFiles;
 import dev.starling.erldist.tls.PrivateAuthority;
@@ -10,7 +12,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Option;
@@ -35,6 +40,12 @@ public final class CertsCommand extends AppCommand {
           "app@host for one node, or a host for all nodes on it. A host is a DNS name, *.domain or"
               + " an IP address, as in the names of the nodes.")
   private List<String> names = List.of();
+
+  @Option(
+      names = "--names-from",
+      paramLabel = "FILE",
+      description = "A file with further names, one for each line; - is standard input.")
+  private @Nullable Path namesFile;
 
   @Option(
       names = "--dir",
@@ -69,12 +80,14 @@ public final class CertsCommand extends AppCommand {
           "Show the names, hosts, expiry and revocation of these certificates, or of all.")
   private boolean list;
 
+  private final Map<String, List<String>> earlierHosts = new HashMap<>();
+
   @Override
   public Integer call() {
     if (list && (revoke || !moreHosts.isEmpty())) {
       throw new ParameterException(commandLine(), "--list excludes --revoke and --also-host");
     }
-    if (!list && names.isEmpty()) {
+    if (!list && names.isEmpty() && namesFile == null) {
       throw new MissingParameterException(
           commandLine(),
           commandLine().getCommandSpec().positionalParameters().get(0),
@@ -86,14 +99,21 @@ public final class CertsCommand extends AppCommand {
               "days: " + days + " is not usable; accepted: 1 to " + PrivateAuthority.MAX_DAYS));
     }
     try {
+      NameList given = new NameList(names, namesFile);
+      names = given.names();
       if (list) {
         CertificateList.print(directory, names, out());
         return ExitCode.DONE;
       }
+      check(given);
       PrivateAuthority authority = PrivateAuthority.open(directory);
       var lists = PemFiles.revocationLists(authority.certificate());
-      for (String name : names) {
+      ProgressLine progress = new ProgressLine(err(), System::nanoTime);
+      for (int i = 0; i < names.size(); i++) {
+        String name = names.get(i);
         out().println(name + ": " + (revoke ? revoke(authority, name) : issue(authority, name)));
+        int done = i + 1;
+        progress.report(() -> (revoke ? "revoked " : "made ") + done + " of " + names.size());
       }
       out().flush();
       if (!revoke && !lists.equals(PemFiles.revocationLists(authority.certificate()))) {
@@ -111,17 +131,39 @@ public final class CertsCommand extends AppCommand {
     }
   }
 
+  /** Refuses a bad name or host before anything is written. */
+  private void check(NameList given) {
+    if (!revoke) {
+      given.requireIssuable();
+      for (String name : names) {
+        CertificateSubject.of(name, hostsFor(name));
+      }
+    } else if (namesFile != null) {
+      // Arguments are revoked up to the first unknown one, on which a script may rely.
+      given.requireRevocable(directory);
+    }
+  }
+
+  private List<String> hostsFor(String name) {
+    return moreHosts.isEmpty() ? earlierHosts(name) : moreHosts;
+  }
+
+  private List<String> earlierHosts(String name) {
+    return earlierHosts.computeIfAbsent(name, this::furtherHosts);
+  }
+
   private String issue(PrivateAuthority authority, String name) throws IOException {
-    List<String> before = furtherHosts(authority, name);
-    authority.issue(name, moreHosts.isEmpty() ? before : moreHosts, Duration.ofDays(days));
-    explainHosts(name, before, furtherHosts(authority, name));
+    List<String> before = earlierHosts(name);
+    List<String> hosts = hostsFor(name);
+    authority.issue(name, hosts, Duration.ofDays(days));
+    explainHosts(name, before, hosts.isEmpty() ? hosts : furtherHosts(name));
     return "--tls-cert %s --tls-key %s --tls-ca %s"
         .formatted(authority.certificate(name), authority.key(name), authority.certificate());
   }
 
   /** Returns the hosts that the present certificate covers beside the one in its name. */
-  private List<String> furtherHosts(PrivateAuthority authority, String name) {
-    Path file = authority.certificate(name);
+  private List<String> furtherHosts(String name) {
+    Path file = directory.resolve(CertificateSubject.certificateFile(name));
     if (!Files.exists(file)) {
       return List.of();
     }

@@ -26,12 +26,11 @@ public final class NominalStart {
 
   private NominalStart() {}
 
-  /** Returns the value for the option {@code -ext} of {@code keytool}. */
-  public static String toOption(Instant start) {
-    return EXTENSION
-        + "="
-        + FIELD
-        + HexFormat.of().formatHex(TIME.format(start).getBytes(StandardCharsets.US_ASCII));
+  /** Returns the value of the extension in DER. */
+  public static byte[] encode(Instant start) {
+    HexFormat hex = HexFormat.of();
+    return hex.parseHex(
+        FIELD + hex.formatHex(TIME.format(start).getBytes(StandardCharsets.US_ASCII)));
   }
 
   /** Returns the start of its validity, unless the certificate was backdated. */

@@ -1,43 +1,36 @@
 package dev.starling.erldist.tls;
 
-import dev.starling.erldist.connection.NodeName;
+import dev.starling.erldist.input.TextFile;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.CertificateSubject;
 import dev.starling.erldist.internal.CertifiedNames;
-import dev.starling.erldist.internal.HostPort;
 import dev.starling.erldist.internal.NominalStart;
 import dev.starling.erldist.internal.Revocations;
 import dev.starling.erldist.internal.UnloadableNetty;
-import io.netty.util.NetUtil;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
-import java.security.Key;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A certificate authority in a directory, for swarms without one of their own. Uses the {@code
- * keytool} of this Java runtime, because the JDK has no API that creates certificates.
+ * A certificate authority in a directory, for swarms without one of their own.
  *
  * <p>The authority is {@code ca.pem} with {@code ca-key.pem}, and each certificate {@code NAME.pem}
  * with {@code NAME-key.pem}. Only the owner can read the keys. {@code NAME.conf} has the same
@@ -52,16 +45,14 @@ public final class PrivateAuthority {
   /** How long the authority is valid, and the longest time for a certificate. */
   public static final int MAX_DAYS = 3_650;
 
-  private static final String AUTHORITY = "ca";
+  private static final String AUTHORITY = CertificateSubject.AUTHORITY;
 
   /** The permissions of certificates. */
   private static final String PUBLIC = "rw-r--r--";
 
-  /** Protects nothing: the key stores exist only while {@code keytool} runs. */
-  private static final String PASSWORD = "temporary";
+  private static final String SECRET = "rw-------";
 
   private static final Duration CLOCK_DIFFERENCE = Duration.ofHours(1);
-  private static final long KEYTOOL_SECONDS = 60;
 
   /**
    * How long before it is made a certificate has its {@link NominalStart}, if it is valid for whole
@@ -74,10 +65,31 @@ public final class PrivateAuthority {
 
   private static final int MAX_REPLACED = 500;
 
-  private static final String DNS_NAME =
-      "(\\*\\.)?\\p{Alnum}[\\p{Alnum}-]*(\\.\\p{Alnum}[\\p{Alnum}-]*)*";
-
   private final Path directory;
+
+  /** What the last certificate was issued with. */
+  private volatile @Nullable Issuer lastIssuer;
+
+  /** The two files of the authority, and what they say. */
+  private static final class Issuer {
+    final byte[] certificateFile;
+    final byte[] keyFile;
+    final Signer signer;
+    final Revocations revocations;
+
+    Issuer(Path certificate, Path key) throws GeneralSecurityException, IOException {
+      // The bytes come first: if a file changes meanwhile, they differ, and it is read again.
+      certificateFile = TextFile.bytes(certificate, TextFile.MAX_BYTES);
+      keyFile = TextFile.bytes(key, TextFile.MAX_BYTES);
+      signer = Signer.of(PemFiles.keyPair(certificate, key));
+      revocations = new PemFile(certificate).revocations();
+    }
+
+    boolean isIn(Path certificate, Path key) throws IOException {
+      return Arrays.equals(certificateFile, TextFile.bytes(certificate, TextFile.MAX_BYTES))
+          && Arrays.equals(keyFile, TextFile.bytes(key, TextFile.MAX_BYTES));
+    }
+  }
 
   private PrivateAuthority(Path directory) {
     this.directory = directory;
@@ -92,17 +104,8 @@ public final class PrivateAuthority {
     Files.createDirectories(directory);
     PrivateAuthority authority = new PrivateAuthority(directory);
     if (!Files.exists(authority.certificate(AUTHORITY))) {
-      syncName(directory);
-      authority.create(
-          AUTHORITY,
-          Duration.ofDays(MAX_DAYS),
-          List.of(
-              "-dname",
-              "CN=Starling CA of " + Instant.now().truncatedTo(ChronoUnit.SECONDS),
-              "-ext",
-              "bc:c",
-              "-ext",
-              "ku:c=keyCertSign,cRLSign"));
+      WholeFiles.syncName(directory);
+      authority.create();
     }
     return authority;
   }
@@ -114,21 +117,22 @@ public final class PrivateAuthority {
 
   /** The certificate that {@link #issue} has made for {@code name}. */
   public Path certificate(String name) {
-    return directory.resolve(fileName(name) + ".pem");
+    return directory.resolve(CertificateSubject.certificateFile(name));
   }
 
   /** The key of {@link #certificate(String)}. */
   public Path key(String name) {
-    return directory.resolve(fileName(name) + "-key.pem");
+    return directory.resolve(CertificateSubject.keyFile(name));
   }
 
   /** The options of an Erlang node with {@link #certificate(String)}. */
   public Path options(String name) {
-    return directory.resolve(fileName(name) + ".conf");
+    return directory.resolve(CertificateSubject.optionsFile(name));
   }
 
   /**
-   * Issues a certificate and replaces an earlier one of the same name.
+   * Issues a certificate and replaces an earlier one of the same name. If the process dies
+   * meanwhile, the key may not fit the certificate until the call is repeated.
    *
    * @param name a node, {@code name@host}, or a host: then the certificate is valid for all nodes
    *     on it. A host is a DNS name, which may start with {@code *.}, or an IP address
@@ -137,45 +141,30 @@ public final class PrivateAuthority {
    * @throws IOException if the files cannot be read or written
    */
   public void issue(String name, List<String> moreHosts, Duration validity) throws IOException {
-    requireNoAuthority(name);
-    List<String> hosts = new ArrayList<>();
-    hosts.add(name.substring(name.indexOf('@') + 1));
-    moreHosts.forEach(each -> hosts.add(HostPort.certifiedHost(each)));
-    List<String> alternatives = new ArrayList<>();
-    for (String host : hosts) {
-      if (!host.matches(NetUtil.isValidIpV6Address(host) ? "[A-Fa-f0-9.:]+" : DNS_NAME)) {
-        throw new IllegalArgumentException(
-            "\"" + host + "\" is not usable; accepted: a host name, *.domain, or an IP address");
-      }
-      if (NetUtil.createByteArrayFromIpAddressString(host) != null) {
-        alternatives.add("ip:" + host);
-      }
-      if (!NetUtil.isValidIpV6Address(host)) {
-        // Erlang nodes look for the address in a node name among the DNS names.
-        alternatives.add("dns:" + host);
-      }
+    CertificateSubject subject = CertificateSubject.of(name, moreHosts);
+    Issuer last = lastIssuer;
+    if (last == null) {
+      WholeFiles.removeLeftovers(directory);
     }
-    if (!name.matches("[^\"\\\\\\p{Cntrl}/]+")) {
-      throw new IllegalArgumentException(
-          "\"" + name + "\" is not usable; accepted: name@host, host");
+    Issuer issuer;
+    try {
+      // Checking the key of the authority takes longer than making a certificate. Its files are
+      // compared each time, because another process may have revoked this name or replaced them.
+      issuer =
+          last != null && last.isIn(certificate(), key(AUTHORITY))
+              ? last
+              : new Issuer(certificate(), key(AUTHORITY));
+      KeyPair keys = newKeys();
+      Certificates.Validity times = times(validity, issuer.revocations.earliestStart(name));
+      store(name, keys, Certificates.of(subject, keys.getPublic(), times, issuer.signer));
+    } catch (GeneralSecurityException e) {
+      throw new IOException("no certificate for " + name + ": " + Causes.describe(e), e);
     }
-    if (name.contains("@")) {
-      requireNodeName(name);
-    }
-    create(
-        name,
-        validity,
-        List.of(
-            "-dname",
-            "CN=\"" + name + "\"",
-            "-signer",
-            AUTHORITY,
-            "-ext",
-            "san=" + String.join(",", alternatives),
-            "-ext",
-            "eku=serverAuth,clientAuth"));
     writeErlangOptions(name);
-    extendList();
+    if (!issuer.equals(last)) {
+      extendList();
+      lastIssuer = issuer;
+    }
   }
 
   /**
@@ -187,7 +176,7 @@ public final class PrivateAuthority {
    * @throws IOException if the files cannot be read or written
    */
   public void revoke(String name) throws IOException {
-    requireNoAuthority(name);
+    CertificateSubject.requireNoAuthority(name);
     List<X509Certificate> known = known(name);
     if (known.isEmpty()) {
       throw new IOException(
@@ -218,7 +207,13 @@ public final class PrivateAuthority {
     for (X509CRL list : revoked.lists()) {
       text.append(PemFile.block("X509 CRL", list.getEncoded()));
     }
-    write(certificate(), text + revoked.lines(), PUBLIC);
+    String whole = text + revoked.lines();
+    if (whole.getBytes(StandardCharsets.UTF_8).length > TextFile.MAX_BYTES) {
+      // Neither a node nor this class could read the file again.
+      throw new IOException(
+          certificate() + " has no room for more revocations; change to a new authority");
+    }
+    WholeFiles.write(certificate(), whole, PUBLIC);
   }
 
   /** Earlier releases made lists that expire after 90 days, or lack extensions. */
@@ -260,7 +255,7 @@ public final class PrivateAuthority {
   }
 
   private Path replaced(String name) {
-    return directory.resolve(fileName(name) + ".replaced");
+    return directory.resolve(CertificateSubject.replacedFile(name));
   }
 
   /** Keeps the certificates of {@code name} until they expire, for {@link #revoke}. */
@@ -276,26 +271,11 @@ public final class PrivateAuthority {
     List<X509Certificate> valid =
         known.stream()
             .filter(issued -> issued.getNotAfter().toInstant().isAfter(now))
+            .distinct()
             .limit(MAX_REPLACED)
             .toList();
     if (!valid.isEmpty()) {
-      write(replaced(name), PemFile.blocks(valid), PUBLIC);
-    }
-  }
-
-  /** With any other common name, a certificate would be valid for all nodes on its host. */
-  private static void requireNodeName(String name) {
-    try {
-      NodeName.parse(name);
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("\"" + name + "\" is not usable: " + e.getMessage(), e);
-    }
-  }
-
-  private static void requireNoAuthority(String name) {
-    if (name.equalsIgnoreCase(AUTHORITY) || name.equalsIgnoreCase(AUTHORITY + "-key")) {
-      throw new IllegalArgumentException(
-          "\"" + name + "\" is not usable: the files of the authority have this name");
+      WholeFiles.write(replaced(name), PemFile.blocks(valid), PUBLIC);
     }
   }
 
@@ -321,145 +301,65 @@ public final class PrivateAuthority {
           [%s]}].
         """
             .formatted(common, common));
-    sync(options(name));
+    WholeFiles.sync(options(name));
   }
 
   private static String erlangPath(Path file) {
     return file.toAbsolutePath().toString().replace("\\", "\\\\").replace("\"", "\\\"");
   }
 
-  private static String fileName(String name) {
-    return name.replace("*", "_");
-  }
-
-  private void create(String alias, Duration validity, List<String> options) throws IOException {
-    Path store = Files.createTempFile(directory, "keytool", ".p12");
+  private void create() throws IOException {
+    awaitNextSecond();
+    String name = "Starling CA of " + Instant.now().truncatedTo(ChronoUnit.SECONDS);
     try {
-      KeyStore keys = fill(store, !alias.equals(AUTHORITY));
-      generate(store, alias, validity, options);
-      try (InputStream in = Files.newInputStream(store)) {
-        keys.load(in, PASSWORD.toCharArray());
-      }
-      Key key = keys.getKey(alias, PASSWORD.toCharArray());
-      keepReplaced(alias);
-      write(key(alias), PemFile.block("PRIVATE KEY", key.getEncoded()), "rw-------");
-      byte[] certificate = keys.getCertificate(alias).getEncoded();
-      write(certificate(alias), PemFile.block("CERTIFICATE", certificate), PUBLIC);
+      KeyPair keys = newKeys();
+      Certificates.Validity times = times(Duration.ofDays(MAX_DAYS), Instant.MIN);
+      store(AUTHORITY, keys, Certificates.ofAuthority(name, keys, times));
     } catch (GeneralSecurityException e) {
-      throw new IOException("no certificate for " + alias + ": " + Causes.describe(e), e);
-    } finally {
-      Files.deleteIfExists(store);
+      throw new IOException("no certificate for " + AUTHORITY + ": " + Causes.describe(e), e);
     }
   }
 
-  /** Writes a key store, with or without the key of the authority. */
-  private KeyStore fill(Path store, boolean withAuthority)
-      throws GeneralSecurityException, IOException {
-    KeyStore keys = KeyStore.getInstance("PKCS12");
-    keys.load(null, null);
-    if (withAuthority) {
-      PemFiles.KeyPairWithChain own = PemFiles.keyPair(certificate(AUTHORITY), key(AUTHORITY));
-      keys.setKeyEntry(
-          AUTHORITY, own.key(), PASSWORD.toCharArray(), own.chain().toArray(Certificate[]::new));
-    }
-    try (OutputStream out = Files.newOutputStream(store)) {
-      keys.store(out, PASSWORD.toCharArray());
-    }
-    return keys;
-  }
-
-  private void generate(Path store, String alias, Duration validity, List<String> options)
-      throws IOException {
-    // keytool accepts only whole days, and other hosts may have a clock that is slow.
-    long days = validity.plus(CLOCK_DIFFERENCE).toDays() + 1;
-    Instant now = Instant.now();
-    Instant earliest =
-        Files.exists(certificate())
-            ? new PemFile(certificate()).revocations().earliestStart(alias)
-            : Instant.MIN;
-    Instant start = Revocations.later(now.minus(Duration.ofDays(days).minus(validity)), earliest);
-    // Earlier releases compare a revocation with the backdated start.
-    long backdatedDays = Math.min(BACKDATED_DAYS, ChronoUnit.DAYS.between(earliest, start));
-    long secondsAgo = Duration.between(start, now).plusDays(backdatedDays).toSeconds();
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "-genkeypair",
-                "-alias",
-                alias,
-                "-keyalg",
-                "EC",
-                "-groupname",
-                "secp256r1",
-                "-startdate",
-                (secondsAgo < 0 ? "+" : "-") + Math.abs(secondsAgo) + "S",
-                "-validity",
-                Long.toString(days + backdatedDays),
-                "-ext",
-                NominalStart.toOption(start)));
-    command.addAll(options);
-    keytool(store, command);
-  }
-
-  private static void keytool(Path store, List<String> options) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-    // The second compiler would take two thirds of the processor time of such a short program.
-    command.add("-J-XX:TieredStopAtLevel=1");
-    // keytool compares its options by the rules of the locale.
-    command.addAll(List.of("-J-Duser.language=en", "-J-Duser.country=US"));
-    // The password protects nothing, so there is no need to make guessing it slow.
-    command.addAll(
-        List.of(
-            "-J-Dkeystore.pkcs12.keyPbeIterationCount=1",
-            "-J-Dkeystore.pkcs12.certPbeIterationCount=1",
-            "-J-Dkeystore.pkcs12.macIterationCount=1"));
-    command.addAll(options);
-    command.addAll(List.of("-keystore", store.toString(), "-storepass", PASSWORD));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+  /**
+   * The name of an authority and a revocation by name count in seconds. Within the same second, a
+   * new authority would get the name of the one that it replaces, and a revocation there would also
+   * cover its new certificates.
+   */
+  private static void awaitNextSecond() throws IOException {
     try {
-      process.getOutputStream().close();
-      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (!process.waitFor(KEYTOOL_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-        throw new IOException("keytool failed: " + output.strip());
-      }
+      Thread.sleep(1_001 - Instant.now().toEpochMilli() % 1_000);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("interrupted while keytool was running", e);
-    } finally {
-      process.destroyForcibly();
+      throw new IOException("interrupted while the authority was created", e);
     }
   }
 
-  /** Replaces a file at once, because running nodes may read it. */
-  private void write(Path file, String text, String permissions) throws IOException {
-    // Only the owner can read a temporary file.
-    Path next = Files.createTempFile(directory, "next", ".new");
-    try {
-      Files.writeString(next, text);
-      if (next.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-        Files.setPosixFilePermissions(next, PosixFilePermissions.fromString(permissions));
-      }
-      sync(next);
-      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-      syncName(file);
-    } finally {
-      Files.deleteIfExists(next);
-    }
+  private static KeyPair newKeys() throws GeneralSecurityException {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+    generator.initialize(new ECGenParameterSpec("secp256r1"));
+    return generator.generateKeyPair();
   }
 
-  /** A power cut must not leave an empty key of the authority, or undo a revocation. */
-  private static void sync(Path file) throws IOException {
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      channel.force(true);
-    }
+  /**
+   * The order lets a run be repeated after a kill at any point. The earlier certificate is kept
+   * first, or it could not be revoked. The new one comes last, because {@link #open} takes it as
+   * proof that the authority has its key.
+   */
+  private void store(String name, KeyPair keys, byte[] certificate)
+      throws CertificateException, IOException {
+    keepReplaced(name);
+    WholeFiles.write(
+        key(name), PemFile.block("PRIVATE KEY", keys.getPrivate().getEncoded()), SECRET);
+    WholeFiles.write(certificate(name), PemFile.block("CERTIFICATE", certificate), PUBLIC);
   }
 
-  private static void syncName(Path file) {
-    try (FileChannel parent = FileChannel.open(file.toAbsolutePath().resolveSibling("."))) {
-      parent.force(true);
-    } catch (IOException e) {
-      // Some systems and volumes cannot sync a directory.
-    }
+  private static Certificates.Validity times(Duration validity, Instant earliest) {
+    // A certificate lasts whole days, and other hosts may have a clock that is slow.
+    Duration length = Duration.ofDays(validity.plus(CLOCK_DIFFERENCE).toDays() + 1);
+    Instant start = Revocations.later(Instant.now().minus(length.minus(validity)), earliest);
+    // Earlier releases compare a revocation with the backdated start.
+    long backdatedDays = Math.min(BACKDATED_DAYS, ChronoUnit.DAYS.between(earliest, start));
+    return new Certificates.Validity(
+        start.minus(Duration.ofDays(backdatedDays)), start, start.plus(length));
   }
 }

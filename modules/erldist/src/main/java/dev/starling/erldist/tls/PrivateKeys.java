@@ -1,6 +1,5 @@
 package dev.starling.erldist.tls;
 
-import static dev.starling.erldist.tls.Der.LONG_LENGTH;
 import static dev.starling.erldist.tls.Der.OCTET_STRING;
 import static dev.starling.erldist.tls.Der.SEQUENCE;
 import static dev.starling.erldist.tls.Der.element;
@@ -49,11 +48,11 @@ final class PrivateKeys {
   /** Decodes a key of RFC 5915, which names its curve in a field. */
   static PrivateKey ofSec1(byte[] der) throws GeneralSecurityException {
     try {
-      ByteBuffer fields = ByteBuffer.wrap(content(ByteBuffer.wrap(der).position(1)));
-      while (Byte.toUnsignedInt(fields.get()) != CURVE) {
-        content(fields);
+      ByteBuffer fields = ByteBuffer.wrap(Der.content(der));
+      while (Byte.toUnsignedInt(fields.duplicate().get()) != CURVE) {
+        Der.next(fields);
       }
-      return wrap(element(SEQUENCE, EC, content(fields)), der);
+      return wrap(element(SEQUENCE, EC, Der.next(fields)), der);
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       throw new InvalidKeySpecException("no curve", e);
     }
@@ -89,18 +88,5 @@ final class PrivateKeys {
 
   private static PrivateKey wrap(byte[] algorithm, byte[] key) throws GeneralSecurityException {
     return ofPkcs8(element(SEQUENCE, VERSION, algorithm, element(OCTET_STRING, key)));
-  }
-
-  /** Reads the length and the content of a DER element whose tag has been read. */
-  private static byte[] content(ByteBuffer in) {
-    int length = Byte.toUnsignedInt(in.get());
-    if (length == LONG_LENGTH + 1) {
-      length = Byte.toUnsignedInt(in.get());
-    } else if (length == LONG_LENGTH + 2) {
-      length = Short.toUnsignedInt(in.getShort());
-    }
-    byte[] content = new byte[length];
-    in.get(content);
-    return content;
   }
 }

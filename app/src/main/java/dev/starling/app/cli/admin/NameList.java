@@ -1,0 +1,92 @@
+package dev.starling.app.cli.admin;
+
+import dev.starling.erldist.input.TextFile;
+import dev.starling.erldist.internal.CertificateSubject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The names of one {@code starling certs}: its arguments, and then the lines of its file. A check
+ * throws an {@link IllegalArgumentException} that names the line of the first bad name.
+ */
+final class NameList {
+  private static final int MAX_BYTES = 16 << 20;
+
+  private record Entry(String name, TextFile.@Nullable Line line) {}
+
+  private final List<Entry> entries = new ArrayList<>();
+
+  /** Reads the file, if there is one; {@code -} is standard input. */
+  NameList(List<String> arguments, @Nullable Path file) throws IOException {
+    arguments.forEach(name -> entries.add(new Entry(name, null)));
+    if (file == null) {
+      return;
+    }
+    boolean isInput = file.toString().equals("-");
+    String source = isInput ? "standard input" : file.toString();
+    TextFile text =
+        isInput ? TextFile.read(source, System.in, MAX_BYTES) : TextFile.read(file, MAX_BYTES);
+    text.entries().forEach(line -> entries.add(new Entry(line.text(), line)));
+    if (entries.isEmpty()) {
+      // A program that failed before a pipe must not look like a fleet without vehicles.
+      throw new IllegalArgumentException("names-from: " + source + " has no names");
+    }
+  }
+
+  List<String> names() {
+    return entries.stream().map(Entry::name).toList();
+  }
+
+  /** Checks that each name can have a certificate, and that none overwrites that of another. */
+  void requireIssuable() {
+    Map<String, String> owners = new HashMap<>();
+    check(
+        name -> {
+          CertificateSubject.of(name, List.of());
+          for (String file :
+              List.of(CertificateSubject.certificateFile(name), CertificateSubject.keyFile(name))) {
+            String owner = owners.putIfAbsent(file, name);
+            if (owner != null && !owner.equals(name)) {
+              throw new IllegalArgumentException(
+                  "\"%s\" is not usable beside \"%s\": both need the file %s"
+                      .formatted(name, owner, file));
+            }
+          }
+        });
+  }
+
+  /** Checks that each name has had a certificate in this directory. */
+  void requireRevocable(Path directory) {
+    check(
+        name -> {
+          CertificateSubject.requireNoAuthority(name);
+          Path certificate = directory.resolve(CertificateSubject.certificateFile(name));
+          if (!Files.exists(certificate)
+              && !Files.exists(directory.resolve(CertificateSubject.replacedFile(name)))) {
+            throw new IllegalArgumentException(
+                certificate + " does not exist, so nothing was revoked");
+          }
+        });
+  }
+
+  private void check(Consumer<String> rule) {
+    for (Entry entry : entries) {
+      try {
+        rule.accept(entry.name());
+      } catch (IllegalArgumentException e) {
+        TextFile.Line line = entry.line();
+        throw line == null
+            ? e
+            : new IllegalArgumentException(
+                "names-from: " + line.origin() + ": " + e.getMessage(), e);
+      }
+    }
+  }
+}
