@@ -61,7 +61,7 @@ upgrade_tests() {
     2) echo "$all,$deployments,LockUpgradeTest#noLockIsLost*" ;;
     3) echo "$all,$deployments,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#a*Release*+ordersWait*" ;;
     4 | 5) echo "$all,$deployments,$later" ;;
-    6) echo "$all,$deployments,$later,RestrictedRestoreTest#theLastRelease*,SealedOrdersBeamTest#*Release" ;;
+    6) echo "$all,$deployments,$later,RestrictedRestoreTest#*Release*,SealedOrdersBeamTest#*Release" ;;
     *) echo "$all,$deployments,$later,RestrictedRestoreTest#theLastRelease*" ;;
   esac
 }

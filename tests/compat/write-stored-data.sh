@@ -100,6 +100,8 @@ keys=false
 if java -jar "$jar" outbox send --help 2>/dev/null | grep -e --key >/dev/null; then keys=true; fi
 restricted=false
 if java -jar "$jar" node --help | grep -e --strict >/dev/null; then restricted=true; fi
+rounds=false
+if java -jar "$jar" restore --help 2>/dev/null | grep -e --none >/dev/null; then rounds=true; fi
 large=false
 if curl -fsS --noproxy '*' "http://127.0.0.1:${port[a]}/metrics" | grep lock_table_used >/dev/null; then large=true; fi
 [ $collections = false ] || java -jar "$jar" backup backup --url "http://127.0.0.1:${port[a]}"
@@ -294,5 +296,67 @@ if [ $restricted = true ]; then
   record a reports/expected.json "${paths[@]}"
   cp -r reports/clean reports/killed
   stop TERM a
+fi
+
+if [ $rounds = true ]; then
+  mkdir rounds aside awaiting ready
+  is_ready() { curl -fsS --noproxy '*' "http://127.0.0.1:${port[$1]}/health/ready"; }
+
+  # The leaf knows the round of each key. The copy of its base lacks the rounds that have confirmed "late" and removed "lifted".
+  start b "$work/rounds" "${base[@]}"
+  start a rounds/clean "${truck[@]}"
+  for key in speed lifted; do call b PUT "maps/limits/$key" 80; done
+  await shows a maps/limits lifted
+  call a PUT 'maps/jobs/a%2Fearly?ack=one' '"sent"'
+  cp -r "$work/rounds" rounds/base
+  call a PUT 'maps/jobs/a%2Flate?ack=one' '"sent"'
+  call b DELETE maps/limits/lifted
+  call b PUT maps/limits/weight 40
+  await shows a maps/limits weight
+  stop TERM b
+  # The leaf stores the last confirmation with this change at the latest.
+  call a PUT sets/seen/unsent
+  cp -r rounds/clean rounds/killed
+  stop TERM a
+
+  # A leaf with an unsent write and an unsent removal starts without its rights, and keeps its restricted store aside.
+  cp -r "$work/rounds" aside/base
+  cp -r rounds/clean aside/clean
+  start a aside/clean "${truck[@]}"
+  call a DELETE maps/jobs/a%2Fearly
+  stop TERM a
+  start a aside/clean --leaf --swarm fleet
+  call a PUT maps/jobs/a%2Freplica '"Größe ✓"'
+  cp -r aside/clean aside/killed
+  stop TERM a
+
+  # A base has lost its disk, and waits for its backup. With clocks in 2090, the day of that wait does not pass while the files age.
+  start_in_2090 b "$work/lost" "${base[@]}"
+  start_in_2090 a awaiting/truck "${truck[@]}"
+  call b PUT maps/limits/speed 80
+  await shows a maps/limits speed
+  call a PUT 'maps/jobs/a%2Fbefore?ack=one' '"sent"'
+  java -jar "$jar" backup awaiting/backup --url "http://127.0.0.1:${port[b]}"
+  stop KILL b
+  start_in_2090 b awaiting/clean "${base[@]}"
+  await shows b node history-awaited
+  await call a PUT 'maps/jobs/a%2Fmeanwhile?ack=one' '"sent"'
+  stop TERM a
+  cp -r awaiting/clean awaiting/killed
+  stop TERM b
+
+  # Nodes with --join-only and without voters remember whether they had partners when they were last ready.
+  start a ready/single --swarm production
+  await is_ready a
+  stop TERM a
+  start a ready/single --swarm production --join-only
+  await is_ready a
+  stop TERM a
+  start c "$work/founder" --swarm production
+  for node in a b; do start "$node" "ready/$node" --swarm production --join-only; done
+  for node in a b; do await is_ready "$node"; done
+  call a PUT 'maps/prices/ACME?ack=all' 1250
+  stop KILL a
+  stop TERM b c
 fi
 find . \( -name lock -o -name reserve \) -delete

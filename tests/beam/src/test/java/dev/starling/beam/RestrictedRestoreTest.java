@@ -185,9 +185,17 @@ class RestrictedRestoreTest {
       succeed("map", "rm", "jobs", job);
       awaitKeys("jobs");
     }
-    Command.Result refused = starling("restore", "--none");
-    assertTrue(refused.output().contains("earlier release"), refused.output());
     start(BASE, THIS);
     loseAndRestore(Map.of(ONE, THIS, TWO, PREVIOUS));
+  }
+
+  /** Needs the sixth release. Later ones wait for history, and can end that wait. */
+  @Test
+  @Tag("upgrade")
+  @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
+  void aBaseOfTheSixthReleaseRefusesARestoreOfNothing() throws IOException {
+    start(BASE, PREVIOUS);
+    Command.Result refused = starling("restore", "--none");
+    assertTrue(refused.output().contains("earlier release"), refused.output());
   }
 }
