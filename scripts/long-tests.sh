@@ -62,6 +62,7 @@ upgrade_tests() {
     3) echo "$all,$deployments,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#a*Release*+ordersWait*" ;;
     4 | 5) echo "$all,$deployments,$later" ;;
     6) echo "$all,$deployments,$later,RestrictedRestoreTest#*Release*,SealedOrdersBeamTest#*Release" ;;
+    7) echo "$all,$deployments,$later,RestrictedRestoreTest#theLastRelease*,RaxolSharerBeamTest#*Release*" ;;
     *) echo "$all,$deployments,$later,RestrictedRestoreTest#theLastRelease*" ;;
   esac
 }

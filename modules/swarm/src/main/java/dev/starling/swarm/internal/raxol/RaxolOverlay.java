@@ -51,7 +51,7 @@ final class RaxolOverlay {
    * @param sync receives the changes of Raxol nodes
    */
   Requests requests(RaxolSync sync) {
-    return new Requests(swarm.permissions())
+    return sync.addTo(new Requests(swarm.permissions()))
         .queryAsync(
             "get_all_entities",
             0,

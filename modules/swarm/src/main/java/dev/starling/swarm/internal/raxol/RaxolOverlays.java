@@ -6,6 +6,7 @@ import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.MapTerm;
+import dev.starling.erldist.term.Reference;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 
 /** The overlays of Raxol nodes with which this node shares its data. Sends changes to them. */
@@ -31,9 +33,9 @@ final class RaxolOverlays {
 
   private long lastDot = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
 
-  private final Map<String, Attached> overlays = new TreeMap<>();
+  private final Map<String, Attached> overlays = new ConcurrentSkipListMap<>();
 
-  private record Attached(RaxolState empty, RaxolClock clock) {}
+  private record Attached(RaxolState empty, RaxolClock clock, Reference monitor) {}
 
   /**
    * @param process sends to the overlays, and is notified when one ends
@@ -45,8 +47,7 @@ final class RaxolOverlays {
   }
 
   void add(String beam, RaxolState state, RaxolClock clock) {
-    overlays.put(beam, new Attached(state.emptied(), clock));
-    process.monitor(MODULE, beam);
+    overlays.put(beam, new Attached(state.emptied(), clock, process.monitor(MODULE, beam)));
   }
 
   /** Returns the clock of each overlay, by node. */
@@ -57,11 +58,10 @@ final class RaxolOverlays {
   }
 
   void remove(String beam) {
-    overlays.remove(beam);
-  }
-
-  void clear() {
-    overlays.clear();
+    Attached overlay = overlays.remove(beam);
+    if (overlay != null) {
+      process.demonitor(overlay.monitor);
+    }
   }
 
   boolean contains(String beam) {

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,6 +94,12 @@ record RaxolState(MapTerm state) {
 
   Map<Term, Term> annotations() {
     return map(state, "annotations").entries();
+  }
+
+  /** Returns whether all entities and annotations have the known form. */
+  boolean hasOnlyRegisters() {
+    return Stream.concat(entities().values().stream(), annotations().values().stream())
+        .allMatch(term -> Register.read(term) != null);
   }
 
   /** Returns whether the state includes an update of an entity or annotation. */

@@ -20,6 +20,7 @@ import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.beam.BoundedExecutor;
 import dev.starling.swarm.internal.beam.LocalSwarm;
 import dev.starling.swarm.internal.beam.RaxolRecords;
+import dev.starling.swarm.internal.beam.Requests;
 import dev.starling.swarm.internal.host.Mirroring;
 import dev.starling.swarm.internal.raxol.RaxolFinder.Found;
 import dev.starling.swarm.internal.raxol.RaxolState.Register;
@@ -37,9 +38,9 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the shared state and the overlays of Raxol nodes equal. One Starling node does this for the
- * whole swarm: the connected one with the smallest name. {@code docs/protocols/raxol.md} describes
- * the rules, which follow from the behavior of Raxol 2.4.
+ * Keeps the shared state and the overlays of Raxol nodes equal. For each overlay, one Starling node
+ * does this for the whole swarm. {@code docs/protocols/raxol.md} describes the rules, which follow
+ * from the behavior of Raxol 2.4.
  *
  * <p>Runs outside of the event loop; one thread at a time has the lock.
  */
@@ -89,17 +90,32 @@ final class RaxolSync implements ProcessHandler {
 
   // --- overlays on other nodes
 
-  /** Forgets everything, because another node shares the data now. */
-  synchronized void stop() {
-    overlays.clear();
-    followIfNeeded();
-    registers.retain(Set.of());
-    waypoints.clear();
-    writer.retainRefusals(Set.of());
+  /** Leaves an overlay to another node. Forgets everything if this node then has none. */
+  synchronized void leave(String beam) {
+    if (overlays.contains(beam)) {
+      LOG.log(Level.INFO, "another node now shares data with the Raxol overlay of {0}", beam);
+      detach(beam);
+    }
+    if (overlays.count() == 0) {
+      registers.retain(Set.of());
+      waypoints.clear();
+      writer.retainRefusals(Set.of());
+    }
   }
 
-  synchronized boolean isAttached(String beam) {
+  /** Takes no lock, so the event loop may call it. */
+  boolean isAttached(String beam) {
     return overlays.contains(beam);
+  }
+
+  /** Takes no lock either. */
+  boolean hasOverlays() {
+    return overlays.count() > 0;
+  }
+
+  /** See {@link RaxolFinder#addTo}. */
+  Requests addTo(Requests requests) {
+    return finder.addTo(requests);
   }
 
   /**
