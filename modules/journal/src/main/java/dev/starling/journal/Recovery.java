@@ -456,7 +456,8 @@ final class Recovery {
             kept));
   }
 
-  private void noteUnused(FileName name, long offset, long bytes, String expected, FileName kept) {
+  private void noteUnused(
+      FileName name, long offset, long bytes, String expected, @Nullable FileName kept) {
     findings.add(finding(Kind.DAMAGED, name, offset, 0, bytes, expected, kept));
   }
 

@@ -124,7 +124,7 @@ class DurableVoterChangesTest {
         .toList();
   }
 
-  /** Gives nodes less memory than an import of 300 scans takes. {@link #A} commands afterwards. */
+  /** Gives nodes less memory than an import of 300 scans takes. {@code A} commands afterwards. */
   private void limitMemory(String... nodes) {
     for (String node : nodes) {
       swarm.configure(node, it -> it.storeMemory(1 << 20));

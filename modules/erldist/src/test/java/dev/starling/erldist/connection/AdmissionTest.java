@@ -86,7 +86,7 @@ class AdmissionTest {
   /** Returns when the base has read the caller's message. */
   private Socket call(TestNode base, int host) throws IOException {
     InetAddress from = InetAddress.getByAddress(new byte[] {127, 1, 0, (byte) host});
-    Socket caller = new Socket(InetAddress.getByName(HOST), base.endpoint.port(), from, 0);
+    Socket caller = new Socket(HOST, base.endpoint.port(), from, 0);
     callers.add(caller);
     caller.getOutputStream().write(hello);
     for (int turn = 0; turn < 3; turn++) {

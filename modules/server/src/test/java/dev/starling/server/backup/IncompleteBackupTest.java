@@ -41,7 +41,10 @@ class IncompleteBackupTest {
     swarm.add(node);
     swarm.configure(
         node,
-        it -> settings.apply(it.discovery("epmd", Map.of("hosts", String.join(",", A, B, C)))));
+        it -> {
+          var unused =
+              settings.apply(it.discovery("epmd", Map.of("hosts", String.join(",", A, B, C))));
+        });
     swarm.start(node);
   }
 

@@ -229,7 +229,7 @@ public final class VoterDisks implements SeatGuard {
   private boolean isSafe(Cut cut, Step step) {
     List<Seat> seats = step.next().seats();
     List<Seat> keepers = seats.stream().filter(seat -> keeps(seat, cut, step)).toList();
-    long half = (seats.size() + 1) / 2;
+    int half = (seats.size() + 1) / 2;
     return keepers.size() >= Math.min(half, seats.size() - withoutData(step.next(), step))
         || keepers.stream().anyMatch(seat -> !step.present().hasSeat(seat.voter()));
   }

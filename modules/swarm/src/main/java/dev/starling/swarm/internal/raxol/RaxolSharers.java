@@ -236,7 +236,8 @@ final class RaxolSharers {
     List<CompletableFuture<Term>> qualities = new ArrayList<>();
     for (Term each : nodes.elements()) {
       if (each instanceof MapTerm member
-          && Atom.of("starling").equals(member.get("kind"))
+          && member.get("kind") instanceof Atom kind
+          && kind.name().equals("starling")
           && member.get("node") instanceof Atom name
           && name.name().compareTo(older) < 0
           && !swarm.permissions().screens(name.name())
