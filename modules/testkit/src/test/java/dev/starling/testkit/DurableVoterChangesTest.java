@@ -105,10 +105,13 @@ class DurableVoterChangesTest {
     return handover;
   }
 
-  /** A node that leaves keeps sending to nodes that reject its data, as fast as the links allow. */
+  /** The store has 2.4 MB. The leaver offers it, and the full member asks for it now and then. */
   private void leaveBesideFullNodes() {
-    List.of(B, SPARE).forEach(node -> swarm.link(C, node).rate(WIDE));
+    VirtualLink link = swarm.link(C, B).rate(50_000_000);
+    long bytes = link.bytes();
     leave(C);
+    assertTrue(
+        link.bytes() - bytes < 2 * 2_400_000, link.bytes() - bytes + " bytes for a full node");
   }
 
   private void setVoters(int number) {

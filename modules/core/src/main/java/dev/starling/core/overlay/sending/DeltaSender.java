@@ -186,6 +186,7 @@ public final class DeltaSender {
     if (!to.sent.handleAck(ack)) {
       return;
     }
+    to.handleAccepted();
     if (!ack.goOn()) {
       to.holdBack();
     } else if (probed || to.isUrgent()) {
@@ -196,7 +197,7 @@ public final class DeltaSender {
   public void handleNack(Now now, SyncPeer peer, OverlayMessage.Nack nack) {
     Recipient to = recipient(peer);
     if (to.sent.handleNack(nack)) {
-      to.restartRepair();
+      to.handleRejection();
       sendTo(now, to);
     }
   }
@@ -331,7 +332,7 @@ public final class DeltaSender {
       peer.presume(wanted);
     }
     if (!to.peer.expectedVector().covers(wanted)) {
-      if (to.isStreaming()) {
+      if (to.isStreaming() && !to.keepsRejecting()) {
         to.hurryAll();
         sendTo(now, to);
       }

@@ -14,6 +14,8 @@ final class Recipient {
   /** Up to this size, what a member lacks counts as fresh. Beyond it, the member catches up. */
   static final int FRESH_BYTES = 32_768;
 
+  private static final int MAX_REJECTIONS = 3;
+
   private enum Phase {
     /** It gets deltas, once its vector is known. */
     STREAMING,
@@ -59,6 +61,9 @@ final class Recipient {
 
   /** Whether somebody waits until it has the changes, so that they are sent without a pause. */
   private boolean urgent;
+
+  /** How many hurried deltas it has rejected since it last acknowledged one. */
+  private int rejections;
 
   /** Whether somebody waits for the acknowledgement of changes that were sent as casual ones. */
   private boolean promptDue;
@@ -196,6 +201,26 @@ final class Recipient {
   void hurryAll() {
     urgent = true;
     wantsAll = true;
+  }
+
+  void handleAccepted() {
+    rejections = 0;
+  }
+
+  /** It has rejected a delta, and gets its changes again. */
+  void handleRejection() {
+    restartRepair();
+    if (urgent && ++rejections >= MAX_REJECTIONS) {
+      urgent = false;
+    }
+  }
+
+  /**
+   * A member whose store is full rejects all that is hurried to it. If it got that again without a
+   * pause, it would fill the link for as long as somebody waits.
+   */
+  boolean keepsRejecting() {
+    return rejections >= MAX_REJECTIONS;
   }
 
   /** Somebody waits until it confirms what was sent. Returns whether that takes a new prompt. */
