@@ -2,6 +2,8 @@ package dev.starling.journal;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,13 +140,17 @@ final class NewGeneration {
 
   /**
    * Deletes older generations. Files that cannot be deleted are ignored, and deleted by the next
-   * checkpoint or recovery.
+   * checkpoint or recovery. A missing file that somebody has put back stays, since it may be the
+   * only copy of its records.
    */
   void deleteOlder() {
     try {
-      for (String each : storage.list()) {
-        FileName name = FileName.parse(each);
-        if (name != null && !name.isSetAside() && name.generation() < snapshot.generation()) {
+      List<FileName> names =
+          storage.list().stream().flatMap(each -> Stream.ofNullable(FileName.parse(each))).toList();
+      for (FileName name : names) {
+        if (!name.isSetAside()
+            && name.generation() < snapshot.generation()
+            && Recovery.last(names, name, Recovery.DAMAGED) == null) {
           deleteIfPossible(name);
         }
       }

@@ -14,8 +14,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.journal.Finding;
 import dev.starling.journal.Finding.Kind;
+import dev.starling.journal.Journal;
 import dev.starling.journal.JournalException;
 import dev.starling.journal.OpenedJournal;
+import dev.starling.journal.Storage;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -259,6 +261,21 @@ class JournalDamageTest {
       open(disk).journal().close();
       openWith(disk.files(), name, files.get(name));
       assertArrayEquals(files.get(name), disk.files().get(name + ".damaged-2"), name);
+    }
+  }
+
+  @Test
+  void aMissingFileThatIsPutBackWhileTheJournalIsOpenOutlastsCheckpoints() throws Exception {
+    Map<String, byte[]> files = store(true);
+    Map<String, byte[]> others = new TreeMap<>(files);
+    others.remove(LOG_FILE);
+    disk.restore(others);
+    try (Journal journal = open(disk).journal()) {
+      disk.open(LOG_FILE, Storage.Mode.CREATE).close();
+      for (int round = 0; round < 2; round++) {
+        journal.checkpoint(List.of());
+        assertTrue(disk.files().containsKey(LOG_FILE));
+      }
     }
   }
 
