@@ -1,5 +1,6 @@
 package dev.starling.server.internal;
 
+import dev.starling.core.restricted.base.HistoryWait;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.host.FirstData;
@@ -60,13 +61,21 @@ public final class BackupGuard {
     return store.firstData() == FirstData.PRESENT;
   }
 
-  /** The problem outlasts a restore by a second, in which a script may already make its backup. */
+  /**
+   * The problem outlasts a restore by a second, in which a script may already make its backup.
+   * After a restart, it returns only with the first leaf.
+   */
   private static boolean awaitsHistory(Swarm swarm, RestoredStore store) {
-    if (swarm.problems().stream().noneMatch(each -> each.code().equals("history-awaited"))) {
+    boolean isReported =
+        swarm.problems().stream().anyMatch(each -> each.code().equals("history-awaited"));
+    if (!isReported
+        && !HistoryWait.hasNotedHistory(swarm.overlay().snapshot().store(), swarm.self().name())) {
       return false;
     }
     try {
-      return store.mayAwaitHistory().toCompletableFuture().get(ANSWER_SECONDS, TimeUnit.SECONDS);
+      return (isReported ? store.mayAwaitHistory() : store.awaitsNotedHistory())
+          .toCompletableFuture()
+          .get(ANSWER_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return true;

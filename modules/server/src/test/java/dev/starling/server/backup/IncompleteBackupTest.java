@@ -92,11 +92,40 @@ class IncompleteBackupTest {
       start(base, it -> it.rights(FLEET).dataDirectory(DATA));
       swarm.advance(ofMinutes(12));
       assertRefuses(base, "history");
+      swarm.kill(TRUCK);
+      for (int restart = 0; restart < 2; restart++) {
+        swarm.kill(base);
+        swarm.start(base);
+        swarm.advance(ofSeconds(30));
+        assertRefuses(base, "history");
+      }
+      swarm.start(TRUCK);
+      swarm.advance(ofSeconds(40));
       Restore.read(swarm.node(base), new ByteArrayInputStream(saved.getBytes(UTF_8)))
           .apply(Restore.Mode.FILL, (done, total) -> {});
       assertTrue(reportsWait(swarm.node(base)), "the problem has not ended yet");
       assertTrue(backup(base).contains("order"));
       swarm.advance(ofSeconds(40));
+    }
+  }
+
+  @Test
+  void aPartnerWithTheHistoryEndsTheRefusalAlsoOnTheFirstDay() throws Exception {
+    start(A, it -> it.rights(FLEET).dataDirectory(DATA));
+    start(TRUCK, it -> it.rights(FLEET).dataDirectory(DATA).leaf(true));
+    put(A, "order");
+    swarm.advance(ofSeconds(40));
+    for (String base : new String[] {B, C}) {
+      swarm.nodes().stream().filter(node -> !node.equals(TRUCK)).forEach(swarm::kill);
+      start(base, it -> it.rights(FLEET).dataDirectory(DATA));
+      swarm.advance(ofMinutes(12));
+      assertRefuses(base, "history");
+      swarm.kill(TRUCK);
+      swarm.kill(base);
+      swarm.start(base, A);
+      swarm.advance(ofSeconds(30));
+      assertTrue(backup(base).contains("order"));
+      swarm.start(TRUCK);
     }
   }
 

@@ -12,6 +12,7 @@ import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.VersionVector;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +42,9 @@ final class EmptyStart {
 
   private boolean hasMetFullLeaf;
 
+  /** When the history began that a restricted leaf has shown; {@link #NONE} if none has. */
+  private long historyMillis;
+
   /** Whether data from before all empty starts were there when the first full leaf came. */
   private boolean hasOlderData;
 
@@ -60,6 +64,7 @@ final class EmptyStart {
     this.sinceMillis =
         isEmpty ? parts.writes().self().incarnation() / 1_000 : noted(parts.store(), key);
     this.hasMetFullLeaf = hasMetFullLeaf(key);
+    this.historyMillis = notedHistory(parts.store(), key);
   }
 
   /** Returns the time in a note; {@link #NONE} if there is no such note. */
@@ -69,6 +74,17 @@ final class EmptyStart {
 
   private boolean hasMetFullLeaf(OverlayKey note) {
     return Notes.number(Notes.fields(parts.store().get(note)), 1) != 0;
+  }
+
+  static long notedHistory(CausalStore<OverlayKey, Value.Dictionary> store, OverlayKey note) {
+    return Notes.number(Notes.fields(store.get(note)), 2);
+  }
+
+  /**
+   * The note keeps this, so that a base still refuses backups after a restart among parked leaves.
+   */
+  void handleHistoryAwaited(long beganMillis) {
+    historyMillis = beganMillis;
   }
 
   /** An old copy can bring the end of an earlier wait, so only a later end counts. */
@@ -137,9 +153,15 @@ final class EmptyStart {
       sinceMillis = NONE;
     }
     if (sinceMillis != noted(parts.store(), key)
-        || (sinceMillis != NONE && hasMetFullLeaf != hasMetFullLeaf(key))) {
+        || (sinceMillis != NONE
+            && (hasMetFullLeaf != hasMetFullLeaf(key)
+                || historyMillis != notedHistory(parts.store(), key)))) {
       long stamp = HybridClock.stamp(nowMillis, 0);
-      List<Value> fields = List.of(Value.of(sinceMillis), Value.of(hasMetFullLeaf ? 1 : 0));
+      List<Value> fields =
+          new ArrayList<>(List.of(Value.of(sinceMillis), Value.of(hasMetFullLeaf ? 1 : 0)));
+      if (historyMillis != NONE) {
+        fields.add(Value.of(historyMillis));
+      }
       Item note = sinceMillis == NONE ? Item.removal(key, stamp) : Notes.item(key, stamp, fields);
       parts.writes().write(now, note, false, WriteCallback.IGNORED);
     }

@@ -389,6 +389,7 @@ public final class FeedServer implements PeerListener, Timed {
     List.copyOf(feed.keeps.keySet()).forEach(ack -> keep(now, feed, ack));
     if (awaited == null && isBehind && feed.isInUse && known.awaitsHistory(now, feed.open)) {
       awaited = feed.open;
+      emptyStart.handleHistoryAwaited(feed.open.beganMillis());
     }
   }
 

@@ -100,6 +100,19 @@ public final class HistoryWait {
         || EmptyStart.lasts(store, EmptyStart.noted(store, Notes.EMPTY.key(base)), nowMillis);
   }
 
+  /** Returns whether a leaf has shown a base older history, perhaps before a restart. */
+  public static boolean hasNotedHistory(
+      CausalStore<OverlayKey, Value.Dictionary> store, String base) {
+    return EmptyStart.notedHistory(store, Notes.EMPTY.key(base)) != 0;
+  }
+
+  /** Returns whether that history may still arrive. */
+  public static boolean awaitsNotedHistory(
+      CausalStore<OverlayKey, Value.Dictionary> store, String base, long nowMillis) {
+    long ofLeafMillis = EmptyStart.notedHistory(store, Notes.EMPTY.key(base));
+    return ofLeafMillis != 0 && new HistoryWait().awaits(store, nowMillis, ofLeafMillis);
+  }
+
   /**
    * Returns the note to write; null if the store has it.
    *

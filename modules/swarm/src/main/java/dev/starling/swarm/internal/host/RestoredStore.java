@@ -13,6 +13,9 @@ public interface RestoredStore extends RawStore {
   /** Tells whether the node has begun empty so recently that it waits for older data. */
   CompletionStage<Boolean> mayAwaitHistory();
 
+  /** Tells whether it waits for data that a leaf has shown it, which need not be connected now. */
+  CompletionStage<Boolean> awaitsNotedHistory();
+
   /** Like {@link #put} with an earlier timestamp. It leaves a value with a later one. */
   CompletionStage<Void> putSaved(OverlayKey key, Value.Dictionary value, long stamp);
 }

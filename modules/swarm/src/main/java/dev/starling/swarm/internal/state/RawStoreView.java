@@ -7,6 +7,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.overlay.counter.CounterShare;
 import dev.starling.core.restricted.base.HistoryWait;
 import dev.starling.core.restricted.leaf.Conversion;
+import dev.starling.crdt.CausalStore;
 import dev.starling.swarm.RawStore;
 import dev.starling.swarm.internal.host.FirstData;
 import dev.starling.swarm.internal.host.RestoredStore;
@@ -30,13 +31,25 @@ record RawStoreView(OverlayWrites writes, SharedIndex index) implements Restored
 
   @Override
   public CompletionStage<Boolean> mayAwaitHistory() {
+    return ask(HistoryWait::mayWait);
+  }
+
+  @Override
+  public CompletionStage<Boolean> awaitsNotedHistory() {
+    return ask(HistoryWait::awaitsNotedHistory);
+  }
+
+  private interface Question {
+    boolean answer(CausalStore<OverlayKey, Value.Dictionary> store, String base, long nowMillis);
+  }
+
+  private CompletionStage<Boolean> ask(Question question) {
     return writes.write(
         0,
         (overlay, now, outcome) -> {
           var stamped = overlay.stamped();
           outcome.done();
-          return HistoryWait.mayWait(
-              overlay.staged(), stamped.self().node(), stamped.clockMillis(now));
+          return question.answer(overlay.staged(), stamped.self().node(), stamped.clockMillis(now));
         });
   }
 
