@@ -17,13 +17,10 @@ jar=$home/app/starling-app.jar
 # The Debian package and the image write this class archive when they are installed; an empty file turns it off.
 archive=$home/app/starling.jsa
 if [ ! -e "$archive" ]; then
-  name=$(archive_name "$jar" "$jar")
-  archive=$home/app/$name
-  [ -w "$home/app" ] || is_warm "$jar" "$archive" || archive=${XDG_CACHE_HOME:-${HOME:-$home}/.cache}/starling/$name
-  folder=${archive%/*}
-  if ! is_warm "$jar" "$archive" && mkdir -p "$folder" 2>/dev/null && [ -w "$folder" ] && lock "$folder"; then
-    warm_up "$home/app/class-archive.sh" "$java" "$jar" "$archive"
-    unlock
+  find_class_archive "$home"
+  if ! is_current "$archive"; then
+    [ "${1:-}" != node ] || prepare_beside_node "$home"
+    archive=
   fi
 fi
 

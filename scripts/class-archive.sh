@@ -12,6 +12,7 @@ trap 'rm -rf "$archive.classes" "$home"' EXIT
 
 # Neither the EPMD nor the cookie of this machine, nor the settings and the service manager of the user's node.
 export ERL_EPMD_PORT=$((20000 + RANDOM % 10000)) HOME=$home
+# shellcheck disable=SC2086 # Names of variables have no blanks.
 unset XDG_CONFIG_HOME NOTIFY_SOCKET ${!STARLING_*}
 
 if "$java" -XX:AOTMode=off -version >/dev/null 2>&1; then

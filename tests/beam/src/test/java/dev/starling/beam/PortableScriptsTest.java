@@ -194,31 +194,13 @@ class PortableScriptsTest {
   }
 
   @Test
-  void anUnpackedArchiveWritesItsClassArchiveOnceInEachPlace() throws IOException {
-    Path home = unpack();
-    Files.createSymbolicLink(folder.resolve("bin/starling"), home.resolve("bin/starling"));
-
-    String output = run("starling node & starling nodes && wait $! && starling");
-
-    assertEquals(List.of("warm-up"), log(), output);
-    String option = "[-XX:SharedArchiveFile=" + home + "/app/starling-";
-    assertEquals(3, output.lines().filter(line -> line.contains(option)).count(), output);
-    run("mv 'an archive' moved && moved/bin/starling");
-    assertEquals(List.of("warm-up", "warm-up"), log());
-  }
-
-  @Test
-  void startsWithoutAClassArchiveThatFailsOrIsTurnedOff() throws IOException {
-    Path home = unpack();
+  void aCloneStartsWithoutAClassArchiveThatFails() throws IOException {
     program(folder.resolve("bin/date"), "echo $HOUR");
 
-    String output =
-        run("for hour in 1 1 2; do HOUR=$hour BROKEN=1 'an archive/bin/starling'; done");
-    Files.createFile(home.resolve("app/starling.jsa"));
-    output += run("'an archive/bin/starling'");
+    String output = run("for hour in 1 1 2; do HOUR=$hour BROKEN=1 'a clone/starling'; done");
 
-    assertEquals(6, log().size(), output);
-    assertEquals(4, output.lines().filter(line -> line.endsWith("app.jar]")).count(), output);
+    assertEquals(6, log().stream().filter(line -> line.equals("warm-up")).count(), output);
+    assertEquals(3, output.lines().filter(line -> line.endsWith("app.jar]")).count(), output);
     assertFalse(output.contains("SharedArchiveFile"), output);
   }
 
@@ -285,18 +267,6 @@ class PortableScriptsTest {
       List<String> lines = Files.readAllLines(SOURCES.resolve(script));
       assertEquals(List.of(), lines.stream().filter(NOT_PORTABLE.asPredicate()).toList(), script);
     }
-  }
-
-  /** Creates the files of the archive that {@code scripts/package.sh} builds. */
-  private Path unpack() throws IOException {
-    Path home = folder.resolve("an archive");
-    copy("deploy/starling.sh", home.resolve("bin/starling"));
-    copy("deploy/launch.sh", home.resolve("app/launch.sh"));
-    copy("deploy/prepare.sh", home.resolve("app/prepare.sh"));
-    copy("scripts/class-archive.sh", home.resolve("app/class-archive.sh"));
-    Files.writeString(home.resolve("app/starling-app.jar"), "jar");
-    program(home.resolve("runtime/bin/java"), JAVA);
-    return home;
   }
 
   private String run(String commands) {
