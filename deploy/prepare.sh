@@ -150,7 +150,7 @@ accompany_node() {
     archive=$folder/$name
     is_wanted || exit
     remove_outdated
-    # Writing takes about 350 MB of memory and up to 150 MB of disk. The rest is for the node.
+    # Writing takes up to 400 MB of memory and up to 150 MB of disk. The rest is for the node.
     has_memory 512 && has_disk 256 || exit
     write_archive || note_failure
   done

@@ -257,6 +257,19 @@ class UnpackedArchiveTest {
   }
 
   @Test
+  void theWorkStopsIfMemoryRunsShortMeanwhile() throws Exception {
+    write("hold", "");
+    Files.writeString(
+        app.resolve("prepare.sh"),
+        Files.readString(app.resolve("prepare.sh")) + "has_memory() { [ $1 = 512 ]; }\n");
+
+    runNodeUntilHelperEnds();
+
+    assertEquals(3, leftovers().size());
+    assertTrue(Files.readString(app.resolve(leftovers().get(0))).contains("memory ran short"));
+  }
+
+  @Test
   void memoryIsShortOnTheMachineOrInAnyControlGroupAbove() throws IOException {
     write("proc/self/cgroup", "4:memory:/a/b\n0::/a/b\n");
     write("proc/meminfo", "MemTotal: 9000000 kB\nMemAvailable: 500000 kB\n");
