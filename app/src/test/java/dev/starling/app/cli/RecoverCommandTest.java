@@ -186,6 +186,20 @@ class RecoverCommandTest {
   }
 
   @Test
+  void aRestoreDoesNotEndTheProblemOfAMissingLog() throws Exception {
+    write("x");
+    Files.delete(files("log-").get(0));
+    node().close();
+
+    for (int round = 0; round < 2; round++) {
+      Run restored = recover("--restore", "--url", api.url().toString());
+
+      assertTrue(restored.err().contains("stands for a missing file"), restored.err());
+      assertEquals(List.of(), files("log-1.damaged-1.restored"));
+    }
+  }
+
+  @Test
   void restoresMapsAndSetsButNoCounters() throws Exception {
     try (Swarm a = node()) {
       a.map("prices", String.class, Integer.class).put("ACME", 5);

@@ -266,10 +266,27 @@ public final class RecoverCommand extends AppCommand {
     try {
       found.stream()
           .filter(each -> Collections.disjoint(missing, each.values().keySet()))
-          .forEach(each -> each.markRestored(directory));
+          .forEach(this::markRestored);
     } catch (SwarmException e) {
       err().println("starling recover: the node goes on reporting them: " + e.getMessage());
     }
     return missing.isEmpty();
+  }
+
+  /**
+   * An empty file stands for a missing one. A mark would end its problem with the data still lost.
+   */
+  private void markRestored(SetAside part) {
+    if (part.files().stream()
+        .map(directory::resolve)
+        .allMatch(file -> file.toFile().length() == 0)) {
+      err()
+          .println(
+              "starling recover: "
+                  + String.join(", ", part.files())
+                  + " is empty, and stands for a missing file; save its content there, or delete it");
+    } else {
+      part.markRestored(directory);
+    }
   }
 }
