@@ -1,9 +1,11 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.internal.Callers;
 import dev.starling.erldist.internal.Eviction;
 import dev.starling.erldist.internal.Listening;
 import io.netty.channel.Channel;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Collections;
@@ -12,9 +14,10 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +28,9 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Invariant: a handshake that has begun does not wait behind those that have not.</b> In one
  * queue, each caller of a crowd would get its first answer just before its timeout, and nobody a
  * second one. So a caller with TLS waits in a line, where it costs almost nothing, until the thread
- * has little else to do.
+ * has little else to do. That holds from the start on a node that expects {@link Callers}, which
+ * dial again if they are turned away. Others may dial only once, and one queue serves a short rush
+ * of them without closing any. So elsewhere a line forms only when that queue is about to fail.
  *
  * <p>TLS hides a name for most of a handshake, so partners are known by their addresses. They have
  * a line of their own, and the two lines take turns.
@@ -38,6 +43,9 @@ import org.jspecify.annotations.Nullable;
 final class Admission {
   /** A shorter line is no crowd, so its callers may wait as long as they like. */
   static final int LONG_LINE = 16;
+
+  /** So many waiting tasks keep the thread busy until the event loop brings more. */
+  private static final int FEW_TASKS = 4;
 
   private static final int MAX_PREFERRED = 64;
   private static final int MAX_HOSTS = 1_024;
@@ -53,7 +61,7 @@ final class Admission {
   private static final int ACCEPTS_INTO_LINE = 32;
 
   private final DistSettings settings;
-  private final BooleanSupplier isThreadFree;
+  private final Supplier<LongStream> waitsNanos;
   private final Consumer<InboundHandshake> turnedAway;
 
   /** All inbound handshakes, oldest first, including those that wait in a line. */
@@ -70,13 +78,15 @@ final class Admission {
   private volatile boolean watchesLines;
 
   /**
-   * @param isThreadFree tells whether the thread for TLS can take another handshake
+   * @param waitsNanos tells how long each task for the thread of TLS has waited, oldest first
    * @param turnedAway gets each caller that is closed before its turn
    */
   Admission(
-      DistSettings settings, BooleanSupplier isThreadFree, Consumer<InboundHandshake> turnedAway) {
+      DistSettings settings,
+      Supplier<LongStream> waitsNanos,
+      Consumer<InboundHandshake> turnedAway) {
     this.settings = settings;
-    this.isThreadFree = isThreadFree;
+    this.waitsNanos = waitsNanos;
     this.turnedAway = turnedAway;
   }
 
@@ -95,14 +105,24 @@ final class Admission {
 
   void handleConnected(String node, @Nullable SocketAddress address) {
     if (isOutsideCrowd(node)) {
-      expectPartnerFrom(address);
+      expectPartnerAt(address);
     }
   }
 
-  void expectPartnerFrom(@Nullable SocketAddress address) {
-    if (address instanceof InetSocketAddress internet) {
-      hosts.remove(internet.getAddress());
-      hosts.add(internet.getAddress());
+  /** This node is about to look a node up, whose own dial may come before the answer. */
+  void expectPartner(String node) {
+    expectPartnerFrom(Addresses.literal(node.substring(node.indexOf('@') + 1)));
+  }
+
+  void expectPartnerAt(@Nullable SocketAddress address) {
+    expectPartnerFrom(address instanceof InetSocketAddress internet ? internet.getAddress() : null);
+  }
+
+  private void expectPartnerFrom(@Nullable InetAddress host) {
+    if (host != null) {
+      hosts.remove(host);
+      hosts.add(host);
+      others.moveTo(partners, host);
       if (hosts.size() > MAX_HOSTS) {
         hosts.remove(hosts.iterator().next());
       }
@@ -179,7 +199,7 @@ final class Admission {
 
   /** A caller has sent the first bytes of TLS. Runs {@code begin} now, or in the caller's turn. */
   void awaitTurn(InboundHandshake caller, Runnable begin) {
-    if (!watchesLines && isThreadFree.getAsBoolean()) {
+    if (!watchesLines && !needsLine()) {
       begin.run();
     } else if (incoming.contains(caller)) {
       (hosts.contains(caller.host()) ? partners : others).add(caller, begin);
@@ -189,6 +209,16 @@ final class Admission {
       }
       handleThreadFree();
     }
+  }
+
+  private boolean hasThreadRoom() {
+    return waitsNanos.get().count() < FEW_TASKS;
+  }
+
+  private boolean needsLine() {
+    return callers() == null
+        ? waitsNanos.get().findFirst().orElse(0) >= settings.handshakeTimeout().toNanos() / 7 * 6
+        : !hasThreadRoom();
   }
 
   boolean isWaiting(InboundHandshake caller) {
@@ -207,7 +237,7 @@ final class Admission {
   }
 
   private void serveLines() {
-    while (partners.size() + others.size() > 0 && isThreadFree.getAsBoolean()) {
+    while (partners.size() + others.size() > 0 && hasThreadRoom()) {
       servedPartner = others.size() == 0 || (partners.size() > 0 && !servedPartner);
       (servedPartner ? partners : others).takeNext().run();
     }
@@ -218,12 +248,12 @@ final class Admission {
    * be wasted, and a caller that hears nothing takes that for a path that drops large packets.
    */
   private long patienceNanos() {
-    return settings.handshakeTimeout().toNanos() / 7 * 3;
+    return settings.handshakeTimeout().toNanos() / 7 * 4;
   }
 
   private void checkLinesLater() {
     var unused =
-        settings.eventLoop().schedule(this::checkLines, patienceNanos() / 12, TimeUnit.NANOSECONDS);
+        settings.eventLoop().schedule(this::checkLines, patienceNanos() / 16, TimeUnit.NANOSECONDS);
   }
 
   private void checkLines() {

@@ -37,6 +37,13 @@ final class CallerLine {
     }
   }
 
+  void moveTo(CallerLine other, Object host) {
+    Set<InboundHandshake> same = byHost.remove(host);
+    if (same != null) {
+      same.forEach(caller -> other.add(caller, Objects.requireNonNull(callers.remove(caller))));
+    }
+  }
+
   InboundHandshake oldest() {
     return callers.keySet().iterator().next();
   }

@@ -186,6 +186,7 @@ final class Dial implements HandshakeHandler.Listener {
   private void lookUp(@Nullable InetSocketAddress guess) {
     state = State.CONNECTING;
     int current = ++attempt;
+    table.admission().expectPartner(node);
     (guess != null ? CompletableFuture.completedStage(List.of(guess)) : findAddresses())
         .whenCompleteAsync(
             (found, problem) -> {
@@ -300,7 +301,7 @@ final class Dial implements HandshakeHandler.Listener {
       end(ConnectFailure.UNREACHABLE, "the host " + address.getHostString() + " is not known");
       return;
     }
-    table.admission().expectPartnerFrom(address);
+    table.admission().expectPartnerAt(address);
     long startNanos = System.nanoTime();
     Bootstrap client = SocketTransport.client(settings.eventLoop());
     table
@@ -347,7 +348,7 @@ final class Dial implements HandshakeHandler.Listener {
       return;
     }
     // A partner on this host dials from the same address, whichever it listens on.
-    table.admission().expectPartnerFrom(opened.localAddress());
+    table.admission().expectPartnerAt(opened.localAddress());
     state = State.HANDSHAKE;
     Sockets.configure(opened, settings);
     Initiator started =

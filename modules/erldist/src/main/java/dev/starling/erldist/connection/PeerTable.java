@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +79,7 @@ final class PeerTable implements TcpConnection.Table {
   PeerTable(DistSettings settings, LogLimiter log) {
     this.settings = settings;
     this.log = log;
-    this.admission = new Admission(settings, this::isTlsThreadFree, this::handleBusy);
+    this.admission = new Admission(settings, this::tlsWaits, this::handleBusy);
     this.addresses = new AddressBook(settings.resolver());
     this.recovery = new Recovery(settings, stalls, log);
     this.unfinished = new MemoryBudget(settings.maxUnfinishedBytes());
@@ -312,8 +313,8 @@ final class PeerTable implements TcpConnection.Table {
     channel.pipeline().addLast(new HandshakeHandler(acceptor, started, timeout, timeout));
   }
 
-  private boolean isTlsThreadFree() {
-    return tls != null && tls.hasRoom();
+  private LongStream tlsWaits() {
+    return tls == null ? LongStream.empty() : tls.waitsNanos();
   }
 
   private void handleBusy(InboundHandshake caller) {

@@ -21,6 +21,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds TLS to the sockets of an endpoint. Certificates are signed and verified on a thread of their
- * own, because that takes milliseconds. {@link Admission} keeps its queue short.
+ * own, because that takes milliseconds. {@link Admission} limits its queue.
  */
 final class TlsHandlers {
   /** The time that a peer has to answer, if it may turn out not to use TLS at all. */
@@ -38,9 +39,6 @@ final class TlsHandlers {
   private static final int PROBE_ROUND_TRIPS = 20;
 
   private static final long IDLE_SECONDS = 10;
-
-  /** So many waiting tasks keep the thread busy until the event loop brings more. */
-  private static final int FEW_TASKS = 4;
 
   /** The JDK accepts no larger message, and a caller sends only one before it is answered. */
   private static final int MAX_FIRST_BYTES = 33 << 10;
@@ -185,10 +183,13 @@ final class TlsHandlers {
     return handler;
   }
 
-  /** Returns whether the thread has so little to do that a further caller may begin. */
-  boolean hasRoom() {
+  /** Returns for how long each task of a handshake has waited for the thread, oldest first. */
+  LongStream waitsNanos() {
     dropAbandoned();
-    return thread.getQueue().stream().filter(HandshakeTask.class::isInstance).count() < FEW_TASKS;
+    long nowNanos = System.nanoTime();
+    return thread.getQueue().stream()
+        .filter(HandshakeTask.class::isInstance)
+        .mapToLong(task -> nowNanos - ((HandshakeTask) task).queuedNanos);
   }
 
   /** Anybody can start and abandon handshakes faster than the thread completes them. */
@@ -212,11 +213,11 @@ final class TlsHandlers {
     @Override
     public void execute(Runnable work) {
       dropAbandoned();
-      thread.execute(new HandshakeTask(this, work));
+      thread.execute(new HandshakeTask(this, work, System.nanoTime()));
     }
   }
 
-  private record HandshakeTask(Tasks owner, Runnable work) implements Runnable {
+  private record HandshakeTask(Tasks owner, Runnable work, long queuedNanos) implements Runnable {
     @Override
     public void run() {
       owner.isRunning.set(true);

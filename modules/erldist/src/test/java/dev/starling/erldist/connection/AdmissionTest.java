@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.internal.BusyListener;
+import dev.starling.erldist.internal.Callers;
+import dev.starling.erldist.internal.Listening;
 import dev.starling.erldist.tls.PrivateAuthority;
 import dev.starling.erldist.tls.TlsFiles;
 import java.io.IOException;
@@ -64,8 +66,35 @@ class AdmissionTest {
     callers.clear();
   }
 
-  private static final class Base extends RecordingHandler implements BusyListener {
+  private static final class Base extends RecordingHandler
+      implements BusyListener, Listening, Callers {
     final AtomicInteger turnedAway = new AtomicInteger();
+    volatile boolean expectsCrowd = true;
+
+    @Override
+    public boolean listens() {
+      return true;
+    }
+
+    @Override
+    public Callers callers() {
+      return expectsCrowd ? this : null;
+    }
+
+    @Override
+    public boolean includes(String node) {
+      return node.startsWith("truck");
+    }
+
+    @Override
+    public int sparedHandshakes() {
+      return 0;
+    }
+
+    @Override
+    public int maxSockets() {
+      return 1_000;
+    }
 
     @Override
     public void callerTurnedAway() {
@@ -143,6 +172,52 @@ class AdmissionTest {
         endCallers();
       }
       log.await("this node is busy with other TLS handshakes");
+    }
+  }
+
+  @Test
+  void aNodeThatExpectsNoCrowdBeginsEachHandshakeOfARush() throws IOException {
+    handler.expectsCrowd = false;
+    try (TestNode base = startBase(Duration.ofMinutes(1), 256)) {
+      occupyThread(base);
+      for (int i = 0; i < 50; i++) {
+        call(base, i);
+      }
+      Await.until("all have begun", () -> identity.engines.get() == BEGUN + 50);
+    }
+  }
+
+  @Test
+  void aNodeThatExpectsNoCrowdFormsALineWhenItsQueueIsAboutToFail() throws IOException {
+    handler.expectsCrowd = false;
+    try (TestNode base = startBase(Duration.ofSeconds(2), 256)) {
+      occupyThread(base);
+      Await.until(
+          "a caller is turned away",
+          () -> {
+            for (Socket begun : callers.subList(0, BEGUN)) {
+              begun.getOutputStream().write(new byte[256]);
+            }
+            call(base, 1);
+            return handler.turnedAway.get() > 0;
+          });
+    }
+  }
+
+  @Test
+  void aPartnerThatWaitsAmongTheCrowdMovesAheadWhenThisNodeLooksItUp() throws IOException {
+    try (TestNode base = startBase(Duration.ofMinutes(1), 256)) {
+      occupyThread(base);
+      for (int i = 0; i < 20; i++) {
+        call(base, i);
+      }
+      Socket partner = call(base, 77);
+      Await.result(base.endpoint.connect("unknown@127.1.0.77").handle((none, failure) -> failure));
+
+      identity.pass(BEGUN + 1);
+
+      partner.setSoTimeout(30_000);
+      assertTrue(partner.getInputStream().read() > 0, "it gets an alert");
     }
   }
 
