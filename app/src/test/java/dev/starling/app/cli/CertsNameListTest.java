@@ -30,6 +30,7 @@ final class CertsNameListTest {
             "a@fleet\nb@fleet".getBytes(UTF_8),
             "\uFEFFa@fleet\r\n\r\n b@fleet\t\r\n".getBytes(UTF_8),
             "\uFEFFa@fleet\r\nb@fleet\r\n".getBytes(UTF_16LE),
+            "a@fleet\nb@fleet\na@fleet\n".getBytes(UTF_8),
             "# trucks\na@fleet # the first\nb@fleet\n".getBytes(UTF_8))) {
       Path file = Files.write(folder.resolve("names"), content);
       assertEquals(expected, succeeds("--names-from=" + file));

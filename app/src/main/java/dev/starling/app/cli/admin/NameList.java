@@ -7,8 +7,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +35,12 @@ final class NameList {
     String source = isInput ? "standard input" : file.toString();
     TextFile text =
         isInput ? TextFile.read(source, System.in, MAX_BYTES) : TextFile.read(file, MAX_BYTES);
-    text.entries().forEach(line -> entries.add(new Entry(line.text(), line)));
+    Set<String> known = new HashSet<>(arguments);
+    for (TextFile.Line line : text.entries()) {
+      if (known.add(line.text())) {
+        entries.add(new Entry(line.text(), line));
+      }
+    }
     if (entries.isEmpty()) {
       // A program that failed before a pipe must not look like a fleet without vehicles.
       throw new IllegalArgumentException("names-from: " + source + " has no names");
