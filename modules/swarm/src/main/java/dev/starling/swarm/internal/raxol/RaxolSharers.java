@@ -146,7 +146,9 @@ final class RaxolSharers {
    * @param isFirst whether no neighbor of this node has a smaller name
    */
   CompletableFuture<Turn> turn(String beam, boolean isFirst) {
-    return rpc(beam, "erlang", "whereis", Atom.of(RaxolOverlays.MODULE))
+    // A node that has yielded for lack of rights must notice when it gets them.
+    return (isRefused ? confirmRights() : CompletableFuture.completedFuture(true))
+        .thenCompose(asked -> rpc(beam, "erlang", "whereis", Atom.of(RaxolOverlays.MODULE)))
         .thenCompose(pid -> rpc(beam, "erlang", "process_info", (Pid) pid, Atom.of("monitored_by")))
         .thenCompose(info -> withMembers((members, now) -> watchers(beam, info, members, now)))
         .thenCompose(others -> all(others.stream().map(it -> ask(beam, it, isFirst)).toList()))
@@ -184,8 +186,9 @@ final class RaxolSharers {
    * request that it does not know, on which it would crash.
    */
   private CompletableFuture<Boolean> isConnected(String beam, Watcher other) {
-    if (other.status() != NodeStatus.DOWN) {
-      return CompletableFuture.completedFuture(true);
+    if (other.member != null) {
+      // Asking a member that is down would delay the takeover from one that is frozen.
+      return CompletableFuture.completedFuture(other.status() != NodeStatus.DOWN);
     }
     return call(beam, other.name, STARLING, Atom.of("commander"))
         .thenApply(
