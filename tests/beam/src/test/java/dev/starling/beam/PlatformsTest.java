@@ -72,7 +72,7 @@ class PlatformsTest {
   static void checkThePlatformAndMakeCertificates() {
     assertContains(
         EMULATED.isWindows() ? "os.name = Windows" : "os.arch = aarch64", EMULATED.properties());
-    // The command runs keytool, and a program under QEMU cannot start another one for arm64.
+    // Only Windows has its own rules for the permissions of these files.
     Platform maker = EMULATED.isWindows() ? EMULATED : Platform.NATIVE;
     Command.Result made = maker.run(List.of("certs", "--dir", certificates, "127.0.0.1"));
     assertEquals(0, made.exitCode(), made.output());

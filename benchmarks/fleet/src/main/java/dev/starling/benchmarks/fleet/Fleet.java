@@ -43,32 +43,13 @@ final class Fleet implements AutoCloseable {
     }
     PrivateAuthority authority = PrivateAuthority.open(Path.of("certs"));
     if (!Files.exists(authority.certificate(node))) {
-      issue(authority, node);
+      authority.issue(node, List.of(), Duration.ofDays(30));
     }
     return new TlsFiles(
         NodeName.parse(node),
         authority.certificate(node),
         authority.key(node),
         authority.certificate());
-  }
-
-  /** The authority itself starts a JVM for each certificate, which takes minutes for a fleet. */
-  private static void issue(PrivateAuthority authority, String node) throws IOException {
-    String host = node.substring(node.indexOf('@') + 1);
-    String command =
-        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -config /dev/null -subj /CN=%s -addext subjectAltName=DNS:%s -CA %s -CAkey %s -out %s -keyout %s"
-            .formatted(
-                node,
-                host,
-                authority.certificate(),
-                authority.key("ca"),
-                authority.certificate(node),
-                authority.key(node));
-    Process openssl = new ProcessBuilder(command.split(" ", -1)).redirectErrorStream(true).start();
-    List<String> output = openssl.inputReader().lines().toList();
-    if (openssl.onExit().join().exitValue() != 0) {
-      throw new IOException("openssl has made no certificate for " + node + ": " + output);
-    }
   }
 
   /** Writes a line for each vehicle. The first {@code count} of them get one more grant. */
