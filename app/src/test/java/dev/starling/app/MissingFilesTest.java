@@ -80,6 +80,7 @@ class MissingFilesTest {
   }
 
   @ParameterizedTest
+  @Tag("full")
   @CsvSource({
     "log, true",
     "snapshot, true",

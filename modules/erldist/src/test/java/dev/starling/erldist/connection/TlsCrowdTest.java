@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node whose thread for TLS is busy, and callers that send only a first message. */
 @Tag("full")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "callers use many loopback addresses")
-class AdmissionTest {
+class TlsCrowdTest {
   private static final String HOST = "127.0.0.1";
   private static final String BASE = "base@" + HOST;
   private static final String PARTNER = "partner@" + HOST;
@@ -49,7 +49,7 @@ class AdmissionTest {
   private final HeldIdentity identity = new HeldIdentity(files(BASE));
   private final byte[] hello = clientHello();
 
-  AdmissionTest() throws IOException {}
+  TlsCrowdTest() throws IOException {}
 
   @BeforeAll
   static void issueCertificates() throws IOException {
