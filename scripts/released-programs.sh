@@ -191,7 +191,7 @@ print_stops() {
   local build
   [ -f "$built/own-classes/dev/starling/swarm/Outbox.class" ] || return 0
   for build in release present; do
-    run_compat $build -XX:TieredStopAtLevel=1 dev.starling.compat.stops.Stops "$logs/$build" >"$logs/$build.txt" || return 1
+    run_compat "$build" -XX:TieredStopAtLevel=1 dev.starling.compat.stops.Stops "$logs/$build" >"$logs/$build.txt" || return 1
   done
   printf '%-42s\t%s\t%s\n' lost/repeated/misreported "$release" present
   cut -f 2 "$logs/present.txt" | paste "$logs/release.txt" -
@@ -205,7 +205,7 @@ print_fleets() {
   run_compat release dev.starling.compat.fleets.Fleets "${STARLING_FLEETS:-}" >"$logs/release.txt" &
   job=$!
   run_compat present dev.starling.compat.fleets.Fleets "${STARLING_FLEETS:-}" >"$logs/present.txt" || failed=1
-  wait $job && [ $failed = 0 ] || return 1
+  wait "$job" && [ "$failed" = 0 ] || return 1
   printf 'longest delays in seconds, and kilobytes for each leaf: %s, then the present code\n' "$release"
   run_compat present dev.starling.compat.fleets.Table "$logs/release.txt" "$logs/present.txt"
 }
