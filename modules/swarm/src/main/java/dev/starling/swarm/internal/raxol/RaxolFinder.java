@@ -182,6 +182,9 @@ final class RaxolFinder {
     }
     if (turn != null) {
       pauses.remove(beam);
+    } else if (isFirst) {
+      // A node may give its state although it does not tell who monitors it. Then names decide.
+      sync.later(() -> attach(List.of(beam)));
     }
     return false;
   }
