@@ -246,6 +246,11 @@ public final class SwarmCore implements Timed {
     memoryWarning.check(now, data.overlay);
   }
 
+  /** Messages have waited that long inside this node, while its timers ran. */
+  public void handleInputWaited(Now now, long nanos) {
+    network.punctuality.handleInputWaited(now, nanos);
+  }
+
   /**
    * Performs everything that is due. This is an input, too: {@code handle(now,
    * SwarmCore::advance)}.

@@ -130,6 +130,17 @@ public final class Punctuality implements SlownessView {
     }
   }
 
+  /** A node that keeps its timers only by letting messages wait is just as short of time. */
+  public void handleInputWaited(Now now, long nanos) {
+    // A pause of the process in that time has been counted, and must not count as a second one.
+    long beganNanos = now.nanos() - nanos;
+    long lateByNanos =
+        isLagging() && lastLateNanos - beganNanos > 0 ? now.nanos() - lastLateNanos : nanos;
+    if (lateByNanos >= lateNanos) {
+      handleLate(now, Math.min(lateByNanos, lastingNanos));
+    }
+  }
+
   /** The current input runs the timers. */
   public void handleTimer(Now now) {
     if (isLagging() && untilEndNanos(now) <= 0) {

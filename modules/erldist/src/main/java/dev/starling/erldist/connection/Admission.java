@@ -274,7 +274,7 @@ final class Admission {
 
   void turnAway(InboundHandshake caller) {
     remove(caller);
-    caller.close();
+    caller.closeAsBusy();
     turnedAway.accept(caller);
   }
 }

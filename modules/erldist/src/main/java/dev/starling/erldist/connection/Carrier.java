@@ -10,6 +10,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One socket of a {@link TcpConnection}, as the last handler of its pipeline. It passes on the
@@ -39,6 +40,9 @@ final class Carrier extends ChannelInboundHandlerAdapter {
   private long stalledUntilNanos = openedNanos;
   private boolean retriesOften;
   private boolean silentSinceStall;
+
+  /** Where input of this socket waits; null if none does. */
+  private @Nullable ReadTurns turns;
 
   Carrier(Channel channel, TcpConnection connection, boolean resumes) {
     this.channel = channel;
@@ -144,10 +148,42 @@ final class Carrier extends ChannelInboundHandlerAdapter {
       if (!isAbandoned()) {
         phase = Phase.CARRYING;
         silentSinceStall = false;
-        connection.handleRead(bytes);
+        ReadTurns shared = isWaiting() ? turns : connection.turns();
+        if (shared != null && shared.defer(this, bytes)) {
+          turns = shared;
+          channel.config().setAutoRead(false);
+        } else {
+          connection.handleRead(bytes);
+        }
       }
     } finally {
       bytes.release();
+    }
+  }
+
+  /** Returns whether the peer has sent bytes for which this node has had no time yet. */
+  boolean isWaiting() {
+    return turns != null;
+  }
+
+  void readDeferred(ByteBuf bytes) {
+    turns = null;
+    try {
+      if (!isAbandoned()) {
+        channel.config().setAutoRead(!connection.isDecoding());
+        connection.handleRead(bytes);
+      }
+    } catch (RuntimeException e) {
+      failParsing(e);
+    } finally {
+      bytes.release();
+    }
+  }
+
+  /** The last bytes of a socket must not be overtaken by its end. */
+  private void catchUp() {
+    if (turns != null) {
+      turns.serve(this);
     }
   }
 
@@ -161,6 +197,7 @@ final class Carrier extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof ChannelInputShutdownEvent) {
+      catchUp();
       switch (phase) {
         case UNPROVEN -> connection.handleSocketFailed(CloseReason.REMOTE_CLOSED);
         case CARRYING -> connection.handleClosedByPeer();
@@ -171,6 +208,7 @@ final class Carrier extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
+    catchUp();
     if (!isAbandoned()) {
       connection.handleSocketFailed(CloseReason.REMOTE_CLOSED);
     }
@@ -185,6 +223,7 @@ final class Carrier extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    catchUp();
     if (isAbandoned() || cause instanceof ClosedChannelException) {
       // A write failed because the socket was closed. The reason for closing is reported elsewhere.
       return;
@@ -196,8 +235,12 @@ final class Carrier extends ChannelInboundHandlerAdapter {
     } else if (cause instanceof IOException) {
       connection.handleSocketFailed(CloseReason.UNREACHABLE);
     } else {
-      connection.handlerFailed("frame parsing", cause);
-      connection.end(CloseReason.PROTOCOL_ERROR);
+      failParsing(cause);
     }
+  }
+
+  private void failParsing(Throwable cause) {
+    connection.handlerFailed("frame parsing", cause);
+    connection.end(CloseReason.PROTOCOL_ERROR);
   }
 }

@@ -489,7 +489,9 @@ final class Dial implements HandshakeHandler.Listener {
     if (failure == ConnectFailure.TIMEOUT || isTlsStalled) {
       table.stalls().handleHandshakeStalled(node, table.tls() != null && !plain);
     }
-    if (deadline.isDone()) {
+    if (message.equals(TlsFailures.BUSY)) {
+      end(ConnectFailure.UNREACHABLE, message); // No refusal, so a resumption keeps trying.
+    } else if (deadline.isDone()) {
       end(failure, message);
     } else if (failure == ConnectFailure.ALREADY_CONNECTED) {
       yieldToPeer();

@@ -68,6 +68,12 @@ final class InboundHandshake implements HandshakeHandler.Listener {
     Sockets.close(channel);
   }
 
+  /** Closes a caller that waits for its TLS handshake to begin, and tells it why. */
+  void closeAsBusy() {
+    var unused = channel.writeAndFlush(TlsHandlers.busyAlert());
+    close();
+  }
+
   @Override
   public void established(
       ChannelHandlerContext context, HandshakePeer peer, Resumption resumption, Duration took) {

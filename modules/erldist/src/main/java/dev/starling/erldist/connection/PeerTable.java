@@ -72,6 +72,7 @@ final class PeerTable implements TcpConnection.Table {
   private final Recovery recovery;
   private final Admission admission;
   private final AddressBook addresses;
+  private final ReadTurns turns;
 
   private @Nullable InetSocketAddress listenAddress;
   private boolean closed;
@@ -80,6 +81,7 @@ final class PeerTable implements TcpConnection.Table {
     this.settings = settings;
     this.log = log;
     this.admission = new Admission(settings, this::tlsWaits, this::handleBusy);
+    this.turns = new ReadTurns(settings.eventLoop(), this::handleRoundEnded);
     this.addresses = new AddressBook(settings.resolver());
     this.recovery = new Recovery(settings, stalls, log);
     this.unfinished = new MemoryBudget(settings.maxUnfinishedBytes());
@@ -326,6 +328,17 @@ final class PeerTable implements TcpConnection.Table {
             + " has to dial again");
     if (settings.handler() instanceof BusyListener owner) {
       owner.callerTurnedAway();
+    }
+  }
+
+  @Override
+  public @Nullable ReadTurns turns() {
+    return connections.size() > ReadTurns.SOCKETS ? turns : null;
+  }
+
+  private void handleRoundEnded(long nanos) {
+    if (settings.handler() instanceof BusyListener owner) {
+      owner.inputWaited(nanos);
     }
   }
 

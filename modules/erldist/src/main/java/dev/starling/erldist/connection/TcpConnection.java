@@ -55,6 +55,9 @@ final class TcpConnection implements Connection, PacedConnection {
 
     /** Number of unsent bytes of all connections. */
     long pendingBytes();
+
+    /** Returns null if there are so few connections that a turn can serve them all. */
+    @Nullable ReadTurns turns();
   }
 
   /** The buffer of a message that is being assembled may exceed the received bytes by this much. */
@@ -350,7 +353,9 @@ final class TcpConnection implements Connection, PacedConnection {
 
   @Override
   public long silentNanos() {
-    return System.nanoTime() - lastReceivedNanos;
+    return carrier.isWaiting() && !carrier.isAbandoned()
+        ? 0
+        : System.nanoTime() - lastReceivedNanos;
   }
 
   @Override
@@ -481,7 +486,11 @@ final class TcpConnection implements Connection, PacedConnection {
     TickCounter.Action action =
         silentNanos() < allowedSilenceNanos
             ? ticks.skip()
-            : ticks.tick(peer.visible(), receivedSinceTick || accepting, wrote, pending);
+            : ticks.tick(
+                peer.visible(),
+                receivedSinceTick || accepting || carrier.isWaiting(),
+                wrote,
+                pending);
     receivedSinceTick = false;
     switch (action) {
       case NOTHING -> {}
@@ -537,6 +546,15 @@ final class TcpConnection implements Connection, PacedConnection {
               + " for all peers");
     }
     end(CloseReason.OVERFLOW);
+  }
+
+  /** Only peers that must not be dialed wait for a turn. In a swarm, those are the leaves. */
+  @Nullable ReadTurns turns() {
+    return mayDial ? null : table.turns();
+  }
+
+  boolean isDecoding() {
+    return reader.isDecoding();
   }
 
   void handleRead(ByteBuf bytes) {

@@ -18,8 +18,9 @@ final class TlsFailures {
           + " If so, the path may drop large packets: lower the MTU";
 
   static final String CLOSED =
-      "the peer closed the connection during the TLS handshake; does it use TLS?"
-          + " If so, it may be busy with other callers";
+      "the peer closed the connection during the TLS handshake; does it use TLS?";
+
+  static final String BUSY = "the peer is busy with the TLS handshakes of other callers";
 
   private static final String ALERT = "Received fatal alert: ";
 
@@ -42,6 +43,9 @@ final class TlsFailures {
     }
     SSLException tls = find(error, SSLException.class);
     String message = HandshakeMessages.printable(Causes.describe(tls == null ? error : tls));
+    if (message.equals(BUSY)) {
+      return BUSY;
+    }
     if (message.startsWith(ALERT)) {
       return alert(message.substring(ALERT.length()).toLowerCase(Locale.ROOT));
     }

@@ -4,6 +4,7 @@ import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.HostPort;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
@@ -24,6 +25,7 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,9 @@ final class TlsHandlers {
 
   /** The JDK accepts no larger message, and a caller sends only one before it is answered. */
   private static final int MAX_FIRST_BYTES = 33 << 10;
+
+  /** The warning {@code user_canceled}. Other implementations of TLS ignore it. */
+  private static final byte[] BUSY_ALERT = {21, 3, 3, 0, 2, 1, 90};
 
   private final TlsIdentity identity;
   private final boolean plainAllowed;
@@ -73,6 +78,11 @@ final class TlsHandlers {
     Thread thread = new Thread(work, "erl-tls");
     thread.setDaemon(true);
     return thread;
+  }
+
+  /** Returns the only answer to a caller for which this node has no time. */
+  static ByteBuf busyAlert() {
+    return Unpooled.wrappedBuffer(BUSY_ALERT);
   }
 
   /** Starts TLS on a socket that this node has opened. */
@@ -237,6 +247,16 @@ final class TlsHandlers {
     Tls(SSLEngine engine, Tasks tasks) {
       super(engine, false, tasks);
       this.tasks = tasks;
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
+        throws SSLException {
+      if (!handshakeFuture().isDone() && in.equals(busyAlert())) {
+        in.skipBytes(in.readableBytes());
+        throw new SSLException(TlsFailures.BUSY);
+      }
+      super.decode(context, in, out);
     }
 
     /**

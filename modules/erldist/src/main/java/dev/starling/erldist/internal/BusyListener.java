@@ -4,4 +4,7 @@ package dev.starling.erldist.internal;
 public interface BusyListener {
   /** A caller was closed before its TLS handshake could begin. Called on the event loop. */
   void callerTurnedAway();
+
+  /** Input of leaves has waited that long for its turn. Called on the event loop. */
+  void inputWaited(long nanos);
 }

@@ -235,6 +235,15 @@ final class NodeCore implements DistHandler, Listening, BusyListener {
   }
 
   @Override
+  public void inputWaited(long nanos) {
+    for (NodeListener listener : listeners) {
+      if (listener instanceof BusyListener interested) {
+        guard(() -> interested.inputWaited(nanos));
+      }
+    }
+  }
+
+  @Override
   public void writable(Connection connection) {
     PeerNode peer = peers.find(connection);
     if (peer != null) {

@@ -2,6 +2,7 @@ package dev.starling.erldist.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.internal.BusyListener;
@@ -20,8 +21,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +41,8 @@ class TlsCrowdTest {
   private static final String HOST = "127.0.0.1";
   private static final String BASE = "base@" + HOST;
   private static final String PARTNER = "partner@" + HOST;
+
+  private static final Duration LONG = Duration.ofMinutes(5);
 
   /** One is with the thread, and four are in its queue. */
   private static final int BEGUN = 5;
@@ -100,6 +106,9 @@ class TlsCrowdTest {
     public void callerTurnedAway() {
       turnedAway.incrementAndGet();
     }
+
+    @Override
+    public void inputWaited(long nanos) {}
   }
 
   private TestNode startBase(Duration timeout, int places) {
@@ -114,7 +123,10 @@ class TlsCrowdTest {
 
   /** Returns when the base has read the caller's message. */
   private Socket call(TestNode base, int host) throws IOException {
-    InetAddress from = InetAddress.getByAddress(new byte[] {127, 1, 0, (byte) host});
+    return call(base, InetAddress.getByAddress(new byte[] {127, 1, 0, (byte) host}));
+  }
+
+  private Socket call(TestNode base, InetAddress from) throws IOException {
     Socket caller = new Socket(HOST, base.endpoint.port(), from, 0);
     callers.add(caller);
     caller.getOutputStream().write(hello);
@@ -140,12 +152,18 @@ class TlsCrowdTest {
   private static boolean isClosed(Socket caller) throws IOException {
     caller.setSoTimeout(1);
     try {
-      return caller.getInputStream().read() < 0;
+      caller.getInputStream().readAllBytes();
+      return true;
     } catch (SocketTimeoutException open) {
       return false;
     } catch (IOException reset) {
       return true;
     }
+  }
+
+  /** The held identity ends each handshake with a fatal alert; a busy node sends a warning. */
+  private static void assertBegins(Socket caller) throws IOException {
+    assertEquals(2, caller.getInputStream().readNBytes(6)[5]);
   }
 
   @Test
@@ -217,7 +235,7 @@ class TlsCrowdTest {
       identity.pass(BEGUN + 1);
 
       partner.setSoTimeout(30_000);
-      assertTrue(partner.getInputStream().read() > 0, "it gets an alert");
+      assertBegins(partner);
     }
   }
 
@@ -235,7 +253,7 @@ class TlsCrowdTest {
         }
         late.setSoTimeout(200);
         try {
-          assertEquals(-1, late.getInputStream().read());
+          late.getInputStream().readAllBytes();
         } catch (SocketTimeoutException waits) {
           // Not yet.
         }
@@ -286,8 +304,62 @@ class TlsCrowdTest {
       identity.pass(BEGUN + 2);
 
       vehicle.setSoTimeout(30_000);
-      assertTrue(vehicle.getInputStream().read() > 0, "it gets an alert");
+      assertBegins(vehicle);
     }
+  }
+
+  @Test
+  void aCallerThatIsTurnedAwayLearnsWhyAndKeepsResuming() throws IOException {
+    TlsFiles files = files(PARTNER);
+    try (TestNode base =
+            TestNode.startWithHandler(
+                BASE,
+                handler,
+                it ->
+                    it.tls(identity).handshakeTimeout(LONG).maxHandshakes(30).resumeWithin(LONG));
+        TestNode leaf =
+            TestNode.start(
+                PARTNER,
+                it ->
+                    it.tls(files).handshakeTimeout(LONG).connectTimeout(LONG).resumeWithin(LONG))) {
+      TcpConnection connection = (TcpConnection) leaf.connect(base);
+      handler.awaitEvent("connected " + PARTNER);
+      base.onLoop(((TcpConnection) handler.connected.get(0))::leaveDialsToPeer);
+      List<ConnectException> failures = new ArrayList<>();
+      for (int round = 1; round <= 2; round++) {
+        occupyThread(base);
+        leaf.onLoop(() -> connection.handleSocketFailed(CloseReason.UNREACHABLE));
+        for (int dial = 0; dial < 4; dial++) {
+          var attempt = leaf.endpoint.reconnect(BASE, Duration.ZERO).toCompletableFuture();
+          // Callers from its own host displace it.
+          Await.until(
+              "it is turned away",
+              () -> call(base, InetAddress.getByName(HOST)) != null && attempt.isDone());
+          failures.add(
+              (ConnectException) assertThrows(CompletionException.class, attempt::join).getCause());
+        }
+        endCallers();
+        Await.until(
+            "it has resumed",
+            () -> !CompletableFuture.supplyAsync(connection::isInterrupted, leaf.eventLoop).join());
+      }
+
+      assertEquals(List.of("connected " + BASE), leaf.handler.events);
+      for (ConnectException failure : failures) {
+        assertEquals("the peer is busy with the TLS handshakes of other callers", failure.reason());
+      }
+    }
+  }
+
+  @Test
+  void theJdkIgnoresTheWarningOfABusyNode() throws IOException {
+    SSLEngine engine = files(PARTNER).dial();
+    engine.wrap(ByteBuffer.allocate(0), ByteBuffer.allocate(64 << 10));
+
+    SSLEngineResult result =
+        engine.unwrap(TlsHandlers.busyAlert().nioBuffer(), ByteBuffer.allocate(64 << 10));
+
+    assertEquals(SSLEngineResult.Status.OK, result.getStatus());
   }
 
   @Test

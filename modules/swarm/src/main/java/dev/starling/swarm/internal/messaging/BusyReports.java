@@ -13,9 +13,10 @@ import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
-/** Counts the callers for which this node had no time, and shows a problem if that lasts. */
+/** Reports the callers and messages for which this node had no time, as problems if that lasts. */
 public final class BusyReports implements NodeListener, BusyListener {
   private static final Problems.Cause BUSY = new Problems.Cause(Problem.Kind.PROCESS, "busy");
   private static final String TEXT =
@@ -28,13 +29,18 @@ public final class BusyReports implements NodeListener, BusyListener {
   private final Throttle intervals;
   private final LongAdder turnedAway = new LongAdder();
   private final Consumer<BiConsumer<Problems, Now>> onLoop;
+  private final LongConsumer waited;
 
   public BusyReports(CoreLoop loop) {
     this(
-        report -> loop.input((core, now) -> report.accept(core.problems(), now)), System::nanoTime);
+        report -> loop.input((core, now) -> report.accept(core.problems(), now)),
+        nanos -> loop.input((core, now) -> core.handleInputWaited(now, nanos)),
+        System::nanoTime);
   }
 
-  BusyReports(Consumer<BiConsumer<Problems, Now>> onLoop, LongSupplier nanoTime) {
+  BusyReports(
+      Consumer<BiConsumer<Problems, Now>> onLoop, LongConsumer waited, LongSupplier nanoTime) {
+    this.waited = waited;
     this.onLoop = onLoop;
     this.intervals = new Throttle(1, Duration.ofSeconds(10), nanoTime);
   }
@@ -49,6 +55,11 @@ public final class BusyReports implements NodeListener, BusyListener {
     if (intervals.take()) {
       onLoop.accept((problems, now) -> problems.occurred(now, BUSY, "handshakes", INTERVALS, TEXT));
     }
+  }
+
+  @Override
+  public void inputWaited(long nanos) {
+    waited.accept(nanos);
   }
 
   @Override

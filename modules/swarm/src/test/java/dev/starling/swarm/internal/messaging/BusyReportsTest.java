@@ -12,7 +12,8 @@ class BusyReportsTest {
   private final Problems problems = new Problems();
   private long nanos;
   private final BusyReports reports =
-      new BusyReports(report -> report.accept(problems, new Now(nanos, 0)), () -> nanos);
+      new BusyReports(
+          report -> report.accept(problems, new Now(nanos, 0)), waited -> {}, () -> nanos);
 
   private List<String> problemsAfter(int seconds, int callersEachSecond) {
     for (int second = 0; second < seconds; second++) {
