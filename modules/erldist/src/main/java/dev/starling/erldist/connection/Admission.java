@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +34,9 @@ import org.jspecify.annotations.Nullable;
  * of them without closing any. So elsewhere a line forms only when that queue is about to fail.
  *
  * <p>TLS hides a name for most of a handshake, so partners are known by their addresses. They have
- * a line of their own, and the two lines take turns.
+ * a line of their own, and the two lines take turns. But a partner's dial may be stuck behind the
+ * crowd in the kernel's queue, which a node that has just started empties too slowly while it also
+ * shakes hands. Both sides dial, so a long line rests while this node's own dial awaits an answer.
  *
  * <p>Without a long line, the oldest handshake makes room for a new one. But if thousands of peers
  * keep dialing, each would be closed before its last round trip. So a node that expects {@link
@@ -60,7 +63,14 @@ final class Admission {
   /** Joining a line is cheap, and a partner must not wait behind a crowd in the kernel's queue. */
   private static final int ACCEPTS_INTO_LINE = 32;
 
+  /** The line rests for at most so many checks in a row, which take two handshake timeouts. */
+  private static final int MAX_RESTS = 56;
+
+  /** Then it works so many checks for each rest, because a frozen partner is dialed for good. */
+  private static final int CHECKS_FOR_A_REST = 4;
+
   private final DistSettings settings;
+  private final Supplier<Stream<String>> dialed;
   private final Supplier<LongStream> waitsNanos;
   private final Consumer<InboundHandshake> turnedAway;
 
@@ -74,19 +84,25 @@ final class Admission {
   private final CallerLine others = new CallerLine();
   private boolean servedPartner;
 
+  /** Each check of a resting line takes {@link #CHECKS_FOR_A_REST}, and each other one adds 1. */
+  private int restCredit;
+
   /** True from the first caller in a line until a check has found both lines empty. */
   private volatile boolean watchesLines;
 
   /**
    * @param waitsNanos tells how long each task for the thread of TLS has waited, oldest first
+   * @param dialed names the nodes to which a dial of this one has an open socket
    * @param turnedAway gets each caller that is closed before its turn
    */
   Admission(
       DistSettings settings,
       Supplier<LongStream> waitsNanos,
+      Supplier<Stream<String>> dialed,
       Consumer<InboundHandshake> turnedAway) {
     this.settings = settings;
     this.waitsNanos = waitsNanos;
+    this.dialed = dialed;
     this.turnedAway = turnedAway;
   }
 
@@ -205,6 +221,7 @@ final class Admission {
       (hosts.contains(caller.host()) ? partners : others).add(caller, begin);
       if (!watchesLines) {
         watchesLines = true;
+        restCredit = MAX_RESTS * CHECKS_FOR_A_REST;
         checkLinesLater();
       }
       handleThreadFree();
@@ -237,10 +254,20 @@ final class Admission {
   }
 
   private void serveLines() {
-    while (partners.size() + others.size() > 0 && hasThreadRoom()) {
-      servedPartner = others.size() == 0 || (partners.size() > 0 && !servedPartner);
+    while (hasThreadRoom()) {
+      boolean isOthersDue = others.size() > 0 && !rests();
+      if (!isOthersDue && partners.size() == 0) {
+        return;
+      }
+      servedPartner = !isOthersDue || (partners.size() > 0 && !servedPartner);
       (servedPartner ? partners : others).takeNext().run();
     }
+  }
+
+  private boolean rests() {
+    return others.size() > LONG_LINE
+        && restCredit >= CHECKS_FOR_A_REST
+        && dialed.get().anyMatch(this::isOutsideCrowd);
   }
 
   /**
@@ -257,6 +284,10 @@ final class Admission {
   }
 
   private void checkLines() {
+    restCredit =
+        rests()
+            ? restCredit - CHECKS_FOR_A_REST
+            : Math.min(restCredit + 1, MAX_RESTS * CHECKS_FOR_A_REST);
     serveLines();
     turnAwayLate(partners);
     turnAwayLate(others);

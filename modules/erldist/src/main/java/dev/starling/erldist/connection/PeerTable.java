@@ -23,6 +23,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +81,7 @@ final class PeerTable implements TcpConnection.Table {
   PeerTable(DistSettings settings, LogLimiter log) {
     this.settings = settings;
     this.log = log;
-    this.admission = new Admission(settings, this::tlsWaits, this::handleBusy);
+    this.admission = new Admission(settings, this::tlsWaits, this::dialed, this::handleBusy);
     this.turns = new ReadTurns(settings.eventLoop(), this::handleRoundEnded);
     this.addresses = new AddressBook(settings.resolver());
     this.recovery = new Recovery(settings, stalls, log);
@@ -317,6 +318,10 @@ final class PeerTable implements TcpConnection.Table {
 
   private LongStream tlsWaits() {
     return tls == null ? LongStream.empty() : tls.waitsNanos();
+  }
+
+  private Stream<String> dialed() {
+    return dials.values().stream().filter(Dial::hasSocket).map(Dial::node);
   }
 
   private void handleBusy(InboundHandshake caller) {

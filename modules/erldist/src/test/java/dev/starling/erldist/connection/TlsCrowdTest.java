@@ -12,6 +12,7 @@ import dev.starling.erldist.tls.PrivateAuthority;
 import dev.starling.erldist.tls.TlsFiles;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
@@ -236,6 +237,64 @@ class TlsCrowdTest {
 
       partner.setSoTimeout(30_000);
       assertBegins(partner);
+    }
+  }
+
+  @Test
+  void aLongLineRestsUntilAPartnerHasAnswered() throws IOException {
+    try (TestNode base = startBase(LONG, 256);
+        ServerSocket frozen = new ServerSocket(0, 10, InetAddress.getByName(HOST))) {
+      base.ports.put(PARTNER, frozen.getLocalPort());
+      for (int round = 1; round <= 2; round++) {
+        occupyThread(base);
+        int engines = identity.engines.get();
+        for (int i = 0; i < 30; i++) {
+          call(base, i);
+        }
+        var unused = base.endpoint.connect(PARTNER);
+        try (Socket dial = frozen.accept()) {
+          assertTrue(dial.getInputStream().read() > 0);
+          identity.release();
+          for (Socket begun : callers.subList(0, BEGUN)) {
+            assertBegins(begun);
+          }
+          call(base, 31);
+          assertEquals(engines, identity.engines.get());
+        }
+        call(base, 32);
+        Await.until("all have begun", () -> identity.engines.get() == engines + 32);
+        endCallers();
+      }
+    }
+  }
+
+  @Test
+  void aFrozenPartnerDoesNotStopTheLineForGood() throws IOException {
+    try (TestNode base = startBase(Duration.ofMillis(700), 256);
+        ServerSocket frozen = new ServerSocket(0, 1_000, InetAddress.getByName(HOST))) {
+      AtomicInteger dials = new AtomicInteger();
+      Runnable dial =
+          () -> {
+            String name = "partner" + dials.incrementAndGet() + "@" + HOST;
+            base.ports.put(name, frozen.getLocalPort());
+            var unused = base.endpoint.connect(name);
+          };
+      var unused = base.eventLoop.scheduleWithFixedDelay(dial, 0, 100, TimeUnit.MILLISECONDS);
+      occupyThread(base);
+      for (int i = 0; i < 30; i++) {
+        call(base, i);
+      }
+      identity.release();
+      int engines = identity.engines.get();
+
+      Await.until(
+          "a long line is served",
+          () -> {
+            for (int i = 0; i < 5; i++) {
+              call(base, i);
+            }
+            return identity.engines.get() > engines + 30;
+          });
     }
   }
 
