@@ -150,8 +150,11 @@ final class Carrier extends ChannelInboundHandlerAdapter {
         silentSinceStall = false;
         ReadTurns shared = isWaiting() ? turns : connection.turns();
         if (shared != null && shared.defer(this, bytes)) {
+          if (isWaiting()) {
+            // Not at once, because to pause a socket and to resume it takes two system calls.
+            channel.config().setAutoRead(false);
+          }
           turns = shared;
-          channel.config().setAutoRead(false);
         } else {
           connection.handleRead(bytes);
         }

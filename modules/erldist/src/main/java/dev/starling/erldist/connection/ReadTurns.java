@@ -16,7 +16,7 @@ import java.util.function.LongConsumer;
  * call of the program and no answer of another base would be handled.
  *
  * <p>So a turn handles the input of only {@link #SOCKETS} leaves. That of the others waits here in
- * order of arrival, and their sockets are not read meanwhile. Must be used on the event loop.
+ * order of arrival, and a socket that brings more is paused. Must be used on the event loop.
  */
 final class ReadTurns {
   static final int SOCKETS = 64;
