@@ -1,6 +1,7 @@
 package dev.starling.erldist.internal;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.X509CRL;
@@ -14,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.security.auth.x500.X500Principal;
 
 /**
  * What a file of authorities revokes. It needs no signature, because whoever can write the file can
@@ -72,6 +74,17 @@ public record Revocations(Set<X509CRL> lists, Map<String, Instant> names) {
             && list.isRevoked(issued)) {
           return true;
         }
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether a list has this certificate. Revocations by name are not considered. */
+  public boolean include(X500Principal issuer, BigInteger serial) {
+    for (X509CRL list : lists) {
+      if (list.getIssuerX500Principal().equals(issuer)
+          && list.getRevokedCertificate(serial) != null) {
+        return true;
       }
     }
     return false;

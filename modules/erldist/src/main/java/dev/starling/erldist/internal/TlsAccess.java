@@ -8,6 +8,8 @@ public final class TlsAccess {
   /** Takes a {@code TlsFiles}, on whose package this one must not depend. */
   public interface Reader {
     @Nullable String failure(Object files);
+
+    Revocations revocations(Object files);
   }
 
   private static volatile @Nullable Reader reader;
@@ -22,5 +24,10 @@ public final class TlsAccess {
   /** Returns why the files were not used when they were last read; otherwise null. */
   public static @Nullable String failure(Object files) {
     return Objects.requireNonNull(reader).failure(files);
+  }
+
+  /** Returns the revocations that are in use. */
+  public static Revocations revocations(Object files) {
+    return Objects.requireNonNull(reader).revocations(files);
   }
 }

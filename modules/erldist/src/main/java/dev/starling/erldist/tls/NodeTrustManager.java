@@ -82,6 +82,10 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
     return new NodeTrustManager(authorities, revocations.and(more), time);
   }
 
+  Revocations revocations() {
+    return revocations;
+  }
+
   boolean isRevoked(Certificate... chain) {
     return revocations.include(chain);
   }

@@ -6,6 +6,7 @@ import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.TlsIdentity;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.CertifiedNames;
+import dev.starling.erldist.internal.Revocations;
 import dev.starling.erldist.internal.TlsAccess;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -24,6 +25,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The identity of a node in PEM files or key stores. Changed files are used for new connections;
@@ -35,7 +37,19 @@ public final class TlsFiles implements TlsIdentity {
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
   static {
-    TlsAccess.grant(files -> ((TlsFiles) files).problems.failure());
+    TlsAccess.grant(new Access());
+  }
+
+  private static final class Access implements TlsAccess.Reader {
+    @Override
+    public @Nullable String failure(Object files) {
+      return ((TlsFiles) files).problems.failure();
+    }
+
+    @Override
+    public Revocations revocations(Object files) {
+      return ((TlsFiles) files).loaded.trusted().revocations();
+    }
   }
 
   private final NodeName self;

@@ -5,7 +5,9 @@ import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.TlsIdentity;
 import dev.starling.erldist.internal.CertifiedNames;
 import dev.starling.erldist.internal.NominalStart;
+import dev.starling.erldist.internal.TlsAccess;
 import dev.starling.erldist.tls.TlsFiles;
+import java.math.BigInteger;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -14,6 +16,7 @@ import java.util.Map;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import javax.security.auth.x500.X500Principal;
 
 /**
  * The TLS of a node, which notes the certificates of its peers for the {@link CertificateWatch}.
@@ -85,5 +88,10 @@ public final class WatchedIdentity implements TlsIdentity {
   @Override
   public boolean isRevoked(SSLSession session) {
     return files.isRevoked(session);
+  }
+
+  /** Returns whether a revocation list in use has this certificate. Quick, and for any thread. */
+  public boolean isRevoked(X500Principal issuer, BigInteger serial) {
+    return TlsAccess.revocations(files).include(issuer, serial);
   }
 }
