@@ -370,6 +370,26 @@ class PartialViewTest {
   }
 
   @Test
+  void noPathLeadsToASuspendedNodeUntilItIsReadmitted() {
+    names = names.stream().map(name -> name + "@host").toList();
+    form();
+    String strict = names.get(NODES / 2);
+    String refused = unconnected(strict);
+    for (int round = 0; round < 2; round++) {
+      for (Rights rights : List.of(Rights.ALL.refuse(refused), Rights.ALL)) {
+        world
+            .requireProcess(strict)
+            .input(
+                CoreInput.of(CoreInput.Kind.WRITE, strict),
+                (core, now) -> core.sessions().handleRights(rights));
+        world.advance(SETTLED);
+        boolean isAdmitted = rights.equals(Rights.ALL);
+        assertSee(List.of(strict), refused, isAdmitted ? NodeStatus.HEALTHY : NodeStatus.DOWN);
+      }
+    }
+  }
+
+  @Test
   void swarmThatShrinksBecomesAFullMeshAgain() {
     form();
     names.subList(16, NODES).forEach(world::kill);

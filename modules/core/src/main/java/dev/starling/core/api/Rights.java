@@ -29,13 +29,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Rights {
   /** No node has any right. */
-  public static final Rights NONE = new Rights(null, Unlisted.UNSAID);
+  public static final Rights NONE = new Rights(null, Unlisted.UNSAID, null);
 
   /** All nodes have all rights. */
   public static final Rights ALL = NONE.grant("*@*", Right.values());
 
   private static final String ALL_RIGHTS = "all";
   private static final String SEND_OWN = "send-own";
+  private static final String REFUSE = "refuse";
   private static final int MAX_GRANTS = 100_000;
   private static final int MAX_LINE_CHARACTERS = 1_000;
   private static final Pattern COMMENT = Pattern.compile("(?s)(^|\\h)#.*");
@@ -61,6 +62,9 @@ public final class Rights {
   private final @Nullable Line last;
   private final Unlisted unlisted;
 
+  /** The node that applies these rights, if it has to ignore a line that refuses it. */
+  private final @Nullable String spared;
+
   /** Made at the first use, because a program may add thousands of lines one by one. */
   private volatile @Nullable Index index;
 
@@ -70,12 +74,24 @@ public final class Rights {
   private static final class Index {
     final List<Grant> grants = new ArrayList<>();
     final NodePatterns<Grant> patterns;
+
+    /**
+     * Kept apart, so that a refused leaf stays restricted and keeps its grants. Under other grants
+     * it would erase its keys, and as a full replica it would hold up removals.
+     */
+    final List<String> refusals = new ArrayList<>();
+
+    final NodePatterns<String> refused;
     boolean restricts;
     boolean givesRights;
     int linesOfBases;
 
     Index(@Nullable Line last) {
       for (Line line = last; line != null; line = line.previous) {
+        if (line.grant.refuses) {
+          refusals.add(line.grant.nodes);
+          continue;
+        }
         grants.add(line.grant);
         restricts |= line.grant.words != null;
         givesRights |= !line.grant.rights.isEmpty();
@@ -83,6 +99,8 @@ public final class Rights {
       }
       Collections.reverse(grants);
       patterns = new NodePatterns<>(grants, Grant::nodes);
+      Collections.reverse(refusals);
+      refused = new NodePatterns<>(refusals, nodes -> nodes);
     }
   }
 
@@ -105,9 +123,10 @@ public final class Rights {
     }
   }
 
-  private Rights(@Nullable Line last, Unlisted unlisted) {
+  private Rights(@Nullable Line last, Unlisted unlisted, @Nullable String spared) {
     this.last = last;
     this.unlisted = unlisted;
+    this.spared = spared;
   }
 
   private Index index() {
@@ -121,6 +140,13 @@ public final class Rights {
 
   private List<Grant> matching(String node) {
     return index().patterns.matching(node);
+  }
+
+  private boolean isSuspended(String node) {
+    Index lines = index();
+    return !lines.refusals.isEmpty()
+        && !node.equals(spared)
+        && !lines.refused.matching(node).isEmpty();
   }
 
   /**
@@ -159,23 +185,35 @@ public final class Rights {
   }
 
   /**
+   * Keeps nodes out, whatever other patterns grant them. They keep their data, and can be admitted
+   * again. A node ignores this for its own name, so all nodes can share their rights. In a file, it
+   * is {@code refuse}.
+   *
+   * @throws IllegalArgumentException if {@code nodes} is no pattern, see {@link #grant}
+   */
+  public Rights refuse(String nodes) {
+    return with(Grant.refusing(nodes));
+  }
+
+  /**
    * Refuses the nodes that no pattern matches, which otherwise read all shared data. In a file, it
    * is the line {@code unlisted refuse}.
    */
   public Rights refuseUnlisted() {
-    return new Rights(last, Unlisted.REFUSE);
+    return new Rights(last, Unlisted.REFUSE, spared);
   }
 
   private Rights with(Grant grant) {
-    return new Rights(new Line(grant, last), unlisted);
+    return new Rights(new Line(grant, last), unlisted, spared);
   }
 
   /**
    * Reads one grant from each line: a pattern, and the names of rights, {@code send-own} or {@code
    * all} in any case, separated by blanks or commas. In place of rights, a line can have the word
-   * {@code restricted} and the {@linkplain #restrict grants of a restricted leaf}. The line {@code
-   * unlisted refuse} {@linkplain #refuseUnlisted refuses all other names}, and {@code unlisted
-   * allow} states the default. Ignores empty lines, and what follows a {@code #}.
+   * {@code restricted} and the {@linkplain #restrict grants of a restricted leaf}, or only the word
+   * {@link #refuse refuse}. The line {@code unlisted refuse} {@linkplain #refuseUnlisted refuses
+   * all other names}, and {@code unlisted allow} states the default. Ignores empty lines, and what
+   * follows a {@code #}.
    *
    * @throws IllegalArgumentException if a line has another form or more than 1,000 characters
    *     before its comment, or if there are more than 100,000 grants; the message names the line
@@ -210,7 +248,7 @@ public final class Rights {
         throw new IllegalArgumentException("line " + number + ": " + e.getMessage(), e);
       }
     }
-    Rights rights = last == null && said == Unlisted.UNSAID ? NONE : new Rights(last, said);
+    Rights rights = last == null && said == Unlisted.UNSAID ? NONE : new Rights(last, said, null);
     rights.index = new Index(last); // Otherwise the event loop might have to make it.
     return rights;
   }
@@ -226,6 +264,13 @@ public final class Rights {
 
   private static Grant read(String nodes, String list) {
     List<String> scoped = new ArrayList<>(words(GRANT, list));
+    if (scoped.stream().anyMatch(REFUSE::equalsIgnoreCase)) {
+      if (scoped.size() > 1) {
+        throw new IllegalArgumentException(
+            "\"refuse\" needs a line of its own, which overrides all others: " + nodes + " refuse");
+      }
+      return Grant.refusing(nodes);
+    }
     if (scoped.removeIf(RESTRICTED.asMatchPredicate())) {
       return Grant.restricting(nodes, scoped);
     }
@@ -251,6 +296,9 @@ public final class Rights {
                 + names()
                 + ", "
                 + SEND_OWN
+                + "; or "
+                + REFUSE
+                + " alone"
                 + (word.contains(":") ? "; grants need the word restricted in their line" : ""));
       }
       rights.addAll(named);
@@ -263,10 +311,12 @@ public final class Rights {
     return Arrays.stream(Right.values()).map(Right::text).collect(Collectors.joining(", "));
   }
 
-  /** Returns the rights of a node. A restricted leaf has none. */
+  /** Returns the rights of a node. A restricted leaf and a refused node have none. */
   public Set<Right> of(String node) {
     if (this == ALL) {
       return Objects.requireNonNull(last).grant.rights;
+    } else if (isSuspended(node)) {
+      return Set.of();
     }
     Set<Right> rights = EnumSet.noneOf(Right.class);
     for (Grant grant : matching(node)) {
@@ -295,7 +345,7 @@ public final class Rights {
       }
       relays |= grant.relays;
     }
-    return relays;
+    return relays && !isSuspended(node);
   }
 
   private final class Access extends RightsAccess<Rights> {
@@ -337,9 +387,12 @@ public final class Rights {
 
     @Override
     public Rights appliedBy(String node) {
-      return isRestricted(node) && onlyRestricts()
-          ? Rights.this.grant("*@*", Right.values())
-          : Rights.this;
+      Rights own = Rights.this;
+      if (isSuspended(node)) {
+        own = new Rights(last, unlisted, node);
+        own.index = index();
+      }
+      return isRestricted(node) && onlyRestricts() ? own.grant("*@*", Right.values()) : own;
     }
 
     @Override
@@ -359,7 +412,7 @@ public final class Rights {
 
     @Override
     public boolean hasRules() {
-      return last != null;
+      return !index().grants.isEmpty();
     }
 
     @Override
@@ -372,13 +425,27 @@ public final class Rights {
 
     @Override
     public boolean refuses(String node) {
-      return refusesUnlisted() && matching(node).isEmpty();
+      return isSuspended(node) || (refusesUnlisted() && matching(node).isEmpty());
+    }
+
+    @Override
+    public boolean suspends(String node) {
+      return isSuspended(node);
+    }
+
+    @Override
+    public List<String> suspensions() {
+      return Collections.unmodifiableList(index().refusals);
     }
   }
 
   /** The rights of the nodes with matching names. Only a restricting one has words. */
   private record Grant(
-      String nodes, Set<Right> rights, boolean relays, @Nullable List<String> words) {
+      String nodes,
+      Set<Right> rights,
+      boolean relays,
+      @Nullable List<String> words,
+      boolean refuses) {
     static Grant restricting(String nodes, List<String> words) {
       Grant names = of(nodes, Set.of(), false);
       if (nodes.lastIndexOf('*') > nodes.indexOf('@')
@@ -388,7 +455,11 @@ public final class Rights {
                 + nodes
                 + "\", nodes on different hosts would share a name");
       }
-      return new Grant(names.nodes, Set.of(), false, Grants.of("", words).words());
+      return new Grant(names.nodes, Set.of(), false, Grants.of("", words).words(), false);
+    }
+
+    static Grant refusing(String nodes) {
+      return new Grant(of(nodes, Set.of(), false).nodes, Set.of(), false, null, true);
     }
 
     static Grant of(String nodes, Set<Right> rights, boolean relays) {
@@ -400,7 +471,7 @@ public final class Rights {
                 + "\" matches no node name; accepted: name@host, with * for any characters, such as"
                 + " sensor-*@*");
       }
-      return new Grant(nodes, Collections.unmodifiableSet(rights), relays, null);
+      return new Grant(nodes, Collections.unmodifiableSet(rights), relays, null, false);
     }
 
     boolean hasLiteralName() {

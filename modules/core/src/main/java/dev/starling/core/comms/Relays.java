@@ -191,6 +191,9 @@ final class Relays {
 
   /** Returns the route to a node without a working connection; null if there is none. */
   @Nullable Route routeTo(String node) {
+    if (sessions.isSuspended(node)) {
+      return null;
+    }
     Route listed = rosterRoutes.get(node);
     if (listed != null) {
       return listed;

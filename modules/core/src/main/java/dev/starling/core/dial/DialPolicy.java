@@ -197,7 +197,7 @@ final class DialPolicy {
         && peers.expectsDials(candidate.node)
         && candidate.attempts.failure() != DialFailure.REJECTED
         // Thousands of leaves may wait for a place, and each try costs the base a handshake.
-        && (candidate.attempts.failure() != null || !peers.hasFoundBaseFull())
+        && (candidate.attempts.failure() != null || !peers.isToldToWait())
         && (candidate.attempts.wasConnected() || isAlone() || !members.isLive(candidate.node))
         && lacksBase();
   }

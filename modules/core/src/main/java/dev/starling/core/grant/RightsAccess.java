@@ -42,8 +42,9 @@ public abstract class RightsAccess<R> {
   public abstract List<String> grantsOf(String node);
 
   /**
-   * Returns the rights that a node applies to others: these, except that a restricted leaf trusts
-   * its bases with everything if no pattern has any right.
+   * Returns the rights that a node applies to others: these, except that no line refuses the node
+   * itself, and that a restricted leaf trusts its bases with everything if no pattern has any
+   * right.
    */
   public abstract R appliedBy(String node);
 
@@ -56,12 +57,18 @@ public abstract class RightsAccess<R> {
   /** Returns whether the rights have the line {@code unlisted allow}. */
   public abstract boolean saysUnlistedAllow();
 
-  /** Returns whether the rights have any pattern for nodes. */
+  /** Returns whether the rights have any pattern for nodes, apart from {@link #suspensions}. */
   public abstract boolean hasRules();
 
   /** Returns the grants of all restricted patterns as they were written. */
   public abstract List<String> allGrants();
 
-  /** Returns whether a node is refused because no pattern matches it. */
+  /** Returns whether a node is refused, because it is suspended or no pattern matches it. */
   public abstract boolean refuses(String node);
+
+  /** Returns whether a line {@code NAME refuse} matches a node. */
+  public abstract boolean suspends(String node);
+
+  /** Returns the patterns of the lines {@code NAME refuse}. */
+  public abstract List<String> suspensions();
 }

@@ -21,6 +21,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.problem.Problems;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -54,6 +55,7 @@ public final class Rosters implements Protocol {
   private final ReceivedRosters received;
   private final Publisher publisher;
   private final Visits visits;
+  private final SuspendedLeaves suspended;
   private final Set<String> followed = new HashSet<>();
 
   /** The creation of each member that has said in its hello that it is no leaf. */
@@ -84,6 +86,7 @@ public final class Rosters implements Protocol {
       NodeMonitor monitor,
       Connector connector,
       CommsManager comms,
+      Problems problems,
       ProtocolEffects effects) {
     this.peers = peers;
     this.leaves = leaves;
@@ -94,6 +97,7 @@ public final class Rosters implements Protocol {
     this.received = new ReceivedRosters(self, this::answers, comms::routeTo);
 
     this.visits = new Visits(received.nodes(), peers.slices());
+    this.suspended = new SuspendedLeaves(peers, visits, problems);
     this.publisher =
         new Publisher(self, peers, monitor.members(), this::answers, visits::add, effects);
     monitor.watch(this::touch);
@@ -180,6 +184,14 @@ public final class Rosters implements Protocol {
   }
 
   @Override
+  public void handleRightsChanged() {
+    if (dueNanos != null && suspended.mayHaveChanged()) {
+      visits.addAll();
+      changed();
+    }
+  }
+
+  @Override
   public void handleContact(Now now, String node, Contact contact) {
     changed();
   }
@@ -257,6 +269,7 @@ public final class Rosters implements Protocol {
     }
     List<String> nodes = visits.nextSlice();
     List<Report> reports = received.takeReports(nodes);
+    suspended.removeFrom(now, nodes, reports);
     List<String> doubted = new ArrayList<>();
     reports.removeIf(
         report ->

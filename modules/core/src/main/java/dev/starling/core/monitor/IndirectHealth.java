@@ -50,6 +50,11 @@ public final class IndirectHealth {
     return listed;
   }
 
+  /** Returns whether no path counts for a node, because the rights keep it out. */
+  public boolean ignores(String node) {
+    return peers.isSuspended(node);
+  }
+
   /**
    * A relay has a link to a node to which this node has no working connection. Called every second
    * while that is so.
@@ -60,7 +65,9 @@ public final class IndirectHealth {
   public void handleRelayed(
       Now now, String node, long creation, long incarnation, String relay, long sinceNanos) {
     MonitoredNode member = members.get(node);
-    if (ended.contains(now, node, creation) || !monitor.members().hasAnsweredRecently(now, relay)) {
+    if (ignores(node)
+        || ended.contains(now, node, creation)
+        || !monitor.members().hasAnsweredRecently(now, relay)) {
       return;
     }
     // Usually a direct connection follows within a moment. Also, the failure of a pending dial may
@@ -131,9 +138,13 @@ public final class IndirectHealth {
    * @param firstHop the first node on the path, which may be the member itself
    * @param sinceNanos since when there has been a path without interruption
    * @return false if the path was ignored, because this node knows another process of that name or
-   *     has seen this one fail
+   *     has seen this one fail, or has suspended the name
    */
   public boolean handlePath(Now now, MemberRecord record, String firstHop, long sinceNanos) {
+    if (ignores(record.node())) {
+      handlePathLost(now, record.node());
+      return false;
+    }
     MonitoredNode member = members.get(record.node());
     if (isSuccessor(record, member) && !ended.contains(now, record.node(), record.creation())) {
       if (member == null || member.isDown()) {

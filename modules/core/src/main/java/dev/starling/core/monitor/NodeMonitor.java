@@ -448,7 +448,7 @@ public final class NodeMonitor implements PeerListener, Timed {
   /** A helper got an answer from a node that this node had asked it to ping. */
   public void handleProbed(Now now, String helper, String target) {
     MonitoredNode member = members.get(target);
-    if (member != null && !member.isDown()) {
+    if (member != null && !member.isDown() && !indirect.ignores(target)) {
       member.heardBy(helper);
       alive(now, member);
     }

@@ -64,6 +64,16 @@ public interface PeerView {
     return null;
   }
 
+  /** Returns whether the rights of this node have a line {@code NAME refuse}. */
+  default boolean suspendsAny() {
+    return false;
+  }
+
+  /** Returns whether such a line keeps a node out, which then is not reached through others. */
+  default boolean isSuspended(String node) {
+    return false;
+  }
+
   /** Returns what a base has last granted this node; null unless it is a restricted leaf. */
   default @Nullable Grants ownGrants() {
     return null;
@@ -87,8 +97,8 @@ public interface PeerView {
     return rights().allows(node, Right.SEND) || grantsOf(node) != null || ownGrants() != null;
   }
 
-  /** Returns whether the last base that has answered this leaf had no room for it. */
-  default boolean hasFoundBaseFull() {
+  /** Returns whether the last node that has answered this one was full, or has suspended it. */
+  default boolean isToldToWait() {
     return false;
   }
 

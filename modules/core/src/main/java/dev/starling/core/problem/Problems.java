@@ -141,6 +141,9 @@ public final class Problems implements Timed {
     if (before == null && (problems.containsKey(key) || occurrences.size() >= MAX_OCCURRENCES)) {
       return;
     }
+    if (before == null && times == 1 && count(key) >= MAX_OF_A_KIND) {
+      return; // A suspended fleet would fill the table, and so hide the failures of other kinds.
+    }
     int count = before == null ? 1 : Math.min(before.count() + 1, times);
     occurrences.put(key, new Occurrences(count, now.nanos()));
     if (count >= times) {

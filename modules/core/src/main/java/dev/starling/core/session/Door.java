@@ -77,8 +77,9 @@ final class Door {
   }
 
   /**
-   * Returns whether the base has stopped restricting this name, so that nothing passes. That is
-   * final even if the line returns, because the protocols do not repeat what was dropped.
+   * Returns whether the base has stopped restricting this name or has suspended it, so that nothing
+   * passes. That is final even if the line returns, because the protocols do not repeat what was
+   * dropped.
    */
   boolean isShut() {
     noticeEdit();
@@ -89,7 +90,7 @@ final class Door {
   void noticeEdit() {
     if (atBase && checked != peers.rights()) {
       checked = peers.rights();
-      shut |= peers.grantsOf(leaf) == null;
+      shut |= peers.grantsOf(leaf) == null || peers.isSuspended(leaf);
     }
   }
 

@@ -20,8 +20,16 @@ public final class Refusals implements Timed {
   /** Reported by both ends, about the other one. */
   public static final Problems.Cause REFUSED = new Problems.Cause(Problem.Kind.RIGHTS, "refused");
 
+  /** An operator wants this refusal, so it must fire no alert on the node that has the line. */
+  static final Problems.Cause SUSPENDED = new Problems.Cause(Problem.Kind.CANDIDATE, "suspended");
+
+  /** Part of the protocol, like {@link LeafPlaces#FULL}. */
+  static final String SUSPENSION = "that name is suspended: ";
+
   // Each reason is read at both ends, after "A refuses B: ".
-  static final String UNLISTED =
+  private static final String BY_NAME =
+      SUSPENSION + "a line of its rights says \"refuse\"; remove that line to admit the node again";
+  private static final String UNLISTED =
       "its rights say \"unlisted refuse\", and have no line for that name; add one if the node belongs to the swarm";
   private static final String NO_RESTRICTED_LEAF =
       "its rights restrict that name, but the node is no restricted leaf; start that node with this release, as a leaf, and with rights that restrict it";
@@ -69,13 +77,18 @@ public final class Refusals implements Timed {
     boolean isRestrictedLeaf =
         hello != null && hello.leaf() != null && has(hello, Feature.RESTRICTED);
     if (RightsAccess.of(peers.rights()).refuses(node)) {
-      return UNLISTED;
+      return reasonAgainstName(node);
     } else if (isRestrictedLeaf != (peers.grantsOf(node) != null)) {
       return isRestrictedLeaf ? NOT_RESTRICTED : NO_RESTRICTED_LEAF;
     }
     return peers.ownGrants() != null && (hello == null || !has(hello, Feature.GRANTS))
         ? NO_BASE
         : null;
+  }
+
+  /** Returns the reason for a name that the rights refuse. */
+  String reasonAgainstName(String node) {
+    return peers.isSuspended(node) ? BY_NAME : UNLISTED;
   }
 
   private static boolean has(SessionMessage.Hello hello, Feature feature) {
@@ -101,7 +114,8 @@ public final class Refusals implements Timed {
       problems.occurred(
           now, LeafPlaces.NO_ROOM, "leaves", 1, self + " refuses further leaves: " + reason);
     } else if (!wasTolerated || !isDoctor(node)) {
-      problems.occurred(now, REFUSED, node, 1, self + " refuses " + node + ": " + reason);
+      Problems.Cause cause = reason.startsWith(SUSPENSION) ? SUSPENDED : REFUSED;
+      problems.occurred(now, cause, node, 1, self + " refuses " + node + ": " + reason);
     }
     links.send(node, new SessionMessage.Refused(reason));
     told.putIfAbsent(node, now.nanos() + CLOSE_NANOS);

@@ -8,6 +8,7 @@ import dev.starling.core.api.Rights;
 import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.link.LinkScheduler;
+import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.Message;
@@ -106,11 +107,17 @@ public final class SessionManager implements Timed, HealthListener {
     this.edit = new RightsEdit(sessions, links);
     this.refusals = new Refusals(self, sessions, links, problems, protocols);
     this.grantProblems = new GrantProblems(self, sessions, labels, problems);
-    this.guards = sessions.hasRestricted() || RightsAccess.of(sessions.rights()).refusesUnlisted();
+    this.guards = keepsAnyOut();
     this.twins = new Twins(self, monitor.members(), sessions, links, problems);
     this.forgetting = new Forgetting(sessions, monitor, protocols, links);
     this.intervalNanos = health.pingInterval().toNanos();
     this.downAfterNanos = health.downAfter().toNanos();
+  }
+
+  private boolean keepsAnyOut() {
+    return sessions.hasRestricted()
+        || sessions.suspendsAny()
+        || RightsAccess.of(sessions.rights()).refusesUnlisted();
   }
 
   /**
@@ -126,7 +133,7 @@ public final class SessionManager implements Timed, HealthListener {
       links.disconnect(peer.node());
       return;
     }
-    if (refuseUnlisted(now, peer) || twins.refuse(now, peer) || refuseIfFull(now, peer)) {
+    if (refuseName(now, peer) || twins.refuse(now, peer) || refuseIfFull(now, peer)) {
       protocols.handleEnded(now, peer.node(), Ending.REFUSED);
       return;
     }
@@ -174,15 +181,17 @@ public final class SessionManager implements Timed, HealthListener {
     return reason != null;
   }
 
-  private boolean refuseUnlisted(Now now, ConnectedPeer peer) {
+  private boolean refuseName(Now now, ConnectedPeer peer) {
     refusals.cancel(peer.node());
-    boolean unlisted = RightsAccess.of(sessions.rights()).refuses(peer.node());
-    if (unlisted && peer.takesFirstMessage()) {
-      refusals.refuse(now, peer.node(), Refusals.UNLISTED);
-    } else if (unlisted) {
+    boolean refused = RightsAccess.of(sessions.rights()).refuses(peer.node());
+    if (refused && peer.takesFirstMessage()) {
+      refusals.refuse(now, peer.node(), refusals.reasonAgainstName(peer.node()));
+    } else if (refused) {
       refusals.tolerate(now, peer.node());
+    } else {
+      problems.solved(Refusals.SUSPENDED, peer.node());
     }
-    return unlisted;
+    return refused;
   }
 
   /**
@@ -277,10 +286,14 @@ public final class SessionManager implements Timed, HealthListener {
     links.tapReceived(from, message);
     Session session = sessions.get(from);
     if (session == null && refusals.isTolerated(from)) {
-      refusals.refuse(now, from, Refusals.UNLISTED);
+      refusals.refuse(now, from, refusals.reasonAgainstName(from));
     }
     if (session == null || closeIfOutdated(now, session)) {
       return;
+    }
+    if (message instanceof CommsMessage.Relayed relayed
+        && (sessions.isSuspended(relayed.origin()) || sessions.isSuspended(relayed.target()))) {
+      return; // The relay lacks the line. Without an answer, the origin keeps what it must deliver.
     }
     Message admitted = admission.admitted(now, session, message);
     if (admitted == null) {
@@ -305,8 +318,7 @@ public final class SessionManager implements Timed, HealthListener {
   public void handleRights(Rights changed) {
     edit.abandon();
     sessions.changeRights(changed);
-    guards |=
-        RightsAccess.of(changed).hasRestricted() || RightsAccess.of(changed).refusesUnlisted();
+    guards |= keepsAnyOut();
     grantProblems.handleChanged();
     protocols.handleRightsChanged();
     edit.begin();
@@ -375,15 +387,17 @@ public final class SessionManager implements Timed, HealthListener {
       problems.solved(Refusals.REFUSED, from); // It has accepted the hello of this node.
       if (sessions.isLeaf()) {
         problems.solved(LeafPlaces.NO_ROOM, from);
-        sessions.setFoundBaseFull(false);
       }
+      sessions.setToldToWait(false);
       twins.handleIncarnation(session, started.incarnation());
     }
 
     @Override
     public void handle(SessionMessage.Refused refused) {
       refusals.handleRefusedBy(now, from, refused.reason());
-      sessions.setFoundBaseFull(sessions.isLeaf() && refused.reason().startsWith(LeafPlaces.FULL));
+      sessions.setToldToWait(
+          refused.reason().startsWith(Refusals.SUSPENSION)
+              || (sessions.isLeaf() && refused.reason().startsWith(LeafPlaces.FULL)));
       endRefused(now, from);
       links.disconnect(from);
     }

@@ -55,8 +55,9 @@ public final class Sessions implements PeerView {
   private volatile @Nullable Grants ownGrants;
   private Rights rights;
   private int edits;
-  private boolean foundBaseFull;
+  private boolean isToldToWait;
   private boolean hasRestricted;
+  private boolean suspendsAny;
   private boolean isInFleet;
   private Set<Right> ownRights;
   private @Nullable String twinRefusal;
@@ -71,6 +72,7 @@ public final class Sessions implements PeerView {
     this.transport = transport;
     this.rights = rights;
     this.hasRestricted = RightsAccess.of(rights).hasRestricted();
+    this.suspendsAny = !RightsAccess.of(rights).suspensions().isEmpty();
     this.isInFleet = hasRestricted || ownPace != null;
     this.ownRights = rights.of(self);
     this.ownGrants = RightsAccess.of(rights).isRestricted(self) ? Grants.UNKNOWN : null;
@@ -84,11 +86,12 @@ public final class Sessions implements PeerView {
   void changeRights(Rights changed) {
     rights = RightsAccess.of(changed).appliedBy(self);
     hasRestricted = RightsAccess.of(changed).hasRestricted();
+    suspendsAny = !RightsAccess.of(changed).suspensions().isEmpty();
     // Only a restart converts a node, and it keeps its writes and messages until then.
     ownRights =
         ownGrants != null || RightsAccess.of(changed).isRestricted(self)
             ? ownRights
-            : changed.of(self);
+            : rights.of(self);
     edits++;
   }
 
@@ -105,13 +108,13 @@ public final class Sessions implements PeerView {
     isInFleet = true;
   }
 
-  void setFoundBaseFull(boolean full) {
-    foundBaseFull = full;
+  void setToldToWait(boolean told) {
+    isToldToWait = told;
   }
 
   @Override
-  public boolean hasFoundBaseFull() {
-    return foundBaseFull;
+  public boolean isToldToWait() {
+    return isToldToWait;
   }
 
   /** A base has told this restricted leaf its grants, now or before a restart. */
@@ -127,6 +130,16 @@ public final class Sessions implements PeerView {
   @Override
   public boolean hasRestricted() {
     return hasRestricted;
+  }
+
+  @Override
+  public boolean suspendsAny() {
+    return suspendsAny;
+  }
+
+  @Override
+  public boolean isSuspended(String node) {
+    return suspendsAny && RightsAccess.of(rights).suspends(node);
   }
 
   @Override

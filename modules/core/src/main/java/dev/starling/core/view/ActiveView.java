@@ -138,6 +138,16 @@ final class ActiveView implements Timed, DistantMembers {
     }
   }
 
+  /**
+   * A path that the monitor has refused is offered again anyway, so a readmission needs nothing.
+   */
+  void handleRightsChanged() {
+    table.others().stream()
+        .map(Member::node)
+        .filter(monitor.indirect()::ignores)
+        .forEach(this::changed);
+  }
+
   void handleMessage(Now now, String from, ViewMessage message) {
     message.passTo(
         new ViewMessage.Handler() {

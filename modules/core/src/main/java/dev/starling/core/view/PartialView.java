@@ -159,6 +159,13 @@ public final class PartialView implements PeerListener, Timed {
     }
   }
 
+  @Override
+  public void handleRightsChanged() {
+    if (active != null) {
+      active.handleRightsChanged();
+    }
+  }
+
   /** Another protocol has learned something about a node that may contradict its record. */
   public void handleChanged(String node) {
     if (active != null) {

@@ -125,6 +125,16 @@ class ProblemsTest {
   }
 
   @Test
+  void theOccurrencesOfAFleetHideNoOtherKind() {
+    for (int i = 0; i < 2_000; i++) {
+      problems.occurred(after(Duration.ZERO), Kind.CANDIDATE, "n" + i + "@h", 1, "refused");
+    }
+    problems.occurred(after(Duration.ZERO), Kind.STATE, "writes", 1, "failed");
+
+    assertEquals(Problems.MAX_OF_A_KIND + 1, problems.all().size());
+  }
+
+  @Test
   void eachKindHasItsOwnLimit() {
     for (int i = 0; i < 1_000; i++) {
       problems.report(i, Kind.PEER, "n" + i + "@h", "no answer");

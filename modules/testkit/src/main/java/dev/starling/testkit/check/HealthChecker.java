@@ -590,6 +590,9 @@ public final class HealthChecker implements Observer {
 
   /** Returns the longest possible silence of a node, in nanoseconds. */
   private long silentNanosAtMost(String node) {
+    if (self.core().peers().isSuspended(node)) {
+      return Long.MAX_VALUE; // What others report of a refused name is no sign of life.
+    }
     long nanos = self.awakeOrShortlyPausedNanos() - peers.get(node).earliestSignNanos;
     return (long) (nanos * Math.max(1, self.clockRate()));
   }

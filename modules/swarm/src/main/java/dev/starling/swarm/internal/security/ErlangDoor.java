@@ -92,12 +92,13 @@ public final class ErlangDoor implements Doorkeeper, NodeListener, Callers {
   }
 
   /**
-   * An unlisted node gets no hello. An earlier release would take an answer for that of a BEAM
-   * node, and so for the receipt of its messages.
+   * An unlisted or suspended node gets no hello. An earlier release would take an answer for that
+   * of a BEAM node, and so for the receipt of its messages.
    */
   @Override
   public boolean answersPing(String node, Term tag) {
-    return tag instanceof BinaryTerm || RightsAccess.of(rights).isRestricted(node);
+    RightsAccess<Rights> access = RightsAccess.of(rights);
+    return tag instanceof BinaryTerm || (access.isRestricted(node) && !access.suspends(node));
   }
 
   @Override

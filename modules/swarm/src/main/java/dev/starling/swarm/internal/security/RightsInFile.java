@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,6 +26,8 @@ public final class RightsInFile {
   static final int MAX_BYTES =
       (int)
           Math.max(TextFile.MAX_BYTES, Math.min(16, Runtime.getRuntime().maxMemory() >> 26) << 20);
+
+  private static final int NAMES_IN_A_LINE = 50;
 
   private final Path file;
 
@@ -84,9 +87,20 @@ public final class RightsInFile {
     }
   }
 
-  /** Names the lines whose patterns have a syntax that does not exist. */
+  /** Names the lines that hardly mean what they seem to. */
   synchronized List<String> warnings() {
-    return ForeignSyntax.warnings(file.toString(), text(bytes));
+    List<String> warnings = new ArrayList<>(ForeignSyntax.warnings(file.toString(), text(bytes)));
+    if (!RightsAccess.of(rights).hasRules() && suspendsAny(RightsAccess.of(rights))) {
+      warnings.add(
+          file
+              + " only refuses names, so no node has any right; to leave the others all rights,"
+              + " add the line \"*@* all\"");
+    }
+    return warnings;
+  }
+
+  private static boolean suspendsAny(RightsAccess<Rights> rights) {
+    return !rights.suspensions().isEmpty();
   }
 
   /** Returns the rights in the file. */
@@ -110,6 +124,7 @@ public final class RightsInFile {
       if (now != null && !now.equals(text(bytes))) {
         Rights next = parse(file, now);
         requireWhole(RightsAccess.of(rights), RightsAccess.of(next), unendedLine(content));
+        logReadmissions(RightsAccess.of(rights), RightsAccess.of(next));
         bytes = content;
         rights = next;
         warnings().forEach(ForeignSyntax::warn);
@@ -123,17 +138,34 @@ public final class RightsInFile {
     }
   }
 
+  /** A line may get lost by mistake, as when an older copy of the file is deployed. */
+  private void logReadmissions(RightsAccess<Rights> used, RightsAccess<Rights> next) {
+    // As a name, a pattern matches itself and those that cover it.
+    List<String> lifted =
+        used.suspensions().stream().distinct().filter(nodes -> !next.suspends(nodes)).toList();
+    for (int from = 0; from < lifted.size(); from += NAMES_IN_A_LINE) {
+      List<String> some = lifted.subList(from, Math.min(from + NAMES_IN_A_LINE, lifted.size()));
+      LOG.log(
+          Level.INFO,
+          "readmitted, because {0} has lost the line \"refuse\": {1}",
+          file,
+          String.join(", ", some));
+    }
+  }
+
   /**
    * A job that fails while it writes the file leaves it empty or without its end. That is still
    * valid, but would let each vehicle, or any other name, read all shared data.
    */
   private void requireWhole(RightsAccess<Rights> used, RightsAccess<Rights> next, String unended) {
-    if (used.hasRestricted() && BARE_NAME.matcher(unended).matches()) {
+    if ((used.hasRestricted() || suspendsAny(used)) && BARE_NAME.matcher(unended).matches()) {
       throw new IllegalArgumentException(
           file
               + " ends after a name, so it seems to be incomplete; write it again, or end the line");
     }
-    if ((used.hasRestricted() || used.refusesUnlisted()) && used.hasRules() && !next.hasRules()) {
+    if ((used.hasRestricted() || used.refusesUnlisted() || suspendsAny(used))
+        && used.hasRules()
+        && !next.hasRules()) {
       throw new IllegalArgumentException(
           file + " has no rule for any node, so it seems to be incomplete; write it again");
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
@@ -14,6 +15,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.logging.Handler;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +85,55 @@ class RightsInFileTest {
     assertTrue(warnings.get(0).startsWith("f, line 2: "), warnings.get(0));
     assertTrue(warnings.get(0).endsWith("you probably mean " + meant), warnings.get(0));
     assertEquals(List.of(), ForeignSyntax.warnings("f", "t*@fleet restricted " + meant));
+  }
+
+  @Test
+  void warnsOfAFileThatOnlyRefuses(@TempDir Path folder) throws Exception {
+    Path file = Files.writeString(folder.resolve("rights"), "van@fleet refuse\n");
+    assertTrue(new RightsInFile(file).warnings().toString().contains("no node has any right"));
+    Files.writeString(file, "van@fleet refuse\n*@* all\n");
+    assertEquals(List.of(), new RightsInFile(file).warnings());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "van@fleet refuse\n", "*@* all\nvan@fleet"})
+  void aCutFileReadmitsNobody(String part, @TempDir Path folder) throws Exception {
+    Path file = Files.writeString(folder.resolve("rights"), "van@fleet refuse\n*@* all\n");
+    RightsInFile rights = new RightsInFile(file);
+    Files.writeString(file, part);
+    rights.refresh(changed -> fail("the rights have changed"));
+    assertTrue(String.valueOf(rights.failure()).contains("incomplete"));
+  }
+
+  @Test
+  void logsEachReadmission(@TempDir Path folder) throws Exception {
+    Path file = folder.resolve("rights");
+    BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+    Handler handler =
+        new StreamHandler() {
+          @Override
+          public void publish(LogRecord entry) {
+            String line = new SimpleFormatter().formatMessage(entry);
+            if (line.startsWith("readmitted") && line.contains(file.toString())) {
+              lines.add(line.substring(line.lastIndexOf(": ") + 2));
+            }
+          }
+        };
+    Logger logger = Logger.getLogger("dev.starling.swarm");
+    logger.addHandler(handler);
+    try {
+      RightsInFile rights = new RightsInFile(Files.writeString(file, "*@* all\n"));
+      for (int round = 0; round < 2; round++) {
+        for (String refused : List.of("van1@f bus@f car@f", "van*@f", "car@f")) {
+          Files.writeString(file, refused.replaceAll(" |$", " refuse\n") + "*@* all\n");
+          rights.refresh(changed -> {});
+        }
+        assertEquals("bus@f, car@f", lines.poll(30, TimeUnit.SECONDS));
+        assertEquals("van*@f", lines.poll(30, TimeUnit.SECONDS));
+      }
+    } finally {
+      logger.removeHandler(handler);
+    }
   }
 
   @Test
