@@ -11,6 +11,7 @@ import dev.starling.swarm.Swarm;
 import dev.starling.testkit.support.Await;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -71,6 +72,33 @@ class OutboxCommandTest {
     String read = run("outbox send t@127.0.0.1 2").out().strip();
     client.get("/api/v1/inbox?wait=1m");
     assertEquals(new Run(5, "canceled, may have arrived\n", ""), run("outbox cancel " + read));
+  }
+
+  @Test
+  void cancelsAllMessagesForExactlyOneReceiver() throws Exception {
+    for (String other : List.of("van10@fleet", "van*@fleet", "Van1@fleet")) {
+      assertEquals(0, run("outbox send " + other + " 0").exitCode());
+    }
+    for (int round = 0; round < 2; round++) {
+      run("outbox send van1@fleet 1");
+      run("outbox send van1@fleet 2");
+      assertEquals(
+          new Run(0, "2 canceled, 0 may have arrived\n", ""),
+          run("outbox cancel --receiver van1@fleet"));
+    }
+    assertEquals(
+        "{\"to\":\"van1@fleet\",\"canceled\":0,\"mayHaveArrived\":0}\n",
+        run("outbox cancel --json --receiver van1@fleet").out());
+    for (String mistake : List.of("", " --receiver=", " some-id --receiver van10@fleet")) {
+      assertEquals(ExitCode.USAGE, run("outbox cancel" + mistake).exitCode(), mistake);
+    }
+    assertEquals(3, server.swarm().outbox().pending().size());
+
+    run("outbox send t@127.0.0.1 3");
+    new ApiClient(server.url(), null).waiting(Duration.ofMinutes(1)).get("/api/v1/inbox?wait=1m");
+    assertEquals(
+        new Run(5, "1 canceled, 1 may have arrived\n", ""),
+        run("outbox cancel --receiver t@127.0.0.1"));
   }
 
   @Test

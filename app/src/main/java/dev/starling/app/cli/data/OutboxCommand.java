@@ -10,6 +10,7 @@ import dev.starling.app.cli.options.JsonArgument;
 import dev.starling.app.cli.options.JsonOption;
 import dev.starling.app.cli.options.PageOptions;
 import dev.starling.app.cli.text.Printable;
+import dev.starling.app.cli.text.ProgressLine;
 import dev.starling.app.cli.text.TextTable;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
@@ -20,13 +21,17 @@ import dev.starling.swarm.Outbox;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -355,24 +360,94 @@ public final class OutboxCommand extends CommandGroup {
       name = "cancel",
       description = {
         "Stops sending a message, and prints its outcome.",
-        "Exits with 1 if it was delivered already, and with 5 if it may have arrived."
+        "Exits with 1 if it was delivered already, and with 5 if it may have arrived.",
+        "With --receiver, prints how many were canceled, and exits with 5 if any may have arrived."
       })
   static final class Cancel extends Request {
-    @Parameters(paramLabel = "ID", converter = JsonArgument.Id.class, description = ID)
-    private String id = "";
+    @Parameters(
+        paramLabel = "ID",
+        arity = "0..1",
+        converter = JsonArgument.Id.class,
+        description = ID)
+    private @Nullable String id;
+
+    @Option(
+        names = "--receiver",
+        paramLabel = "NODE",
+        description = "In place of an id: all pending messages for exactly this receiver.")
+    private @Nullable String receiver;
+
+    @Override
+    public Integer call() throws NotReachableException, ApiException {
+      if (id == null && receiver == null) {
+        throw new MissingParameterException(
+            commandLine(),
+            commandLine().getCommandSpec().positionalParameters().get(0),
+            "Missing required parameter: 'ID'");
+      } else if (receiver != null && (id != null || receiver.isBlank())) {
+        throw new ParameterException(commandLine(), "--receiver needs a name, and excludes an ID");
+      }
+      return super.call();
+    }
 
     @Override
     JsonNode ask(ApiClient node) throws NotReachableException, ApiException {
+      return receiver == null
+          ? cancel(node, Objects.requireNonNull(id))
+          : cancelAll(node, receiver);
+    }
+
+    private static JsonNode cancel(ApiClient node, String id)
+        throws NotReachableException, ApiException {
       return node.send("DELETE", SharedCommand.path(OUTBOX, id), new byte[0]);
+    }
+
+    private JsonNode cancelAll(ApiClient node, String to)
+        throws NotReachableException, ApiException {
+      requireFilters(node);
+      // The newest comes first, or a receiver that connects meanwhile would get later orders
+      // without the earlier ones.
+      Deque<String> ids = new ArrayDeque<>();
+      new PageOptions()
+          .read(
+              node,
+              PATH + "?outcome=pending&to=" + PathId.encode(to),
+              err(),
+              messages -> {
+                messages.forEach(message -> ids.push(message.path("id").asString()));
+                return messages.size();
+              });
+      ProgressLine progress = new ProgressLine(err(), System::nanoTime);
+      int canceled = 0;
+      int arrived = 0;
+      while (!ids.isEmpty()) {
+        JsonNode ended = cancel(node, ids.pop());
+        canceled += ended.path("outcome").asString().equals("canceled") ? 1 : 0;
+        arrived += isDelivered(ended) || isInDoubt(ended) ? 1 : 0;
+        progress.report(() -> ids.size() + " left to cancel");
+      }
+      return JsonNodeFactory.instance
+          .objectNode()
+          .put("to", to)
+          .put("canceled", canceled)
+          .put("mayHaveArrived", arrived);
     }
 
     @Override
     void print(JsonNode answer) {
-      out().println(Printable.of(outcome(answer)));
+      String text =
+          receiver == null
+              ? outcome(answer)
+              : "%s canceled, %s may have arrived"
+                  .formatted(answer.path("canceled"), answer.path("mayHaveArrived"));
+      out().println(Printable.of(text));
     }
 
     @Override
     int exitCode(JsonNode answer) {
+      if (receiver != null) {
+        return answer.path("mayHaveArrived").asInt() > 0 ? ExitCode.OUTCOME_UNKNOWN : ExitCode.DONE;
+      }
       if (isDelivered(answer)) {
         return ExitCode.FAILED;
       }
