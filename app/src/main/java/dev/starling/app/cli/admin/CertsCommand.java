@@ -4,6 +4,7 @@ import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.cli.options.WordList;
 import dev.starling.app.cli.text.ProgressLine;
+import dev.starling.erldist.internal.AuthorityAccess;
 import dev.starling.erldist.internal.CertificateSubject;
 import dev.starling.erldist.internal.CertifiedNames;
 import dev.starling.erldist.tls.PemFiles;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +73,13 @@ public final class CertsCommand extends AppCommand {
               + " leaves. May be repeated. Without it, a renewed certificate keeps its hosts.")
   private List<String> moreHosts = List.of();
 
+  @Option(
+      names = "--keep-key",
+      description =
+          "Renew these certificates for their present keys, so that only NAME.pem changes. The"
+              + " private keys are not needed. A revoked certificate is refused.")
+  private boolean keepKey;
+
   @Option(names = "--revoke", description = "Revoke certificates instead of making them.")
   private boolean revoke;
 
@@ -86,6 +95,9 @@ public final class CertsCommand extends AppCommand {
   public Integer call() {
     if (list && (revoke || !moreHosts.isEmpty())) {
       throw new ParameterException(commandLine(), "--list excludes --revoke and --also-host");
+    }
+    if (keepKey && (list || revoke)) {
+      throw new ParameterException(commandLine(), "--keep-key excludes --list and --revoke");
     }
     if (!list && names.isEmpty() && namesFile == null) {
       throw new MissingParameterException(
@@ -107,15 +119,29 @@ public final class CertsCommand extends AppCommand {
       }
       check(given);
       PrivateAuthority authority = PrivateAuthority.open(directory);
+      if (keepKey) {
+        given.requireRenewable(AuthorityAccess.of(authority));
+      }
+      Lifetimes lifetimes = new Lifetimes(days);
+      // Whoever names the days has chosen them.
+      boolean mayShorten = !revoke && !commandLine().getParseResult().hasMatchedOption("--days");
       var lists = PemFiles.revocationLists(authority.certificate());
       ProgressLine progress = new ProgressLine(err(), System::nanoTime);
       for (int i = 0; i < names.size(); i++) {
         String name = names.get(i);
+        if (mayShorten) {
+          lifetimes.noteReplaced(name, authority.certificate(name));
+        }
         out().println(name + ": " + (revoke ? revoke(authority, name) : issue(authority, name)));
         int done = i + 1;
         progress.report(() -> (revoke ? "revoked " : "made ") + done + " of " + names.size());
       }
       out().flush();
+      if (!revoke) {
+        lifetimes
+            .warnings(AuthorityAccess.of(authority).firstToEnd(), Instant.now())
+            .forEach(this::tell);
+      }
       if (!revoke && !lists.equals(PemFiles.revocationLists(authority.certificate()))) {
         tell(
             "the revocation list was extended; copy "
@@ -133,6 +159,10 @@ public final class CertsCommand extends AppCommand {
 
   /** Refuses a bad name or host before anything is written. */
   private void check(NameList given) {
+    if (keepKey && !Files.exists(directory.resolve("ca.pem"))) {
+      throw new IllegalArgumentException(
+          directory + " has no authority, so there is no key to keep; check --dir");
+    }
     if (!revoke) {
       given.requireIssuable();
       for (String name : names) {
@@ -155,8 +185,15 @@ public final class CertsCommand extends AppCommand {
   private String issue(PrivateAuthority authority, String name) throws IOException {
     List<String> before = earlierHosts(name);
     List<String> hosts = hostsFor(name);
-    authority.issue(name, hosts, Duration.ofDays(days));
+    if (keepKey) {
+      AuthorityAccess.of(authority).renew(name, hosts, Duration.ofDays(days));
+    } else {
+      authority.issue(name, hosts, Duration.ofDays(days));
+    }
     explainHosts(name, before, hosts.isEmpty() ? hosts : furtherHosts(name));
+    if (keepKey) {
+      return "renewed for the same key; copy only " + authority.certificate(name);
+    }
     return "--tls-cert %s --tls-key %s --tls-ca %s"
         .formatted(authority.certificate(name), authority.key(name), authority.certificate());
   }

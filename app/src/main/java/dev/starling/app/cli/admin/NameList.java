@@ -1,6 +1,7 @@
 package dev.starling.app.cli.admin;
 
 import dev.starling.erldist.input.TextFile;
+import dev.starling.erldist.internal.AuthorityAccess;
 import dev.starling.erldist.internal.CertificateSubject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +83,16 @@ final class NameList {
         });
   }
 
-  private void check(Consumer<String> rule) {
+  /** Checks that each name can keep its key. */
+  void requireRenewable(AuthorityAccess authority) throws IOException {
+    check(authority::requireRenewable);
+  }
+
+  private interface Rule<E extends Exception> {
+    void accept(String name) throws E;
+  }
+
+  private <E extends Exception> void check(Rule<E> rule) throws E {
     for (Entry entry : entries) {
       try {
         rule.accept(entry.name());

@@ -1,6 +1,7 @@
 package dev.starling.erldist.internal;
 
 import dev.starling.erldist.connection.NodeName;
+import dev.starling.erldist.input.Controls;
 import io.netty.util.NetUtil;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public record CertifiedNames(List<String> hosts, @Nullable String node) {
   private static final int DNS_NAME = 2;
   private static final int IP_ADDRESS = 7;
+  private static final int MAX_SUBJECT_CHARACTERS = 255;
 
   public static CertifiedNames of(X509Certificate certificate) {
     String commonName = commonName(certificate);
@@ -80,6 +82,13 @@ public record CertifiedNames(List<String> hosts, @Nullable String node) {
       // A certificate without readable names is valid for no node.
     }
     return names;
+  }
+
+  /** Returns the common name, or else the whole subject, short and printable for a message. */
+  public static String subject(X509Certificate certificate) {
+    String name = commonName(certificate);
+    String text = name != null ? name : certificate.getSubjectX500Principal().getName();
+    return Controls.masked(text.substring(0, Math.min(text.length(), MAX_SUBJECT_CHARACTERS)));
   }
 
   public static @Nullable String commonName(X509Certificate certificate) {

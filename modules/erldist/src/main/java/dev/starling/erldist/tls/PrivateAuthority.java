@@ -1,6 +1,7 @@
 package dev.starling.erldist.tls;
 
 import dev.starling.erldist.input.TextFile;
+import dev.starling.erldist.internal.AuthorityAccess;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.CertificateSubject;
 import dev.starling.erldist.internal.CertifiedNames;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
@@ -40,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class PrivateAuthority {
   static {
     UnloadableNetty.prepare();
+    AuthorityAccess.grant(authority -> ((PrivateAuthority) authority).new Access());
   }
 
   /** How long the authority is valid, and the longest time for a certificate. */
@@ -67,6 +70,9 @@ public final class PrivateAuthority {
 
   private final Path directory;
 
+  /** The files of the authority as they were last read. */
+  private volatile @Nullable Issuer lastRead;
+
   /** What the last certificate was issued with. */
   private volatile @Nullable Issuer lastIssuer;
 
@@ -76,13 +82,19 @@ public final class PrivateAuthority {
     final byte[] keyFile;
     final Signer signer;
     final Revocations revocations;
+    final X509Certificate own;
+    final List<X509Certificate> trusted;
 
     Issuer(Path certificate, Path key) throws GeneralSecurityException, IOException {
       // The bytes come first: if a file changes meanwhile, they differ, and it is read again.
       certificateFile = TextFile.bytes(certificate, TextFile.MAX_BYTES);
       keyFile = TextFile.bytes(key, TextFile.MAX_BYTES);
-      signer = Signer.of(PemFiles.keyPair(certificate, key));
-      revocations = new PemFile(certificate).revocations();
+      PemFiles.KeyPairWithChain pair = PemFiles.keyPair(certificate, key);
+      signer = Signer.of(pair);
+      own = pair.chain().get(0);
+      PemFile file = new PemFile(certificate);
+      revocations = file.revocations();
+      trusted = file.certificates();
     }
 
     boolean isIn(Path certificate, Path key) throws IOException {
@@ -141,6 +153,11 @@ public final class PrivateAuthority {
    * @throws IOException if the files cannot be read or written
    */
   public void issue(String name, List<String> moreHosts, Duration validity) throws IOException {
+    issue(name, moreHosts, validity, false);
+  }
+
+  private void issue(String name, List<String> moreHosts, Duration validity, boolean keepsKey)
+      throws IOException {
     CertificateSubject subject = CertificateSubject.of(name, moreHosts);
     Issuer last = lastIssuer;
     if (last == null) {
@@ -148,15 +165,16 @@ public final class PrivateAuthority {
     }
     Issuer issuer;
     try {
-      // Checking the key of the authority takes longer than making a certificate. Its files are
-      // compared each time, because another process may have revoked this name or replaced them.
-      issuer =
-          last != null && last.isIn(certificate(), key(AUTHORITY))
-              ? last
-              : new Issuer(certificate(), key(AUTHORITY));
-      KeyPair keys = newKeys();
+      issuer = issuer();
       Certificates.Validity times = times(validity, issuer.revocations.earliestStart(name));
-      store(name, keys, Certificates.of(subject, keys.getPublic(), times, issuer.signer));
+      if (keepsKey) {
+        byte[] renewed = Certificates.of(subject, keptKey(name, issuer), times, issuer.signer);
+        keepReplaced(name);
+        WholeFiles.write(certificate(name), PemFile.block("CERTIFICATE", renewed), PUBLIC);
+      } else {
+        KeyPair keys = newKeys();
+        store(name, keys, Certificates.of(subject, keys.getPublic(), times, issuer.signer));
+      }
     } catch (GeneralSecurityException e) {
       throw new IOException("no certificate for " + name + ": " + Causes.describe(e), e);
     }
@@ -164,6 +182,76 @@ public final class PrivateAuthority {
     if (!issuer.equals(last)) {
       extendList();
       lastIssuer = issuer;
+    }
+  }
+
+  /**
+   * Checking the key of the authority takes longer than making a certificate. Its files are
+   * compared each time, because another process may have revoked a name or replaced them.
+   */
+  private Issuer issuer() throws GeneralSecurityException, IOException {
+    Issuer known = lastRead;
+    if (known == null || !known.isIn(certificate(), key(AUTHORITY))) {
+      known = new Issuer(certificate(), key(AUTHORITY));
+      lastRead = known;
+    }
+    return known;
+  }
+
+  /** A new certificate for a stolen key would undo its revocation. */
+  private PublicKey keptKey(String name, Issuer issuer) throws IOException {
+    Path file = certificate(name);
+    if (!Files.exists(file)) {
+      throw new IllegalArgumentException(file + " does not exist, so there is no key to keep");
+    }
+    List<X509Certificate> chain = PemFiles.certificates(file);
+    PublicKey key = chain.get(0).getPublicKey();
+    if (issuer.revocations.include(chain.toArray(X509Certificate[]::new))
+        || replacedOrNone(name).stream()
+            .anyMatch(old -> old.getPublicKey().equals(key) && issuer.revocations.include(old))) {
+      throw new IllegalArgumentException(
+          "the certificate of " + name + " was revoked, so that name needs a new key");
+    }
+    if (Chains.firstToEnd(chain, issuer.trusted).isEmpty()) {
+      throw new IllegalArgumentException(
+          "%s was issued by another authority, which may have revoked it; append the ca.pem of that one to %s"
+              .formatted(file, certificate()));
+    }
+    return key;
+  }
+
+  private List<X509Certificate> replacedOrNone(String name) {
+    try {
+      return Files.exists(replaced(name)) ? PemFiles.certificates(replaced(name)) : List.of();
+    } catch (IOException e) {
+      return List.of(); // As in keepReplaced.
+    }
+  }
+
+  private final class Access extends AuthorityAccess {
+    @Override
+    public void requireRenewable(String name) throws IOException {
+      keptKey(name, usableIssuer());
+    }
+
+    @Override
+    public void renew(String name, List<String> moreHosts, Duration validity) throws IOException {
+      issue(name, moreHosts, validity, true);
+    }
+
+    @Override
+    public X509Certificate firstToEnd() throws IOException {
+      Issuer issuer = usableIssuer();
+      X509Certificate above = Chains.firstToEnd(List.of(issuer.own), issuer.trusted).orElseThrow();
+      return above.getNotAfter().before(issuer.own.getNotAfter()) ? above : issuer.own;
+    }
+
+    private Issuer usableIssuer() throws IOException {
+      try {
+        return issuer();
+      } catch (GeneralSecurityException e) {
+        throw new IOException(certificate() + ": " + Causes.describe(e), e);
+      }
     }
   }
 
