@@ -1,0 +1,98 @@
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import dev.starling.core.api.Rights;
+import dev.starling.erldist.connection.NodeName;
+import dev.starling.erldist.tls.PemFiles;
+import dev.starling.erldist.tls.TlsFiles;
+import dev.starling.swarm.SharedMap;
+import dev.starling.swarm.Swarm;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/** A vehicle that installs the certificate that the office has put into the map {@code certs}. */
+public class Renewal {
+  private final NodeName name;
+  private final Path certificate;
+  private final Path key;
+  private final Path authority;
+
+  Renewal(NodeName name, Path folder) {
+    this.name = name;
+    this.certificate = folder.resolve(name + ".pem");
+    this.key = folder.resolve(name + "-key.pem");
+    this.authority = folder.resolve("ca.pem");
+  }
+
+  public static void main(String[] arguments) throws InterruptedException {
+    if (arguments.length != 3) {
+      System.err.println("usage: Renewal NODE_NAME BASE_HOST:PORT FOLDER");
+      System.exit(2);
+    }
+    Path folder = Path.of(arguments[2]).toAbsolutePath();
+    Renewal vehicle = new Renewal(NodeName.parse(arguments[0]), folder);
+    try (Swarm swarm =
+        Swarm.builder()
+            .strict()
+            .name(arguments[0])
+            .leaf(true)
+            .bases(arguments[1])
+            .rights(Rights.NONE.restrict(arguments[0]))
+            .dataDirectory(folder.resolve("data"))
+            .tls(vehicle.certificate, vehicle.key, vehicle.authority)
+            .start()) {
+      vehicle.follow(swarm.map("certs", String.class, String.class));
+    }
+  }
+
+  /** Looks at each change, and hourly, since a wrong clock or a full disk may have recovered. */
+  void follow(SharedMap<String, String> certs) throws InterruptedException {
+    Semaphore changes = new Semaphore(0);
+    certs.subscribe(change -> changes.release(), missed -> changes.release());
+    while (true) {
+      String offered = certs.get(name.alive()).orElse(null);
+      try {
+        if (offered != null && install(offered)) {
+          System.out.println("installed a new certificate");
+        }
+      } catch (IOException e) {
+        System.out.println("kept the present certificate: " + e.getMessage());
+      }
+      changes.tryAcquire(1, TimeUnit.HOURS);
+    }
+  }
+
+  /** Returns whether the file has changed. After a power cut it is the old one or the new one. */
+  boolean install(String offered) throws IOException {
+    Path next = certificate.resolveSibling(name + ".next");
+    try {
+      Files.writeString(next, offered);
+      var present = PemFiles.certificates(certificate).get(0);
+      var renewed = PemFiles.certificates(next).get(0);
+      // An old entry of the map must not undo a renewal in the workshop.
+      if (renewed.equals(present) || renewed.getNotBefore().before(present.getNotBefore())) {
+        return false;
+      }
+      // Throws unless it fits the key, the name, the authority and the date, and is not revoked.
+      new TlsFiles(name, next, key, authority);
+      sync(next, WRITE);
+      Files.move(next, certificate, StandardCopyOption.ATOMIC_MOVE);
+      sync(certificate.getParent(), READ);
+      return true;
+    } finally {
+      Files.deleteIfExists(next);
+    }
+  }
+
+  private static void sync(Path file, StandardOpenOption mode) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, mode)) {
+      channel.force(true);
+    }
+  }
+}
