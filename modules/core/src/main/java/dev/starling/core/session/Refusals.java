@@ -21,7 +21,8 @@ public final class Refusals implements Timed {
   public static final Problems.Cause REFUSED = new Problems.Cause(Problem.Kind.RIGHTS, "refused");
 
   /** An operator wants this refusal, so it must fire no alert on the node that has the line. */
-  static final Problems.Cause SUSPENDED = new Problems.Cause(Problem.Kind.CANDIDATE, "suspended");
+  public static final Problems.Cause SUSPENDED =
+      new Problems.Cause(Problem.Kind.CANDIDATE, "suspended");
 
   /** Part of the protocol, like {@link LeafPlaces#FULL}. */
   static final String SUSPENSION = "that name is suspended: ";

@@ -1,6 +1,9 @@
 package dev.starling.erldist.internal;
 
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What Starling itself asks of {@code TlsFiles}, which has no public method for that. */
@@ -10,6 +13,14 @@ public final class TlsAccess {
     @Nullable String failure(Object files);
 
     Revocations revocations(Object files);
+
+    List<X509Certificate> authorities(Object files);
+
+    boolean leadsToAny(List<X509Certificate> chain, List<X509Certificate> authorities);
+
+    @Nullable X509Certificate firstIssuerToEnd(Object files);
+
+    void watchRefusals(Object files, Consumer<RefusedCertificate> listener);
   }
 
   private static volatile @Nullable Reader reader;
@@ -29,5 +40,25 @@ public final class TlsAccess {
   /** Returns the revocations that are in use. */
   public static Revocations revocations(Object files) {
     return Objects.requireNonNull(reader).revocations(files);
+  }
+
+  /** Returns the authorities that are in use. */
+  public static List<X509Certificate> authorities(Object files) {
+    return Objects.requireNonNull(reader).authorities(files);
+  }
+
+  /** Returns whether the signatures of a chain lead to an authority. Takes about a millisecond. */
+  public static boolean leadsToAny(List<X509Certificate> chain, List<X509Certificate> authorities) {
+    return Objects.requireNonNull(reader).leadsToAny(chain, authorities);
+  }
+
+  /** Returns the authority above the own certificate that expires first; null without one. */
+  public static @Nullable X509Certificate firstIssuerToEnd(Object files) {
+    return Objects.requireNonNull(reader).firstIssuerToEnd(files);
+  }
+
+  /** Sets who is told of refused callers, on the thread of the handshakes. */
+  public static void watchRefusals(Object files, Consumer<RefusedCertificate> listener) {
+    Objects.requireNonNull(reader).watchRefusals(files, listener);
   }
 }

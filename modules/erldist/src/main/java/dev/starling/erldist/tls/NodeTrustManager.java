@@ -4,6 +4,8 @@ import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.input.Controls;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.CertifiedNames;
+import dev.starling.erldist.internal.RefusedCertificate;
+import dev.starling.erldist.internal.RefusedCertificate.Fault;
 import dev.starling.erldist.internal.Revocations;
 import io.netty.util.NetUtil;
 import java.io.IOException;
@@ -21,8 +23,11 @@ import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.PKIXReason;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Date;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
@@ -36,14 +41,22 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
 
   private final X509ExtendedTrustManager authorities;
 
+  private final List<X509Certificate> certificates;
   private final Revocations revocations;
   private final @Nullable Instant time;
+  private final @Nullable Consumer<RefusedCertificate> refusals;
 
   private NodeTrustManager(
-      X509ExtendedTrustManager authorities, Revocations revocations, @Nullable Instant time) {
+      X509ExtendedTrustManager authorities,
+      List<X509Certificate> certificates,
+      Revocations revocations,
+      @Nullable Instant time,
+      @Nullable Consumer<RefusedCertificate> refusals) {
     this.time = time;
     this.authorities = authorities;
+    this.certificates = certificates;
     this.revocations = revocations;
+    this.refusals = refusals;
   }
 
   static NodeTrustManager of(List<X509Certificate> authorities, Revocations revocations)
@@ -52,7 +65,7 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
   }
 
   /** Checks certificates as if it were another time, unless that is null. */
-  static NodeTrustManager at(
+  private static NodeTrustManager at(
       @Nullable Instant time, List<X509Certificate> authorities, Revocations revocations)
       throws GeneralSecurityException, IOException {
     KeyStore store = KeyStore.getInstance("PKCS12");
@@ -71,7 +84,7 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
     }
     for (TrustManager manager : factory.getTrustManagers()) {
       if (manager instanceof X509ExtendedTrustManager extended) {
-        return new NodeTrustManager(extended, revocations, time);
+        return new NodeTrustManager(extended, authorities, revocations, time, null);
       }
     }
     throw new IllegalStateException("every Java platform verifies X.509 certificates");
@@ -79,7 +92,24 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
 
   /** Returns the same authorities with further revocations. */
   NodeTrustManager and(Revocations more) {
-    return new NodeTrustManager(authorities, revocations.and(more), time);
+    return new NodeTrustManager(authorities, certificates, revocations.and(more), time, refusals);
+  }
+
+  /** Returns the same, but tells a listener of each caller that it refuses. */
+  NodeTrustManager reportingTo(Consumer<RefusedCertificate> listener) {
+    return new NodeTrustManager(authorities, certificates, revocations, time, listener);
+  }
+
+  /** Returns the same, as of the first moment at which a whole chain can have been valid. */
+  NodeTrustManager whenAllBegun(X509Certificate[] chain)
+      throws GeneralSecurityException, IOException {
+    Instant allBegun =
+        Collections.max(Stream.of(chain).map(each -> each.getNotBefore().toInstant()).toList());
+    return at(allBegun, certificates, revocations);
+  }
+
+  List<X509Certificate> authorities() {
+    return certificates;
   }
 
   Revocations revocations() {
@@ -125,6 +155,9 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
     try {
       check(chain, () -> authorities.checkClientTrusted(chain, type, engine));
     } catch (CertificateException e) {
+      if (refusals != null) {
+        refusals.accept(new RefusedCertificate(chain[0], fault(chain, type), Causes.describe(e)));
+      }
       // A caller has not sent its node name yet.
       String name = CertifiedNames.commonName(chain[0]);
       if (name == null || name.length() > MAX_NAME_CHARACTERS) {
@@ -162,6 +195,23 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
     return authorities.getAcceptedIssuers();
   }
 
+  /**
+   * Checks the whole path at another date. A check of the signatures alone would let any node, or
+   * the thief of one, act as an authority and choose the names in the problems of this one.
+   */
+  private Fault fault(X509Certificate[] chain, String type) {
+    boolean isRevoked = isRevoked(chain);
+    if (!isRevoked && dateFault(chain) == null) {
+      return Fault.OTHER;
+    }
+    try {
+      whenAllBegun(chain).authorities.checkClientTrusted(chain, type);
+      return isRevoked ? Fault.REVOKED : Fault.DATES;
+    } catch (GeneralSecurityException | IOException e) {
+      return Fault.OTHER;
+    }
+  }
+
   private interface Check {
     void run() throws CertificateException;
   }
@@ -180,15 +230,43 @@ final class NodeTrustManager extends X509ExtendedTrustManager {
     }
   }
 
-  private String describe(X509Certificate[] chain, CertificateException problem) {
+  /** Names the first certificate of a chain whose dates do not fit; null if all fit. */
+  private @Nullable String dateFault(X509Certificate[] chain) {
     for (X509Certificate certificate : chain) {
       try {
         certificate.checkValidity(Date.from(time == null ? Instant.now() : time));
       } catch (CertificateExpiredException e) {
-        return "the certificate expired at " + certificate.getNotAfter().toInstant();
+        return name(certificate, chain) + " expired at " + certificate.getNotAfter().toInstant();
       } catch (CertificateNotYetValidException e) {
-        return "the certificate is not valid before " + certificate.getNotBefore().toInstant();
+        return name(certificate, chain)
+            + " is not valid before "
+            + certificate.getNotBefore().toInstant();
       }
+    }
+    return null;
+  }
+
+  /**
+   * A peer can append any certificate to its chain, so only what an authority has signed is quoted.
+   */
+  private String name(X509Certificate certificate, X509Certificate[] chain) {
+    if (certificate.equals(chain[0])) {
+      return "the certificate";
+    }
+    List<X509Certificate> upward =
+        Stream.concat(
+                Stream.of(certificate),
+                Stream.of(chain).filter(each -> each.getBasicConstraints() >= 0))
+            .toList();
+    return Chains.firstToEnd(upward, certificates).isPresent()
+        ? "the certificate of its authority " + CertifiedNames.subject(certificate)
+        : "a certificate of its chain";
+  }
+
+  private String describe(X509Certificate[] chain, CertificateException problem) {
+    String dates = dateFault(chain);
+    if (dates != null) {
+      return dates;
     }
     return isOfUnknownAuthority(problem)
         ? "the certificate was issued by an authority that is not trusted here"

@@ -243,7 +243,9 @@ public final class PrivateAuthority {
     public X509Certificate firstToEnd() throws IOException {
       Issuer issuer = usableIssuer();
       X509Certificate above = Chains.firstToEnd(List.of(issuer.own), issuer.trusted).orElseThrow();
-      return above.getNotAfter().before(issuer.own.getNotAfter()) ? above : issuer.own;
+      return above.getNotAfter().toInstant().isBefore(issuer.own.getNotAfter().toInstant())
+          ? above
+          : issuer.own;
     }
 
     private Issuer usableIssuer() throws IOException {

@@ -6,6 +6,7 @@ import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.TlsIdentity;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.CertifiedNames;
+import dev.starling.erldist.internal.RefusedCertificate;
 import dev.starling.erldist.internal.Revocations;
 import dev.starling.erldist.internal.TlsAccess;
 import java.io.IOException;
@@ -15,9 +16,8 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -50,17 +50,42 @@ public final class TlsFiles implements TlsIdentity {
     public Revocations revocations(Object files) {
       return ((TlsFiles) files).loaded.trusted().revocations();
     }
+
+    @Override
+    public List<X509Certificate> authorities(Object files) {
+      return ((TlsFiles) files).loaded.trusted().authorities();
+    }
+
+    @Override
+    public boolean leadsToAny(List<X509Certificate> chain, List<X509Certificate> authorities) {
+      return Chains.firstToEnd(chain, authorities).isPresent();
+    }
+
+    @Override
+    public @Nullable X509Certificate firstIssuerToEnd(Object files) {
+      return ((TlsFiles) files).loaded.firstIssuerToEnd();
+    }
+
+    @Override
+    public void watchRefusals(Object files, Consumer<RefusedCertificate> listener) {
+      ((TlsFiles) files).refusals = listener;
+    }
   }
 
   private final NodeName self;
   private final KeySource source;
 
   private volatile Loaded loaded;
+  private volatile Consumer<RefusedCertificate> refusals = refused -> {};
 
   private final RetryLog problems =
       new RetryLog(LOGGER, "the changed certificates are not used, the previous ones are");
 
-  private record Loaded(Object version, NodeKeyManager own, NodeTrustManager trusted) {}
+  private record Loaded(
+      Object version,
+      NodeKeyManager own,
+      NodeTrustManager trusted,
+      @Nullable X509Certificate firstIssuerToEnd) {}
 
   /**
    * Loads the files of the node {@code self}. Blocks.
@@ -131,14 +156,16 @@ public final class TlsFiles implements TlsIdentity {
         if (!atAnyDate) {
           throw e;
         }
-        Instant allBegun =
-            Collections.max(
-                own.chain().stream().map(each -> each.getNotBefore().toInstant()).toList());
-        NodeTrustManager.at(allBegun, keys.authorities(), keys.revoked())
-            .checkClientTrusted(chain, own.key().getAlgorithm());
+        trusted.whenAllBegun(chain).checkClientTrusted(chain, own.key().getAlgorithm());
       }
       NodeTrustManager.requireName(chain[0], self);
-      return new Loaded(version, new NodeKeyManager(own), trusted);
+      return new Loaded(
+          version,
+          new NodeKeyManager(own),
+          trusted.reportingTo(refused -> refusals.accept(refused)),
+          Chains.firstToEnd(own.chain(), keys.authorities())
+              .filter(issuer -> !issuer.equals(chain[0]))
+              .orElse(null));
     } catch (GeneralSecurityException e) {
       throw new IOException(source.name() + ": " + Causes.describe(e), e);
     }
@@ -163,7 +190,8 @@ public final class TlsFiles implements TlsIdentity {
     } catch (IOException e) {
       Loaded previous = loaded;
       NodeTrustManager stricter = previous.trusted().and(source.revocations());
-      loaded = new Loaded(previous.version(), previous.own(), stricter);
+      loaded =
+          new Loaded(previous.version(), previous.own(), stricter, previous.firstIssuerToEnd());
       problems.failed(Causes.describe(e));
     }
   }

@@ -4,6 +4,7 @@ import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
+import dev.starling.erldist.internal.CertifiedNames;
 import dev.starling.erldist.internal.NominalStart;
 import dev.starling.erldist.internal.TlsAccess;
 import dev.starling.swarm.internal.host.WatchedFile;
@@ -40,12 +41,14 @@ public final class CertificateWatch {
   private static final int MAX_REPORTED = 64;
 
   private static final String SUBJECT = "certificate of this node";
+  private static final String AUTHORITY = "authority of this node";
   private static final Problems.Cause OF_LEAF =
       new Problems.Cause(Problem.Kind.CERTIFICATE, "leaf-certificate");
 
   private final WatchedIdentity certificates;
   private final CoreLoop loop;
   private final UnboundLeaves unbound;
+  private final LockedOut lockedOut;
   private final Set<String> reported = new HashSet<>();
 
   /** The rest of the present check, and what it has found so far. */
@@ -58,9 +61,13 @@ public final class CertificateWatch {
     this.certificates = certificates;
     this.loop = loop;
     this.unbound = new UnboundLeaves(strict);
+    this.lockedOut = new LockedOut(certificates);
   }
 
   public void start(EventExecutor eventLoop) {
+    TlsAccess.watchRefusals(
+        certificates.files,
+        refusal -> loop.input((core, now) -> lockedOut.handleRefused(core, now, refusal)));
     var unused =
         eventLoop.scheduleWithFixedDelay(
             () -> loop.input((core, now) -> check(core, now, eventLoop)),
@@ -77,6 +84,8 @@ public final class CertificateWatch {
     } else {
       core.problems().report(now.epochMillis(), Problem.Kind.CERTIFICATE, SUBJECT, own);
     }
+    checkAuthority(core, now);
+    lockedOut.review(core, now);
     WatchedFile.CERTIFICATES.show(
         core.problems(), now.epochMillis(), TlsAccess.failure(certificates.files));
     if (unchecked.isEmpty()) {
@@ -85,6 +94,31 @@ public final class CertificateWatch {
       unboundNames.clear();
     }
     checkSlice(core, now, eventLoop);
+  }
+
+  private void checkAuthority(SwarmCore core, Now now) {
+    X509Certificate authority = TlsAccess.firstIssuerToEnd(certificates.files);
+    String text =
+        authority == null
+            ? null
+            : describeAuthority(authority, Instant.ofEpochMilli(now.epochMillis()));
+    if (text == null) {
+      core.problems().solved(Problem.Kind.CERTIFICATE, AUTHORITY);
+    } else {
+      core.problems().report(now.epochMillis(), Problem.Kind.CERTIFICATE, AUTHORITY, text);
+    }
+  }
+
+  /** Java checks no date of an authority in the trusted file, but Erlang and OpenSSL do. */
+  private static @Nullable String describeAuthority(X509Certificate authority, Instant now) {
+    Instant end = authority.getNotAfter().toInstant();
+    if (!isDue(NominalStart.of(authority), end, now)) {
+      return null;
+    }
+    return ("the certificate of the authority " + CertifiedNames.subject(authority))
+        + (now.isAfter(end) ? " has expired at " : " expires at ")
+        + end
+        + "; renew it or change the authority, because peers may refuse this node after that date";
   }
 
   private void checkSlice(SwarmCore core, Now now, EventExecutor eventLoop) {
@@ -96,6 +130,7 @@ public final class CertificateWatch {
         continue;
       }
       shown.isOfLeaf |= core.peers().isLeaf(node);
+      lockedOut.check(core, now, node, shown);
       if (!shown.bindsName
           && core.peers().grantsOf(node) != null
           && core.monitor().members().isMember(node)) {
@@ -105,7 +140,8 @@ public final class CertificateWatch {
       if (shown.isOfLeaf
           && (reported.size() < MAX_REPORTED || reported.contains(node))
           && time.isAfter(shown.renewal)
-          && time.isBefore(shown.end.plus(MAX_NOTICE))) {
+          && time.isBefore(shown.end.plus(MAX_NOTICE))
+          && !certificates.isRevoked(shown)) {
         due.add(node);
         reported.add(node);
         String text =

@@ -5,9 +5,11 @@ import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.TlsIdentity;
 import dev.starling.erldist.internal.CertifiedNames;
 import dev.starling.erldist.internal.NominalStart;
+import dev.starling.erldist.internal.Revocations;
 import dev.starling.erldist.internal.TlsAccess;
 import dev.starling.erldist.tls.TlsFiles;
 import java.math.BigInteger;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -17,6 +19,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The TLS of a node, which notes the certificates of its peers for the {@link CertificateWatch}.
@@ -29,10 +32,16 @@ public final class WatchedIdentity implements TlsIdentity {
   /** By node, the latest connection last. Only for the event loop. */
   final Map<String, Shown> peers = new LinkedHashMap<>();
 
+  private final Issuers issuers = new Issuers();
+
   /** The certificate with which a peer has connected. */
   static final class Shown {
     final Instant renewal;
     final Instant end;
+    final Issuers.Issuer issuer;
+    final BigInteger serial;
+    private final Instant start;
+    private final @Nullable String commonName;
 
     /** Whether it is valid for one node only, and not for all names on its hosts. */
     final boolean bindsName;
@@ -40,10 +49,15 @@ public final class WatchedIdentity implements TlsIdentity {
     /** Stays true when a parked leaf is no member any more. */
     boolean isOfLeaf;
 
-    Shown(X509Certificate certificate) {
+    Shown(X509Certificate certificate, Issuers.Issuer issuer) {
+      String node = CertifiedNames.of(certificate).node();
+      this.issuer = issuer;
+      this.serial = certificate.getSerialNumber();
+      this.start = NominalStart.of(certificate);
+      this.commonName = node != null ? node : CertifiedNames.commonName(certificate);
       this.end = certificate.getNotAfter().toInstant();
-      this.renewal = CertificateWatch.renewal(NominalStart.of(certificate), end);
-      this.bindsName = CertifiedNames.of(certificate).node() != null;
+      this.renewal = CertificateWatch.renewal(start, end);
+      this.bindsName = node != null;
     }
   }
 
@@ -55,8 +69,9 @@ public final class WatchedIdentity implements TlsIdentity {
   public void verify(NodeName peer, SSLSession session) throws CertificateException {
     files.verify(peer, session);
     try {
+      Certificate[] chain = session.getPeerCertificates();
       peers.remove(peer.toString());
-      peers.put(peer.toString(), new Shown((X509Certificate) session.getPeerCertificates()[0]));
+      peers.put(peer.toString(), new Shown((X509Certificate) chain[0], issuers.of(chain)));
     } catch (SSLPeerUnverifiedException e) {
       throw new CertificateException(e);
     }
@@ -93,5 +108,14 @@ public final class WatchedIdentity implements TlsIdentity {
   /** Returns whether a revocation list in use has this certificate. Quick, and for any thread. */
   public boolean isRevoked(X500Principal issuer, BigInteger serial) {
     return TlsAccess.revocations(files).include(issuer, serial);
+  }
+
+  /** Also considers revocations by name, and those of intermediate authorities. */
+  boolean isRevoked(Shown shown) {
+    Revocations revoked = TlsAccess.revocations(files);
+    return isRevoked(shown.issuer.name(), shown.serial)
+        || (shown.commonName != null
+            && shown.start.isBefore(revoked.earliestStart(shown.commonName)))
+        || shown.issuer.isRevokedBy(revoked);
   }
 }

@@ -1,0 +1,132 @@
+package dev.starling.swarm.internal.security;
+
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Problem;
+import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
+import dev.starling.core.session.Refusals;
+import dev.starling.erldist.internal.CertifiedNames;
+import dev.starling.erldist.internal.RefusedCertificate;
+import dev.starling.erldist.internal.TlsAccess;
+import dev.starling.swarm.internal.security.WatchedIdentity.Shown;
+import java.security.cert.X509Certificate;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names the nodes whose certificates keep them out, or may do so at their next connection. Each
+ * name comes from a certificate that this node trusts or has trusted, so strangers cause nothing
+ * here. Only for the event loop.
+ */
+final class LockedOut {
+  private static final Problems.Cause LOCKED_OUT =
+      new Problems.Cause(Problem.Kind.CERTIFICATE, "locked-out");
+  private static final Problems.Cause REVOKED =
+      new Problems.Cause(Problem.Kind.CANDIDATE, "revoked");
+
+  /**
+   * Fires no alert. A connection outlasts new files, so after a correct change of the authority all
+   * nodes that have not connected since look like one that was missed.
+   */
+  private static final Problems.Cause WITHDRAWN =
+      new Problems.Cause(Problem.Kind.CANDIDATE, "authority-withdrawn");
+
+  private static final String WITHDRAWN_TEXT =
+      "it has connected with a certificate whose authority is no longer trusted here; unless its"
+          + " files were replaced since, it is locked out at its next connection. Replace them, or"
+          + " trust that authority again";
+
+  /** No more problems of one cause are shown. */
+  private static final int MAX_REPORTED = 64;
+
+  private final WatchedIdentity certificates;
+
+  /** The nodes that are reported as locked out, and what each had last connected with. */
+  private final Map<String, @Nullable Shown> refused = new HashMap<>();
+
+  private final Set<String> withdrawn = new HashSet<>();
+
+  LockedOut(WatchedIdentity certificates) {
+    this.certificates = certificates;
+  }
+
+  void handleRefused(SwarmCore core, Now now, RefusedCertificate refusal) {
+    String node = CertifiedNames.subject(refusal.certificate());
+    Shown last = certificates.peers.get(node);
+    switch (refusal.fault()) {
+      case DATES -> lockOut(core, now, node, refusal.reason() + "; renew it, or check the clocks");
+      case REVOKED -> {
+        if (!core.peers().isConnected(node)) {
+          core.problems().solved(LOCKED_OUT, node);
+        }
+        core.problems()
+            .occurred(now, REVOKED, node, 1, "it dials with a revoked certificate, and is refused");
+      }
+      case OTHER -> {
+        if (last != null && isSame(last, refusal.certificate()) && isWithdrawn(last)) {
+          lockOut(
+              core,
+              now,
+              node,
+              "its authority is no longer trusted here; replace its certificate, or trust that authority again");
+        }
+      }
+    }
+  }
+
+  private static boolean isSame(Shown shown, X509Certificate certificate) {
+    return shown.serial.equals(certificate.getSerialNumber())
+        && shown.issuer.name().equals(certificate.getIssuerX500Principal());
+  }
+
+  private boolean isWithdrawn(Shown shown) {
+    return !shown.issuer.isAmongOrBelow(TlsAccess.authorities(certificates.files))
+        && !certificates.isRevoked(shown);
+  }
+
+  private void lockOut(SwarmCore core, Now now, String node, String why) {
+    Problems.Cause cause = core.peers().isSuspended(node) ? Refusals.SUSPENDED : LOCKED_OUT;
+    core.problems().occurred(now, cause, node, 1, "it dials in vain, because " + why);
+    if (core.problems().has(LOCKED_OUT, node)) {
+      refused.put(node, certificates.peers.get(node));
+    }
+  }
+
+  /** Looks at the certificate with which a peer has last connected. */
+  void check(SwarmCore core, Now now, String node, Shown shown) {
+    if (withdrawn.size() < MAX_REPORTED
+        && isAtRisk(core, now, node, shown)
+        && withdrawn.add(node)) {
+      core.problems().report(now.epochMillis(), WITHDRAWN, node, WITHDRAWN_TEXT);
+    }
+  }
+
+  /** A parked leaf returns, but another node may have been replaced by one of another name. */
+  private boolean isAtRisk(SwarmCore core, Now now, String node, @Nullable Shown shown) {
+    return shown != null
+        && isWithdrawn(shown)
+        && (core.peers().isConnected(node)
+            || (shown.isOfLeaf && now.epochMillis() < shown.end.toEpochMilli()));
+  }
+
+  /** Ends the problems whose cause is gone. */
+  void review(SwarmCore core, Now now) {
+    for (String node : Set.copyOf(withdrawn)) {
+      if (!isAtRisk(core, now, node, certificates.peers.get(node))) {
+        withdrawn.remove(node);
+        core.problems().solved(WITHDRAWN, node);
+      }
+    }
+    refused.forEach(
+        (node, before) -> {
+          if (!Objects.equals(before, certificates.peers.get(node))) {
+            core.problems().solved(LOCKED_OUT, node);
+          }
+        });
+    refused.keySet().removeIf(node -> !core.problems().has(LOCKED_OUT, node));
+  }
+}
