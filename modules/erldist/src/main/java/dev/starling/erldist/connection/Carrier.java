@@ -176,7 +176,8 @@ final class Carrier extends ChannelInboundHandlerAdapter {
         channel.config().setAutoRead(!connection.isDecoding());
         connection.handleRead(bytes);
       }
-    } catch (RuntimeException e) {
+    } catch (Throwable e) {
+      // As Netty does. If an error ended the turn, no other leaf would ever get one again.
       failParsing(e);
     } finally {
       bytes.release();

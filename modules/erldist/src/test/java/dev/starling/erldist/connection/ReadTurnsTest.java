@@ -161,6 +161,31 @@ class ReadTurnsTest {
     assertEquals(LEAVES, handler.messages.size());
   }
 
+  /** Fails beyond the guard of the handler, which describes it in the log. */
+  private static final class Indescribable extends RuntimeException {
+    @Override
+    public String getMessage() {
+      throw new OutOfMemoryError("planted");
+    }
+  }
+
+  @Test
+  void anErrorInWaitingInputEndsOnlyThatConnection() {
+    handler.onMessage =
+        from -> {
+          if (handler.messages.size() == LEAVES / 2) {
+            throw new Indescribable();
+          }
+        };
+    for (int ended = 1; ended <= 2; ended++) {
+      int expected = ended;
+      whileBaseIsBlocked(() -> leaves.forEach(leaf -> send(leaf, Atom.of("leaf"))));
+
+      Await.until("all have arrived", () -> handler.messages.size() == LEAVES + 1 - expected);
+      Await.until("one has ended", () -> handler.events.size() == LEAVES + expected);
+    }
+  }
+
   @Test
   void moreBytesThanMayWaitArriveWholeAndInOrder() {
     int count = 8;
