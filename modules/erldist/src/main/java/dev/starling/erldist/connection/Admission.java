@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * a line of their own, and the two lines take turns. But a partner's dial may be stuck behind the
  * crowd in the kernel's queue, which a node that has just started empties too slowly while it also
  * shakes hands. Both sides dial, so a long line rests while this node's own dial awaits an answer.
+ * An older node never rests: it dials a frozen partner just when that one's vehicles come to it.
  *
  * <p>Without a long line, the oldest handshake makes room for a new one. But if thousands of peers
  * keep dialing, each would be closed before its last round trip. So a node that expects {@link
@@ -265,7 +266,10 @@ final class Admission {
   }
 
   private boolean rests() {
+    Callers crowd = callers();
     return others.size() > LONG_LINE
+        && crowd != null
+        && crowd.hasJustStarted()
         && restCredit >= CHECKS_FOR_A_REST
         && dialed.get().anyMatch(this::isOutsideCrowd);
   }

@@ -10,4 +10,9 @@ public interface Callers {
 
   /** Returns how many connections and inbound handshakes the process has files for. */
   int maxSockets();
+
+  /** Returns whether the node is so young that its code is still slow. */
+  default boolean hasJustStarted() {
+    return false;
+  }
 }

@@ -77,6 +77,12 @@ class TlsCrowdTest {
       implements BusyListener, Listening, Callers {
     final AtomicInteger turnedAway = new AtomicInteger();
     volatile boolean expectsCrowd = true;
+    volatile boolean hasJustStarted = true;
+
+    @Override
+    public boolean hasJustStarted() {
+      return hasJustStarted;
+    }
 
     @Override
     public boolean listens() {
@@ -243,7 +249,7 @@ class TlsCrowdTest {
   @Test
   void aLongLineRestsUntilAPartnerHasAnswered() throws IOException {
     try (TestNode base = startBase(LONG, 256);
-        ServerSocket frozen = new ServerSocket(0, 10, InetAddress.getByName(HOST))) {
+        ServerSocket frozen = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       base.ports.put(PARTNER, frozen.getLocalPort());
       for (int round = 1; round <= 2; round++) {
         occupyThread(base);
@@ -269,9 +275,29 @@ class TlsCrowdTest {
   }
 
   @Test
+  void theVehiclesOfAFrozenPartnerFindARunningBaseAtWork() throws IOException {
+    handler.hasJustStarted = false;
+    try (TestNode base = startBase(Duration.ofHours(1), 256);
+        ServerSocket frozen = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+      base.ports.put(PARTNER, frozen.getLocalPort());
+      occupyThread(base);
+      int engines = identity.engines.get();
+      for (int i = 0; i < 30; i++) {
+        call(base, i);
+      }
+      var unused = base.endpoint.connect(PARTNER);
+      try (Socket dial = frozen.accept()) {
+        assertTrue(dial.getInputStream().read() > 0);
+        identity.release();
+        Await.until("all have begun", () -> identity.engines.get() == engines + 30);
+      }
+    }
+  }
+
+  @Test
   void aFrozenPartnerDoesNotStopTheLineForGood() throws IOException {
     try (TestNode base = startBase(Duration.ofMillis(700), 256);
-        ServerSocket frozen = new ServerSocket(0, 1_000, InetAddress.getByName(HOST))) {
+        ServerSocket frozen = new ServerSocket(0, 1_000, InetAddress.getLoopbackAddress())) {
       AtomicInteger dials = new AtomicInteger();
       Runnable dial =
           () -> {
@@ -393,7 +419,7 @@ class TlsCrowdTest {
           // Callers from its own host displace it.
           Await.until(
               "it is turned away",
-              () -> call(base, InetAddress.getByName(HOST)) != null && attempt.isDone());
+              () -> call(base, InetAddress.getLoopbackAddress()) != null && attempt.isDone());
           failures.add(
               (ConnectException) assertThrows(CompletionException.class, attempt::join).getCause());
         }

@@ -13,6 +13,7 @@ import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.wire.MessageCodec;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * docs/protocols/door.md}.
  */
 public final class ErlangDoor implements Doorkeeper, NodeListener, Callers {
+  private static final long YOUNG_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+  private final long startedNanos = System.nanoTime();
   private final Permissions permissions;
   private final FleetRoom room;
   private final boolean listens;
@@ -60,6 +64,11 @@ public final class ErlangDoor implements Doorkeeper, NodeListener, Callers {
   @Override
   public int sparedHandshakes() {
     return room.sparedHandshakes();
+  }
+
+  @Override
+  public boolean hasJustStarted() {
+    return System.nanoTime() - startedNanos < YOUNG_NANOS;
   }
 
   @Override
