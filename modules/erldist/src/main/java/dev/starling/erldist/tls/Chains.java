@@ -6,7 +6,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
-import java.util.stream.Stream;
 
 /**
  * Follows the signatures from a certificate to its root. This admits nobody, and checks no date.
@@ -27,10 +26,25 @@ final class Chains {
   static Optional<X509Certificate> firstToEnd(
       List<X509Certificate> chain, List<X509Certificate> authorities) {
     X509Certificate own = chain.get(0);
-    List<X509Certificate> issuers =
-        Stream.concat(chain.stream(), authorities.stream()).distinct().toList();
-    return above(own, issuers, authorities)
+    return above(own, vouchedFor(chain, authorities), authorities)
         .or(() -> Optional.of(own).filter(authorities::contains));
+  }
+
+  /**
+   * Returns the authorities, and the issuers in a chain that descend from them. No other key is
+   * used: a stranger could present one so large that its signature holds up all handshakes.
+   */
+  private static List<X509Certificate> vouchedFor(
+      List<X509Certificate> chain, List<X509Certificate> authorities) {
+    List<X509Certificate> known = new ArrayList<>(authorities);
+    for (int i = 0; i < known.size(); i++) {
+      for (X509Certificate each : chain.subList(1, chain.size())) {
+        if (!known.contains(each) && PemFiles.hasIssued(known.get(i), each)) {
+          known.add(each);
+        }
+      }
+    }
+    return known;
   }
 
   private static Optional<X509Certificate> above(
