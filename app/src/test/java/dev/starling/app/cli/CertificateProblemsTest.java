@@ -35,6 +35,8 @@ import java.util.Objects;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a node says about certificates that keep a node out, now or soon. */
@@ -129,6 +131,46 @@ class CertificateProblemsTest {
           awaitProblems(base);
         }
       }
+    }
+  }
+
+  /** Each node that listens shows its certificate to anybody, who can keep it until it expires. */
+  @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "the partner uses a second loopback address")
+  void theFormerCertificateOfAWorkingNodeFiresNoAlert() throws Exception {
+    String other = "127.0.0.2";
+    PrivateAuthority own = authority("own");
+    List<SwarmBuilder> callers = new ArrayList<>();
+    for (String name : List.of(HOST, other, TRUCK, "van@fleet")) {
+      own.issue(name, List.of(), EXPIRED);
+      callers.add(
+          node(name.contains("@") ? name : "any@" + name)
+              .leaf(true)
+              .bases(HOST + ":" + port)
+              .tls(
+                  Files.copy(own.certificate(name), folder.resolve(name + ".pem")),
+                  Files.copy(own.key(name), folder.resolve(name + ".key")),
+                  own.certificate()));
+      own.issue(name, List.of(), MONTH);
+    }
+    try (Swarm base = base(own, own.certificate());
+        Swarm partner =
+            node("partner@" + other)
+                .distPort(port)
+                .tls(own.certificate(other), own.key(other), own.certificate())
+                .start();
+        Swarm truck = leaf(TRUCK, own, own.certificate())) {
+      partner.connect("base@" + HOST).toCompletableFuture().join();
+      awaitMember(base, partner.self().name());
+      awaitMember(base, truck.self().name());
+      for (SwarmBuilder each : callers) {
+        try (Swarm caller = each.start()) {
+          Await.until(
+              "it is refused",
+              () -> caller.problems().toString().contains("refuses the certificate"));
+        }
+      }
+      awaitProblems(base, "CERTIFICATE van@fleet [locked-out]");
     }
   }
 

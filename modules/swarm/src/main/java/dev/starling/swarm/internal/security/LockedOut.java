@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.security;
 
 import dev.starling.core.SwarmCore;
+import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
@@ -15,12 +16,13 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Names the nodes whose certificates keep them out, or may do so at their next connection. Each
- * name comes from a certificate that this node trusts or has trusted, so strangers cause nothing
- * here. Only for the event loop.
+ * name comes from a certificate that this node trusts or has trusted, so strangers cannot invent
+ * one. Only for the event loop.
  */
 final class LockedOut {
   private static final Problems.Cause LOCKED_OUT =
@@ -58,7 +60,11 @@ final class LockedOut {
     String node = CertifiedNames.subject(refusal.certificate());
     Shown last = certificates.peers.get(node);
     switch (refusal.fault()) {
-      case DATES -> lockOut(core, now, node, refusal.reason() + "; renew it, or check the clocks");
+      case DATES -> {
+        if (!isReplaced(core, now, node, refusal.certificate())) {
+          lockOut(core, now, node, refusal.reason() + "; renew it, or check the clocks");
+        }
+      }
       case REVOKED -> {
         if (!core.peers().isConnected(node)) {
           core.problems().solved(LOCKED_OUT, node);
@@ -76,6 +82,29 @@ final class LockedOut {
         }
       }
     }
+  }
+
+  /**
+   * Returns whether this node or a connected one works with another certificate of that subject.
+   * Each node that listens shows its certificate to anybody, and a caller is refused before it
+   * proves that it has the key. So a stranger could fire the alert with the former one of a base.
+   */
+  private boolean isReplaced(SwarmCore core, Now now, String subject, X509Certificate refused) {
+    X509Certificate own = certificates.files.certificate();
+    if (subject.equals(CertifiedNames.subject(own)) && !own.equals(refused)) {
+      return true;
+    }
+    return Stream.concat(
+            Stream.of(subject),
+            core.monitor().members().withoutLeaves(now).stream().map(NodeHealth::node))
+        .filter(core.peers()::isConnected)
+        .map(certificates.peers::get)
+        .anyMatch(
+            shown ->
+                shown != null
+                    && subject.equals(shown.commonName)
+                    && !isSame(shown, refused)
+                    && now.epochMillis() < shown.end.toEpochMilli());
   }
 
   private static boolean isSame(Shown shown, X509Certificate certificate) {

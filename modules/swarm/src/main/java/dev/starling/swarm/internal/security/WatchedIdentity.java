@@ -41,7 +41,7 @@ public final class WatchedIdentity implements TlsIdentity {
     final Issuers.Issuer issuer;
     final BigInteger serial;
     private final Instant start;
-    private final @Nullable String commonName;
+    final @Nullable String commonName;
 
     /** Whether it is valid for one node only, and not for all names on its hosts. */
     final boolean bindsName;
