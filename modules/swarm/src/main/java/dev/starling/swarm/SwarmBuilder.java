@@ -252,9 +252,11 @@ public final class SwarmBuilder {
   /**
    * What each node may do, this one included. Must be the same on all nodes. Without {@link #tls},
    * nodes can use any name, so rights only prevent mistakes. Default: {@link Rights#ALL}.
+   *
+   * @throws IllegalArgumentException if they only {@linkplain Rights#refuse refuse} names
    */
   public SwarmBuilder rights(Rights rights) {
-    this.rights = Objects.requireNonNull(rights);
+    this.rights = RightsInFile.requireUsable(Objects.requireNonNull(rights));
     this.rightsFile = null;
     return this;
   }
@@ -266,7 +268,8 @@ public final class SwarmBuilder {
    * {@linkplain Swarm#problems problem}. It seems incomplete if rights that restrict or refuse lose
    * all their rules, or lose {@code unlisted refuse} without {@code unlisted allow}.
    *
-   * @throws IllegalArgumentException if the file cannot be read, or has a wrong line
+   * @throws IllegalArgumentException if the file cannot be read, has a wrong line, or only refuses
+   *     names
    */
   public SwarmBuilder rightsFile(Path file) {
     this.rightsFile = new RightsInFile(file);

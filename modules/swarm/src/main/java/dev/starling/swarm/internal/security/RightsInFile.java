@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
@@ -81,22 +80,30 @@ public final class RightsInFile {
 
   private static Rights parse(Path file, String text) {
     try {
-      return Rights.parse(text);
+      return requireUsable(Rights.parse(text));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(file + ", " + e.getMessage(), e);
     }
   }
 
-  /** Names the lines that hardly mean what they seem to. */
+  /** Names the lines whose patterns have a syntax that does not exist. */
   synchronized List<String> warnings() {
-    List<String> warnings = new ArrayList<>(ForeignSyntax.warnings(file.toString(), text(bytes)));
-    if (!RightsAccess.of(rights).hasRules() && suspendsAny(RightsAccess.of(rights))) {
-      warnings.add(
-          file
-              + " only refuses names, so no node has any right; to leave the others all rights,"
-              + " add the line \"*@* all\"");
+    return ForeignSyntax.warnings(file.toString(), text(bytes));
+  }
+
+  /**
+   * Rejects rights that only refuse names. They read like exceptions from the default, but replace
+   * it.
+   *
+   * @throws IllegalArgumentException if they do
+   */
+  public static Rights requireUsable(Rights rights) {
+    if (suspendsAny(RightsAccess.of(rights)) && !RightsAccess.of(rights).hasRules()) {
+      throw new IllegalArgumentException(
+          "the rights only refuse names, so they are incomplete: no node would have any right. To"
+              + " leave the others all rights, add the line \"*@* all\", or use Rights.ALL.refuse");
     }
-    return warnings;
+    return rights;
   }
 
   private static boolean suspendsAny(RightsAccess<Rights> rights) {

@@ -3,12 +3,14 @@ package dev.starling.swarm.internal.security;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.grant.RightsAccess;
+import dev.starling.swarm.Swarm;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,11 +89,21 @@ class RightsInFileTest {
     assertEquals(List.of(), ForeignSyntax.warnings("f", "t*@fleet restricted " + meant));
   }
 
-  @Test
-  void warnsOfAFileThatOnlyRefuses(@TempDir Path folder) throws Exception {
-    Path file = Files.writeString(folder.resolve("rights"), "van@fleet refuse\n");
-    assertTrue(new RightsInFile(file).warnings().toString().contains("no node has any right"));
-    Files.writeString(file, "van@fleet refuse\n*@* all\n");
+  @ParameterizedTest
+  @ValueSource(strings = {"van@fleet refuse\n", "van@fleet refuse\nunlisted refuse\n"})
+  void rightsThatOnlyRefuseAreAnError(String text, @TempDir Path folder) throws Exception {
+    Path file = Files.writeString(folder.resolve("rights"), text);
+    String error =
+        assertThrows(IllegalArgumentException.class, () -> new RightsInFile(file)).getMessage();
+    assertTrue(error.startsWith(file.toString()) && error.contains("*@* all"), error);
+    assertThrows(IllegalArgumentException.class, () -> Swarm.builder().rights(Rights.parse(text)));
+
+    RightsInFile running = new RightsInFile(Files.writeString(file, "*@* all\n"));
+    Files.writeString(file, text);
+    running.refresh(changed -> fail("the rights have changed"));
+    assertTrue(String.valueOf(running.failure()).contains(error), running.failure());
+
+    Files.writeString(file, text + "*@* all\n");
     assertEquals(List.of(), new RightsInFile(file).warnings());
   }
 
@@ -112,7 +124,7 @@ class RightsInFileTest {
     Handler handler =
         new StreamHandler() {
           @Override
-          public void publish(LogRecord entry) {
+          public synchronized void publish(LogRecord entry) {
             String line = new SimpleFormatter().formatMessage(entry);
             if (line.startsWith("readmitted") && line.contains(file.toString())) {
               lines.add(line.substring(line.lastIndexOf(": ") + 2));
