@@ -157,7 +157,8 @@ public final class SwarmCore implements Timed {
   /**
    * Lists the protocols in the order in which they are called. The view selects whom the connector
    * dials, the lifecycle reads locks and labels, a move holds back the overlay and the outbox,
-   * topics need labels and messages, and the links send what all others have left.
+   * topics need labels and messages, and the links send what all others have left. Any of them may
+   * begin a sync, which the storage then watches.
    */
   private void listProtocols(@Nullable ReadyRecord ready) {
     if (network.peers.isLeaf()) {
@@ -204,6 +205,7 @@ public final class SwarmCore implements Timed {
         .add(problems)
         .add(network.leafProblems, ProblemMessage.class, network.leafProblems::handleMessage)
         .add(network.links, LinkMessage.class, network.links::handleMessage)
+        .add(membership.storage)
         .requireAllReaders();
   }
 

@@ -3,19 +3,35 @@ package dev.starling.core.lifecycle;
 import dev.starling.core.api.Problem;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.Protocol;
+import dev.starling.core.problem.DiskWatch;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.session.OwnIncarnation;
 import dev.starling.core.session.SessionManager;
 
-/** Handles the results of the journal, and shows its failures as a problem. */
-public final class JournalStatus {
+/** Handles the results of the journal, and shows its failures and its silence as a problem. */
+public final class JournalStatus implements Protocol {
   /** Subject of problems with the journal. */
   private static final String DATA_DIRECTORY = "data directory";
+
+  private static final String SILENT =
+      "the disk has not finished a sync for 10 s; local writes wait or are refused until it answers."
+          + " Check the disk, or the network to its volume";
+
+  /**
+   * Nodes sync received changes up to 5 s apart. If all disks stall, a commander that noticed it
+   * first would take the others for sound, and give up a command that nobody can take.
+   */
+  private static final long COMMANDER_DELAY_NANOS = 10_000_000_000L;
 
   private final Durability durability;
   private final OwnIncarnation incarnation;
   private final SessionManager sessions;
   private final Problems problems;
+  private final DiskWatch watch = new DiskWatch();
+  private long syncs;
+  private long syncNanos;
+  private long followedNanos;
 
   public JournalStatus(
       Durability durability,
@@ -30,10 +46,33 @@ public final class JournalStatus {
 
   /** The journal has stored all entries up to that number. */
   public void handleStored(Now now, long upTo) {
+    syncs++;
     durability.handleStored(now, upTo);
-    if (!durability.isFailing()) {
+    follow(now);
+    if (!durability.isFailing() && !watch.isSilent()) {
       problems.solved(Problem.Kind.DISK, DATA_DIRECTORY);
     }
+  }
+
+  /** Any input may have begun a sync. */
+  @Override
+  public void settle(Now now) {
+    boolean wasSilent = watch.isSilent();
+    follow(now);
+    if (watch.isSilent() && !wasSilent && !durability.isFailing()) {
+      problems.report(now.epochMillis(), Problem.Kind.DISK, DATA_DIRECTORY, SILENT);
+    }
+  }
+
+  private void follow(Now now) {
+    syncNanos += watch.isBusy() ? now.nanos() - followedNanos : 0;
+    followedNanos = now.nanos();
+    watch.update(now, durability.isSyncing(), syncs);
+  }
+
+  @Override
+  public long untilNextNanos(Now now) {
+    return watch.untilSilentNanos(now);
   }
 
   /**
@@ -65,9 +104,24 @@ public final class JournalStatus {
     return durability.isFailing();
   }
 
-  /** Returns whether the journal has failed, or has not answered for too long. */
-  public boolean isRefusing(Now now) {
-    return durability.refusal(now) != null;
+  /**
+   * Returns whether the journal has failed, or has not answered for too long.
+   *
+   * @param commands whether this node is the commander
+   */
+  public boolean isRefusing(Now now, boolean commands) {
+    return durability.refusal(now) != null
+        || watch.isSilentFor(now, commands ? COMMANDER_DELAY_NANOS : 0);
+  }
+
+  /** Returns how many syncs the journal has finished. */
+  public long syncs() {
+    return syncs;
+  }
+
+  /** Returns for how long it has been syncing, including a sync that has not ended. */
+  public long syncMillis() {
+    return syncNanos / 1_000_000;
   }
 
   /** Returns how often the journal has failed. */

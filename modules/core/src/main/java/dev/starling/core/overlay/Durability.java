@@ -79,6 +79,9 @@ public final class Durability implements Disk, Timed {
 
   private long syncDueNanos;
 
+  /** The number of the last call that makes the journal sync; 0 once it has a result. */
+  private long syncingNumber;
+
   /** Whether changes were stored unsynced since the last {@link #sync}. */
   private boolean hasCasualChanges;
 
@@ -179,7 +182,8 @@ public final class Durability implements Disk, Timed {
   /** Returns the number for a call that syncs all earlier entries, too. */
   private long nextSynced() {
     unsyncedBytes = 0;
-    return ++number;
+    syncingNumber = ++number;
+    return number;
   }
 
   @Override
@@ -209,6 +213,7 @@ public final class Durability implements Disk, Timed {
   private void syncJournal() {
     if (journal != null && unsyncedBytes > 0) {
       unsyncedBytes = 0;
+      syncingNumber = number;
       journal.sync(number);
     }
   }
@@ -251,6 +256,7 @@ public final class Durability implements Disk, Timed {
 
   /** All entries up to that number are on disk. */
   public void handleStored(Now now, long upTo) {
+    syncingNumber = upTo >= syncingNumber ? 0 : syncingNumber;
     if (recovery != 0 && upTo >= recovery) {
       recovery = 0;
       failure = null;
@@ -275,6 +281,7 @@ public final class Durability implements Disk, Timed {
    */
   public boolean handleFailed(Now now, String why) {
     failures++;
+    syncingNumber = 0;
     hasCasualChanges = false;
     unsyncedBytes = 0;
     failure = why;
@@ -313,6 +320,11 @@ public final class Durability implements Disk, Timed {
 
   private long untilRetryNanos(Now now) {
     return failure != null && recovery == 0 ? nextTryNanos - now.nanos() : Long.MAX_VALUE;
+  }
+
+  /** Returns whether the journal owes the result of a sync, also if no caller waits for that. */
+  public boolean isSyncing() {
+    return syncingNumber != 0;
   }
 
   /** Returns whether anything is stored at all. */

@@ -36,6 +36,7 @@ final class Command {
   private final Electorate electorate;
   private final CandidateOrder order;
   private final ProtocolEffects effects;
+  private final FailingDisks disks;
   private final Map<String, Told> told = new HashMap<>();
   private VoteMessage.Request request;
   private long nextRenewNanos;
@@ -72,6 +73,7 @@ final class Command {
     this.electorate = electorate;
     this.order = order;
     this.effects = effects;
+    this.disks = new FailingDisks(now, electorate);
     this.request = own.request(now, true);
     this.setNumber = request.number();
     this.nextRenewNanos = now.nanos() + electorate.renewNanos;
@@ -114,6 +116,7 @@ final class Command {
                 && !peer.notes().diskFails()
                 && peer.state.memory() != VoteMemory.FRESH;
     return voters != null
+        && !disks.areRecovering(now)
         && electorate.peers.reachable().stream().filter(votes).count() >= voters.majority()
         && order.hasSuccessor(votes);
   }
@@ -123,6 +126,7 @@ final class Command {
       renew(now);
       electorate.voter.store(now);
     }
+    disks.advance(now);
     settled = electorate.voters() == null;
     stalled = false;
     VoterSet voters = electorate.voters();
@@ -234,10 +238,7 @@ final class Command {
       boolean supports = own.isSupportedBy(now, peer);
       boolean takesPart = !own.withdrawn.contains(peer.node) && (supports || isAwaited(now, peer));
       // A voter without a working disk renews its vote, but would be missing in the next election.
-      if (profile != null
-          && electorate.electsAlike(peer)
-          && takesPart
-          && !profile.notes().diskFails()) {
+      if (profile != null && electorate.electsAlike(peer) && takesPart && !disks.excludes(peer)) {
         others.add(
             new SeatPlan.Member(
                 peer.seat(),
@@ -297,6 +298,7 @@ final class Command {
   }
 
   long untilNextNanos(Now now) {
-    return Math.min(nextRenewNanos - now.nanos(), own.untilQuorumLostNanos(now));
+    long until = Math.min(nextRenewNanos - now.nanos(), own.untilQuorumLostNanos(now));
+    return Math.min(until, disks.untilNextNanos(now));
   }
 }

@@ -29,6 +29,11 @@ final class OwnNotes {
     return diskFails;
   }
 
+  /** Returns whether the disk does not work now, however briefly. */
+  boolean diskRefuses() {
+    return refusingSinceNanos != null;
+  }
+
   boolean isSlow() {
     return slow;
   }

@@ -98,7 +98,14 @@ final class Voter {
 
   /** Writes what is not on disk yet. The outcome may be reported within this call. */
   void store(Now now) {
-    if (!isStored() && !current.equals(writing)) {
+    if (!isStored()) {
+      storeAgain(now);
+    }
+  }
+
+  /** Writes also what is on disk already. {@link #isStored} is false until the disk answers. */
+  void storeAgain(Now now) {
+    if (!current.equals(writing)) {
       writing = current;
       writingSinceNanos = now.nanos();
       store.store(now, current);

@@ -28,6 +28,9 @@ final class DataDirectory {
   private Map<String, byte[]> savedOutbox = Map.of();
   private long slowNanos = GOOD_NANOS;
 
+  /** The virtual time before which no operation ends. */
+  private long stalledUntilNanos;
+
   /** Wall clock time of the last start with this disk, in milliseconds since the epoch. */
   private long usedMillis;
 
@@ -56,6 +59,26 @@ final class DataDirectory {
   /** Sets the maximum duration of a sync. */
   void slowDown(long mostNanos) {
     slowNanos = mostNanos;
+  }
+
+  void stallUntil(long nanos) {
+    stalledUntilNanos = nanos;
+  }
+
+  /** Runs an operation after a time, or at the end of a stall that includes that moment. */
+  void after(World world, long nanos, Runnable operation) {
+    world
+        .eventQueue()
+        .after(
+            nanos,
+            () -> {
+              long leftNanos = stalledUntilNanos - world.nowNanos();
+              if (leftNanos > 0) {
+                after(world, leftNanos, operation);
+              } else {
+                operation.run();
+              }
+            });
   }
 
   void fill() {

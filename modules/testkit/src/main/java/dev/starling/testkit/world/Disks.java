@@ -222,6 +222,12 @@ public final class Disks {
     directory(node).slowDown(most.toNanos());
   }
 
+  /** Lets no operation of the disk end for some time. {@link #heal} does not shorten that. */
+  public void stall(String node, Duration time) {
+    world.log("disk stalls", node + " for " + time);
+    directory(node).stallUntil(world.nowNanos() + time.toNanos());
+  }
+
   /** Makes one of the next five operations of the disk fail. */
   public void fail(String node) {
     world.log("disk fails", node);

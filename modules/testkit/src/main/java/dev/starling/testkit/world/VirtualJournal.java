@@ -117,7 +117,7 @@ final class VirtualJournal implements ProcessJournal {
     busy = true;
     List<Item> batch = new ArrayList<>(queue);
     queue.clear();
-    world.eventQueue().after(directory.latencyNanos() / 2, () -> append(batch));
+    directory.after(world, directory.latencyNanos() / 2, () -> append(batch));
   }
 
   private void append(List<Item> batch) {
@@ -150,7 +150,7 @@ final class VirtualJournal implements ProcessJournal {
       return;
     }
     long last = batch.get(batch.size() - 1).number();
-    world.eventQueue().after(directory.latencyNanos() / 2, () -> force(last));
+    directory.after(world, directory.latencyNanos() / 2, () -> force(last));
   }
 
   private void force(long last) {

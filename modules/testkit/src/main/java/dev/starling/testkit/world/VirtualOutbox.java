@@ -34,7 +34,7 @@ final class VirtualOutbox implements OutboxDisk.Worker {
 
   @Override
   public void runAfter(Duration delay, Runnable task) {
-    world.eventQueue().after(delay.toNanos() + directory.latencyNanos(), () -> run(task));
+    directory.after(world, delay.toNanos() + directory.latencyNanos(), () -> run(task));
   }
 
   /** No virtual time can pass during a read. The next task notices a power cut. */

@@ -43,6 +43,7 @@ final class VoteJournal implements ProcessJournal {
   public void add(long number, Entry entry) {
     SimulatedProcess owner = process;
     if (owner == null || !(entry instanceof Voted || entry instanceof Locks)) {
+      acknowledge(number);
       return;
     }
     writtenNanos = Math.max(writtenNanos, world.nowNanos() + random.nextLong(MOST_NANOS));
@@ -56,10 +57,19 @@ final class VoteJournal implements ProcessJournal {
                 disk.accept(entry);
               }
             });
+    acknowledge(number);
+  }
+
+  /** What is not stored gets an answer, too. Otherwise the node would find its disk silent. */
+  private void acknowledge(long number) {
+    SimulatedProcess owner = process;
+    if (owner == null) {
+      return;
+    }
     world
         .eventQueue()
         .at(
-            acknowledgedNanos,
+            Math.max(acknowledgedNanos, world.nowNanos()),
             () ->
                 owner.input(
                     CoreInput.of(CoreInput.Kind.KEPT, owner.node),
@@ -67,5 +77,7 @@ final class VoteJournal implements ProcessJournal {
   }
 
   @Override
-  public void replace(long number, Image image) {}
+  public void replace(long number, Image image) {
+    acknowledge(number);
+  }
 }

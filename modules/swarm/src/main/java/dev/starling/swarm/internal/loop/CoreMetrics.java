@@ -21,6 +21,8 @@ final class CoreMetrics {
     DIALS_FAILED,
     DISCOVERY_FAILURES,
     JOURNAL_FAILURES,
+    JOURNAL_SYNC_MILLIS,
+    JOURNAL_SYNCS,
     MESSAGES_EXPIRED,
     MESSAGES_OUTLIVED,
     OVERLAY_DIVERGENCES,
@@ -70,6 +72,8 @@ final class CoreMetrics {
       case DIALS_FAILED -> core.connector().failedDials();
       case DISCOVERY_FAILURES -> core.discovery().failures();
       case JOURNAL_FAILURES -> core.storage().failures();
+      case JOURNAL_SYNC_MILLIS -> core.storage().syncMillis();
+      case JOURNAL_SYNCS -> core.storage().syncs();
       case MESSAGES_EXPIRED -> core.comms().expiredMessages();
       case MESSAGES_OUTLIVED -> core.comms().outlivedMessages();
       case OVERLAY_DIVERGENCES -> overlay.divergences();

@@ -1,0 +1,66 @@
+package dev.starling.core.problem;
+
+import dev.starling.core.port.Now;
+
+/**
+ * Notices a disk that neither fails nor answers, as a network volume does when it hangs. The thread
+ * that writes cannot tell that, since it is the one that waits.
+ */
+public final class DiskWatch {
+  private static final long PATIENCE_NANOS = 10_000_000_000L;
+
+  private enum Phase {
+    IDLE,
+    WAITING,
+
+    /**
+     * An answer is overdue. One that comes late does not end this while more work waits. Otherwise
+     * a disk that answers once a minute would never have a problem for long enough to fire an
+     * alert.
+     */
+    SILENT
+  }
+
+  private Phase phase = Phase.IDLE;
+  private long answers;
+  private long askedNanos;
+  private long silentSinceNanos;
+
+  /**
+   * Follows the disk.
+   *
+   * @param isBusy whether it owes an answer
+   * @param answered how many it has given
+   */
+  public void update(Now now, boolean isBusy, long answered) {
+    boolean isLate = phase != Phase.IDLE && now.nanos() - askedNanos >= PATIENCE_NANOS;
+    if (!isBusy) {
+      phase = Phase.IDLE;
+    } else if (phase == Phase.IDLE || answered != answers) {
+      phase = phase == Phase.SILENT && isLate ? Phase.SILENT : Phase.WAITING;
+      askedNanos = now.nanos();
+    } else if (phase == Phase.WAITING && isLate) {
+      phase = Phase.SILENT;
+      silentSinceNanos = now.nanos();
+    }
+    answers = answered;
+  }
+
+  public boolean isBusy() {
+    return phase != Phase.IDLE;
+  }
+
+  public boolean isSilent() {
+    return phase == Phase.SILENT;
+  }
+
+  /** Returns whether {@link #isSilent} has been true for that long. */
+  public boolean isSilentFor(Now now, long nanos) {
+    return isSilent() && now.nanos() - silentSinceNanos >= nanos;
+  }
+
+  /** Returns when {@link #update} will find the disk silent, unless it answers before. */
+  public long untilSilentNanos(Now now) {
+    return phase == Phase.WAITING ? askedNanos + PATIENCE_NANOS - now.nanos() : Long.MAX_VALUE;
+  }
+}

@@ -1,0 +1,72 @@
+package dev.starling.core.topology;
+
+import dev.starling.core.port.Now;
+import java.util.List;
+
+/**
+ * Tells a commander whether the failure of a disk is that of one node, or may be a stall of all, as
+ * when they share a storage system. A stall must move neither a seat nor the command, but the nodes
+ * notice its begin and its end at different times, and one that writes nothing does not notice it.
+ *
+ * <p>So when the disk of a voter begins to fail, the commander tries its own. If that is slow, too,
+ * the voter gets as long again to recover, up to two leases.
+ */
+final class FailingDisks {
+  private enum Phase {
+    TRYING_OWN,
+    AWAITING_RECOVERY,
+    DECIDED
+  }
+
+  private final Electorate electorate;
+  private List<String> failing = List.of();
+  private Phase phase = Phase.DECIDED;
+  private long triedNanos;
+  private long replaceNanos;
+  private long yieldNanos;
+
+  FailingDisks(Now now, Electorate electorate) {
+    this.electorate = electorate;
+    this.yieldNanos = now.nanos();
+  }
+
+  void advance(Now now) {
+    List<String> before = failing;
+    failing =
+        electorate.peers.reachable().stream()
+            .filter(peer -> peer.notes().diskFails() && electorate.isSeated(peer))
+            .map(peer -> peer.node)
+            .toList();
+    if (!failing.containsAll(before)) {
+      yieldNanos = now.nanos() + electorate.leaseNanos;
+    }
+    if (!before.containsAll(failing) && electorate.voters() != null) {
+      phase = Phase.TRYING_OWN;
+      triedNanos = now.nanos();
+      electorate.voter.storeAgain(now);
+    }
+    if (phase == Phase.TRYING_OWN
+        && electorate.voter.isStored()
+        && !electorate.notes.diskRefuses()) {
+      phase = Phase.AWAITING_RECOVERY;
+      replaceNanos = now.nanos() + Math.min(now.nanos() - triedNanos, 2 * electorate.leaseNanos);
+    }
+    if (untilNextNanos(now) <= 0) {
+      phase = Phase.DECIDED;
+    }
+  }
+
+  /** Returns whether a member counts as absent because of its disk. */
+  boolean excludes(PeerState peer) {
+    return peer.notes().diskFails() && (phase == Phase.DECIDED || !electorate.isSeated(peer));
+  }
+
+  /** Returns whether another disk has just recovered, so that this node's own may be about to. */
+  boolean areRecovering(Now now) {
+    return yieldNanos - now.nanos() > 0;
+  }
+
+  long untilNextNanos(Now now) {
+    return phase == Phase.AWAITING_RECOVERY ? replaceNanos - now.nanos() : Long.MAX_VALUE;
+  }
+}

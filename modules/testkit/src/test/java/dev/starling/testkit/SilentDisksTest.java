@@ -1,0 +1,144 @@
+package dev.starling.testkit;
+
+import static dev.starling.testkit.DurableFleet.A;
+import static dev.starling.testkit.DurableFleet.B;
+import static dev.starling.testkit.DurableFleet.BASES;
+import static dev.starling.testkit.DurableFleet.C;
+import static dev.starling.testkit.DurableFleet.LEAF;
+import static dev.starling.testkit.DurableFleet.SPARE;
+import static dev.starling.testkit.DurableFleet.VOTERS;
+import static java.time.Duration.ofDays;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofNanos;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Problem;
+import dev.starling.core.api.Value;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Disks that neither fail nor answer, among three voters and a spare. */
+@Tag("slow")
+class SilentDisksTest {
+  private int writes;
+
+  private static DurableFleet fleet(long seed, boolean durableAcks) {
+    DurableFleet fleet = new DurableFleet(seed, durableAcks);
+    fleet.start(SPARE, LEAF);
+    return fleet;
+  }
+
+  private void write(DurableFleet fleet, String writer, int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      var unused = fleet.map(writer).put("k", ++writes);
+      fleet.swarm.advance(ofSeconds(1));
+    }
+  }
+
+  private static boolean tells(DurableFleet fleet, String node, String code) {
+    return fleet.swarm.node(node).problems().stream()
+        .anyMatch(it -> it.kind() == Problem.Kind.DISK && it.code().equals(code));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {SPARE, LEAF})
+  void aLongStallIsAProblemWhoeverWritesAndAShortOneIsNot(String writer) {
+    DurableFleet fleet = fleet(1, false);
+    var journal = fleet.swarm.world().requireProcess(SPARE).core().storage();
+    for (int round = 0; round < 2; round++) {
+      fleet.disks.stall(SPARE, ofSeconds(9));
+      for (int i = 0; i < 15; i++) {
+        write(fleet, writer, 1);
+        assertFalse(tells(fleet, SPARE, "disk"));
+      }
+      long beforeMillis = journal.syncMillis();
+      fleet.disks.stall(SPARE, ofSeconds(30));
+      write(fleet, writer, 17);
+      assertTrue(tells(fleet, SPARE, "disk"));
+      assertTrue(journal.syncMillis() - beforeMillis >= 10_000);
+      write(fleet, writer, 14);
+      assertFalse(tells(fleet, SPARE, "disk"));
+    }
+  }
+
+  @Test
+  void aDiskThatAnswersOnlyLateKeepsItsProblem() {
+    DurableFleet fleet = fleet(1, false);
+    fleet.disks.stall(SPARE, ofSeconds(30));
+    write(fleet, LEAF, 20);
+    var journal = fleet.swarm.world().requireProcess(SPARE).core().storage();
+    for (int round = 0; round < 2; round++) {
+      long before = journal.syncs();
+      for (int steps = 0; journal.syncs() == before; steps++) {
+        assertTrue(steps < 300_000);
+        fleet.swarm.advance(ofNanos(100_000));
+      }
+      fleet.disks.stall(SPARE, ofSeconds(12));
+      for (int i = 0; i < 11; i++) {
+        assertTrue(tells(fleet, SPARE, "disk"));
+        write(fleet, LEAF, 1);
+      }
+    }
+  }
+
+  @Test
+  void anOutboxThatWaitsForASilentDiskSaysSo() {
+    DurableFleet fleet = fleet(1, false);
+    for (int round = 0; round < 2; round++) {
+      fleet.disks.stall(SPARE, ofSeconds(20));
+      var stored = fleet.swarm.node(SPARE).outbox().send(A, Value.of(round), ofDays(1));
+      fleet.swarm.advance(ofSeconds(9));
+      assertFalse(tells(fleet, SPARE, "outbox-disk"));
+      fleet.swarm.advance(ofSeconds(4));
+      assertTrue(tells(fleet, SPARE, "outbox-disk"));
+      fleet.swarm.advance(ofSeconds(10));
+      assertFalse(tells(fleet, SPARE, "outbox-disk"));
+      assertFalse(stored.toCompletableFuture().join().isEmpty());
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({B + ", false", B + ", true", A + ", false", A + ", true"})
+  void aVoterThatOnlyReceivesGivesItsSeatToASpare(String first, boolean durableAcks) {
+    DurableFleet fleet = fleet(1, durableAcks);
+    for (String silent : List.of(first, C)) {
+      fleet.disks.stall(silent, ofSeconds(50));
+      write(fleet, LEAF, 45);
+      assertEquals(
+          BASES.stream().filter(node -> !node.equals(silent)).toList(), fleet.commandedVoters());
+      write(fleet, LEAF, 15);
+    }
+    fleet.disks.stall(C, ofMinutes(5));
+    fleet.swarm.kill(BASES.stream().filter(fleet::commands).findFirst().orElseThrow());
+    write(fleet, LEAF, 20);
+    assertFalse(fleet.commandedVoters().isEmpty());
+  }
+
+  /** The writes of a stalled node reach nobody, so with such a writer the others notice nothing. */
+  @ParameterizedTest
+  @CsvSource({LEAF + ", false", LEAF + ", true", B + ", false", A + ", true"})
+  void aStallOfAllDisksMovesNoSeat(String writer, boolean durableAcks) {
+    DurableFleet fleet = fleet(2, durableAcks);
+    Random random = new Random(1);
+    for (int seconds : List.of(12, 17, 21, 26, 60, 60, 60)) {
+      long version = fleet.swarm.node(C).topology().voters().version();
+      var commander = fleet.swarm.node(C).topology().commander();
+      BASES.forEach(
+          node -> fleet.disks.stall(node, ofSeconds(seconds).plusMillis(random.nextInt(1_500))));
+      write(fleet, writer, seconds + 25);
+      assertEquals(VOTERS, fleet.commandedVoters());
+      if (!writer.equals(A)) {
+        assertEquals(commander, fleet.swarm.node(C).topology().commander(), seconds + " s");
+        assertEquals(version, fleet.swarm.node(C).topology().voters().version());
+      }
+    }
+  }
+}
