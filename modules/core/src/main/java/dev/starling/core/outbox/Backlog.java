@@ -292,10 +292,12 @@ final class Backlog {
 
   /** Returns for how long the oldest message has waited; 0 if there is none. */
   long oldestMillis(Now now) {
-    if (isEmpty()) {
-      return 0;
-    }
-    Pending oldest = all.values().iterator().next().byNumber.values().iterator().next();
-    return oldest.letter.lifetimeMillis() - oldest.remainingMillis(now);
+    Pending oldest = first();
+    return oldest == null ? 0 : oldest.letter.lifetimeMillis() - oldest.remainingMillis(now);
+  }
+
+  /** Returns the oldest message; null if there is none. */
+  @Nullable Pending first() {
+    return isEmpty() ? null : all.values().iterator().next().byNumber.values().iterator().next();
   }
 }

@@ -10,19 +10,19 @@ abstract sealed class Destination permits Sender, PatternSender {
 
   final String to;
   final Backlog backlog;
+  final Stall stall;
 
   /** Has it pumped at the end of the input. */
   final Runnable wake;
 
   private long neededNanos;
-  private long progressNanos;
 
   Destination(Now now, String to, long series, OutboxStore store, Dates dates, Runnable wake) {
     this.to = to;
     this.backlog = new Backlog(now, to, series, store, dates);
     this.wake = wake;
     this.neededNanos = now.nanos();
-    this.progressNanos = now.nanos();
+    this.stall = new Stall(now);
   }
 
   /** A message that has left was canceled, or has expired. */
@@ -36,11 +36,17 @@ abstract sealed class Destination permits Sender, PatternSender {
   /** Returns whether only a backlog could keep a new message from leaving at once. */
   abstract boolean isReady(Now now);
 
+  /** Returns whether the receiver has said that it has the first message. */
+  abstract boolean hasFirstArrived();
+
   /** Called about once a second. */
   abstract void tick(Now now);
 
   /** Ends a pending message without a verdict. */
   final void giveUp(Now now, Pending message, State state) {
+    if (state == State.CANCELED) {
+      stall.handleCanceled(message);
+    }
     backlog.giveUp(message, state);
     if (message.hasLeft()) {
       withdraw(now, message);
@@ -57,20 +63,15 @@ abstract sealed class Destination permits Sender, PatternSender {
       inquire(now);
       backlog.report(backlog.inquiries.tick());
     }
-    if (progress || !waitsForReceiver()) {
-      progressNanos = now.nanos();
-    }
+    stall.tick(now, backlog.first(), presentWait(), progress);
     wake.run();
   }
 
-  /** The time without ticks is no stall. */
-  final void beginWaiting(Now now) {
-    progressNanos = now.nanos();
-  }
-
-  /** Returns for how long reachable receivers have handled nothing, although messages wait. */
-  final long stalledNanos(Now now) {
-    return now.nanos() - progressNanos;
+  private Stall.Wait presentWait() {
+    if (!waitsForReceiver()) {
+      return Stall.Wait.OTHER;
+    }
+    return hasFirstArrived() ? Stall.Wait.VERDICT : Stall.Wait.TRANSFER;
   }
 
   final boolean waitsForReceiver() {

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 public final class OutboxManager implements PeerListener, Timed, OutboxChannel.Endpoint {
   public static final Problems.Cause EXPIRED =
       new Problems.Cause(Problem.Kind.PEER, "outbox-expired");
+  public static final Problems.Cause DISK = new Problems.Cause(Problem.Kind.DISK, "outbox-disk");
 
   /** The memory for waiting messages also tells how many receivers the heap can afford. */
   private static final int BYTES_FOR_RECEIVER = 1_024;
@@ -425,6 +426,9 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
     tickedNanos = now.nanos();
     oldestOfRoundMillis = 0;
     receptions.withdrawExpired(now);
+    if (store != null) {
+      problems.checkDisk(now, store);
+    }
     int turn = rounds++;
     for (Sender each : senders.values()) {
       if (senders.size() <= SLICE || turn++ % RESTING_ROUNDS == 0 || !each.isResting()) {
@@ -501,7 +505,11 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
     if (!unticked.isEmpty()) {
       return slicedNanos + SLICE_PAUSE_NANOS - now.nanos();
     }
-    boolean hasWork = !senders.isEmpty() || !patterns.isEmpty() || receptions.hasOffers();
+    boolean hasWork =
+        !senders.isEmpty()
+            || !patterns.isEmpty()
+            || receptions.hasOffers()
+            || problems.awaitsDisk();
     return hasWork ? tickedNanos + TICK_NANOS - now.nanos() : Long.MAX_VALUE;
   }
 

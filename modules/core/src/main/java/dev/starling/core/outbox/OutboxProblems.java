@@ -4,6 +4,7 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
+import dev.starling.core.problem.DiskWatch;
 import dev.starling.core.problem.Plural;
 import dev.starling.core.problem.Problems;
 import java.util.HashMap;
@@ -25,7 +26,6 @@ final class OutboxProblems {
       new Problems.Cause(Problem.Kind.CLOCK, "outbox-age-unknown");
   private static final Problems.Cause STALLED =
       new Problems.Cause(Problem.Kind.PEER, "outbox-stalled");
-  private static final long STALLED_NANOS = 300_000_000_000L;
 
   private static final String HELD =
       "stored messages for this node are held, because the clock is unset or earlier than before the"
@@ -36,8 +36,12 @@ final class OutboxProblems {
           + " because the clocks do not tell for how long the sender was off; check the clocks of"
           + " both nodes";
   private static final String UNHANDLED =
-      "this node is reachable, but has confirmed no stored message for 5 minutes; check that it"
-          + " has a message handler that returns, and that its rights let the sender send";
+      "the message %1$s waits: this node was reachable, but has confirmed no stored message for 5"
+          + " minutes. Check that it has a message handler that returns, and that its rights let the"
+          + " sender send. If the message makes it restart, run \"starling outbox cancel %1$s\"";
+  private static final String SILENT_DISK =
+      "the disk has not answered the outbox for 10 s, so no message is stored or sent; check the"
+          + " disk, or the network to its volume";
   private static final String FORBIDDEN =
       "stored messages for this node wait, because the sender has lost the right to send; give it"
           + " back in the rights file, or cancel them";
@@ -46,6 +50,7 @@ final class OutboxProblems {
   private final Problems problems;
   private final NameProblems names;
   private final AbsentBases absentBases;
+  private final DiskWatch disk = new DiskWatch();
 
   /** How many messages have expired since the problem of a subject began. */
   private final Map<String, Long> expired = new HashMap<>();
@@ -57,6 +62,16 @@ final class OutboxProblems {
     this.names = new NameProblems(self, members, problems);
   }
 
+  void checkDisk(Now now, OutboxStore store) {
+    disk.update(now, store.isBusy(), store.attempts());
+    show(now, OutboxManager.DISK, "data directory", disk.isSilent() ? SILENT_DISK : null);
+  }
+
+  /** Returns whether {@link #checkDisk} must be called again. */
+  boolean awaitsDisk() {
+    return disk.isBusy();
+  }
+
   void checkName(Now now, Destination sender) {
     if (sender instanceof Sender named) {
       names.update(now, named);
@@ -64,7 +79,8 @@ final class OutboxProblems {
   }
 
   void update(Now now, Destination sender, boolean maySend) {
-    String stalled = sender.stalledNanos(now) >= STALLED_NANOS ? UNHANDLED : null;
+    Pending overdue = sender.stall.overdue();
+    String stalled = overdue == null ? null : UNHANDLED.formatted(overdue.id());
     show(now, STALLED, sender.to, sender.backlog.isEmpty() ? null : maySend ? stalled : FORBIDDEN);
     checkClock(now, sender);
     checkName(now, sender);

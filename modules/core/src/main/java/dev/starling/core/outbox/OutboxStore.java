@@ -86,4 +86,14 @@ public interface OutboxStore {
 
   /** Tells whether all changes so far are durable after the next attempt. */
   void sync(Stored done);
+
+  /** Returns whether requests wait for an attempt, or for its end. */
+  default boolean isBusy() {
+    return false;
+  }
+
+  /** Returns how many attempts have ended, with or without success. */
+  default long attempts() {
+    return 0;
+  }
 }

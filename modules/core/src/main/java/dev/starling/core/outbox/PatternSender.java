@@ -140,6 +140,11 @@ final class PatternSender extends Destination {
   }
 
   @Override
+  boolean hasFirstArrived() {
+    return receiver != null && receiver.hasFirstArrived();
+  }
+
+  @Override
   boolean isReady(Now now) {
     return receiver != null && receiver.isReady(now) && !backlog.hasRestored();
   }

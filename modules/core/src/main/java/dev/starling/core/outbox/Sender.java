@@ -56,7 +56,7 @@ final class Sender extends Destination {
   boolean pump(Now now, @Nullable Path present) {
     if (resting && !hasNoWork()) {
       resting = false;
-      beginWaiting(now);
+      stall.skipTo(now);
     }
     if (!Objects.equals(path, present)) {
       handlePathChanged(now, present);
@@ -214,6 +214,11 @@ final class Sender extends Destination {
   @Override
   boolean hasPath() {
     return path != null;
+  }
+
+  @Override
+  boolean hasFirstArrived() {
+    return carrier instanceof Session session && session.hasFirstArrived();
   }
 
   @Override

@@ -67,6 +67,10 @@ final class Session implements Carrier {
     return token == 0 && asks > 1;
   }
 
+  boolean hasFirstArrived() {
+    return accepted >= window.floor();
+  }
+
   boolean wasAnswered() {
     return token != 0;
   }

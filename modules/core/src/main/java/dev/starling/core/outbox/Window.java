@@ -109,7 +109,7 @@ final class Window {
     return floor() < cursor;
   }
 
-  private long floor() {
+  long floor() {
     return slots.isEmpty() ? next : slots.firstKey();
   }
 

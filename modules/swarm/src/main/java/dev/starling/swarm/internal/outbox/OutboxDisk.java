@@ -47,8 +47,7 @@ import org.jspecify.annotations.Nullable;
  * no thread or clock of its own, so the simulator runs it, too.
  */
 public final class OutboxDisk implements OutboxStore {
-  private static final Problems.Cause FAILING =
-      new Problems.Cause(Problem.Kind.DISK, "outbox-disk");
+  private static final Problems.Cause FAILING = OutboxManager.DISK;
   private static final Problems.Cause REFUSING =
       new Problems.Cause(Problem.Kind.DISK, "outbox-full");
   private static final Problems.Cause DAMAGED =
@@ -86,6 +85,8 @@ public final class OutboxDisk implements OutboxStore {
   private final Semaphore peeks = new Semaphore(MAX_PEEKS);
   private final AtomicLong retries = new AtomicLong();
   private final AtomicBoolean scheduled = new AtomicBoolean();
+  private final AtomicLong scheduledAttempts = new AtomicLong();
+  private final AtomicLong endedAttempts = new AtomicLong();
   private Consumer<BiConsumer<SwarmCore, Now>> inputs = input -> {};
   private OutboxFiles.Loss loss = new OutboxFiles.Loss(0, false);
 
@@ -310,8 +311,27 @@ public final class OutboxDisk implements OutboxStore {
 
   private void schedule() {
     if (scheduled.compareAndSet(false, true)) {
-      worker.runAfter(Duration.ZERO, this::work);
+      scheduledAttempts.incrementAndGet();
+      worker.runAfter(
+          Duration.ZERO,
+          () -> {
+            try {
+              work();
+            } finally {
+              endedAttempts.incrementAndGet();
+            }
+          });
     }
+  }
+
+  @Override
+  public boolean isBusy() {
+    return endedAttempts.get() < scheduledAttempts.get();
+  }
+
+  @Override
+  public long attempts() {
+    return endedAttempts.get();
   }
 
   private void work() {
