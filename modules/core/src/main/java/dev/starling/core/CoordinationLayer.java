@@ -85,6 +85,7 @@ final class CoordinationLayer {
             network.monitor,
             network.connector,
             comms,
+            start.problems(),
             network.output);
     comms.whenOutdated(later::raiseIncarnation);
     this.locks =

@@ -125,6 +125,18 @@ final class Publisher {
     return leaf != null && leaf.creation() == creation;
   }
 
+  /** Returns the entry of a leaf of this node that answers; otherwise null. */
+  @Nullable RosterEntry healthyEntry(Now now, String node) {
+    NodeHealth member =
+        ownLeaves.containsKey(node) && answers.test(node) ? membership.health(now, node) : null;
+    return member != null
+            && member.status() == NodeStatus.HEALTHY
+            && hasEntry(member)
+            && isBaseOf(node, member.creation())
+        ? entry(member, self, State.HEALTHY)
+        : null;
+  }
+
   /** The entries of a node may have changed. */
   void touch(String node) {
     outdatedOwn.add(node);

@@ -21,6 +21,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.problem.Problems;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -54,6 +55,7 @@ public final class Rosters implements Protocol {
   private final ReceivedRosters received;
   private final Publisher publisher;
   private final Visits visits;
+  private final DistantTwins twins;
   private final Set<String> followed = new HashSet<>();
 
   /** The creation of each member that has said in its hello that it is no leaf. */
@@ -84,6 +86,7 @@ public final class Rosters implements Protocol {
       NodeMonitor monitor,
       Connector connector,
       CommsManager comms,
+      Problems problems,
       ProtocolEffects effects) {
     this.peers = peers;
     this.leaves = leaves;
@@ -91,6 +94,7 @@ public final class Rosters implements Protocol {
     this.connector = connector;
     this.comms = comms;
     this.effects = effects;
+    this.twins = new DistantTwins(problems);
     this.received = new ReceivedRosters(self, this::answers, comms::routeTo);
 
     this.visits = new Visits(received.nodes(), peers.slices());
@@ -266,6 +270,7 @@ public final class Rosters implements Protocol {
     apply(now, nodes, reports);
     doubted.forEach(node -> visits.addLater(now, node, 0));
     if (!peers.isLeaf()) {
+      findTwins(now, nodes, reports);
       if (unpublished != null) {
         unpublished.stream()
             .filter(each -> !nodes.contains(each.entry().node()))
@@ -273,6 +278,27 @@ public final class Rosters implements Protocol {
       }
       visited.addAll(nodes);
       unpublished = reports;
+    }
+  }
+
+  private void findTwins(Now now, List<String> nodes, List<Report> reports) {
+    Map<String, List<RosterEntry>> healthy = new HashMap<>();
+    for (Report report : reports) {
+      if (report.entry().state() == State.HEALTHY) {
+        healthy
+            .computeIfAbsent(report.entry().node(), none -> new ArrayList<>(2))
+            .add(report.entry());
+      }
+    }
+    for (String node : nodes) {
+      List<RosterEntry> entries = healthy.getOrDefault(node, List.of());
+      RosterEntry own = entries.isEmpty() ? null : publisher.healthyEntry(now, node);
+      if (own != null) {
+        entries.add(own);
+      }
+      if (twins.update(now, node, entries)) {
+        visits.addLater(now, node, 0);
+      }
     }
   }
 

@@ -1,0 +1,73 @@
+package dev.starling.core.leaf;
+
+import dev.starling.core.api.Problem;
+import dev.starling.core.message.LeafPace;
+import dev.starling.core.message.RosterEntry;
+import dev.starling.core.port.Now;
+import dev.starling.core.problem.Problems;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/**
+ * Reports two leaves that run under one name, and use different bases. No base then sees the one
+ * replace the other, but the rosters list two processes as healthy.
+ *
+ * <p>They also do that after a leaf has restarted at another base, until its former base misses it.
+ * So only a pair that outlasts the {@code suspect-after} of both counts.
+ */
+final class DistantTwins {
+  /** The time in which a roster tells that a leaf is suspect. */
+  private static final long MARGIN_NANOS = 5_000_000_000L;
+
+  private record Pair(long lowCreation, long highCreation, long sinceNanos) {}
+
+  private final Problems problems;
+  private final Map<String, Pair> pairs = new HashMap<>();
+
+  DistantTwins(Problems problems) {
+    this.problems = problems;
+  }
+
+  /**
+   * Compares the processes of a leaf. Returns whether there are two, so that it must be called
+   * again.
+   *
+   * @param healthy an entry for each base that hears that name, including this one
+   */
+  boolean update(Now now, String node, List<RosterEntry> healthy) {
+    RosterEntry low = null;
+    RosterEntry high = null;
+    for (RosterEntry entry : healthy) {
+      low = low == null || entry.creation() < low.creation() ? entry : low;
+      high = high == null || entry.creation() > high.creation() ? entry : high;
+    }
+    Pair pair = pairs.remove(node);
+    if (low == null || high == null || low.creation() == high.creation()) {
+      return false;
+    }
+    if (pair == null
+        || pair.lowCreation != low.creation()
+        || pair.highCreation != high.creation()) {
+      pair = new Pair(low.creation(), high.creation(), now.nanos());
+    }
+    pairs.put(node, pair);
+    if (now.nanos() - pair.sinceNanos
+        >= Math.max(suspectNanos(low), suspectNanos(high)) + MARGIN_NANOS) {
+      String text =
+          ("two running processes are named %s, one at %s and one at %s, so its messages go to either;"
+                  + " stop one of them, or give it another --name")
+              .formatted(node, low.base(), high.base());
+      problems.occurred(now, Problem.Kind.PEER, "twin of " + node, 1, text);
+    }
+    return true;
+  }
+
+  private static long suspectNanos(RosterEntry entry) {
+    return Objects.requireNonNullElse(entry.pace(), LeafPace.SLOWEST)
+        .capped()
+        .suspectAfter()
+        .toNanos();
+  }
+}
