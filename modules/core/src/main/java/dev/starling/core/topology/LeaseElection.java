@@ -35,6 +35,9 @@ final class LeaseElection implements Election {
   /** What was not used of that rate in this time can be used at once. */
   private static final long BURST_NANOS = 2_000_000_000;
 
+  /** A call that has taken so long, and a lease, is far beyond its timeout. */
+  private static final long MIN_SILENCE_NANOS = 10_000_000_000L;
+
   /** What a record takes besides its locks. */
   private static final int RECORD_BYTES = 1_000;
 
@@ -251,6 +254,7 @@ final class LeaseElection implements Election {
 
   private void read(Now now) {
     busy = true;
+    sentNanos = now.nanos();
     nextNanos = now.nanos() + electorate.renewNanos;
     store.read();
   }
@@ -391,8 +395,16 @@ final class LeaseElection implements Election {
         true,
         new Voters(0, List.of(), 0, commanded ? "" : why),
         unready,
-        problem,
+        problem == null ? silence(now) : problem,
         problem != null);
+  }
+
+  /** A store that ignores its timeout never fails, and no further call begins. */
+  private @Nullable String silence(Now now) {
+    return busy && now.nanos() - sentNanos >= Math.max(MIN_SILENCE_NANOS, electorate.leaseNanos)
+        ? store.name()
+            + " has not returned from a call, in spite of its timeout; check the store, or restart this node"
+        : null;
   }
 
   @Override

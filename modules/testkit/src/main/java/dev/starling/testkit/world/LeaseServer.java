@@ -2,7 +2,11 @@ package dev.starling.testkit.world;
 
 import dev.starling.core.api.StoredLease;
 import dev.starling.core.port.LeasePort;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
@@ -16,6 +20,7 @@ public final class LeaseServer {
   private final EventQueue eventQueue;
   private final SplittableRandom random;
   private final Set<String> cutOff = new HashSet<>();
+  private final Map<String, List<Runnable>> heldCalls = new HashMap<>();
   private StoredLease lease = StoredLease.ABSENT;
   private long versions;
   private long lockCharacters;
@@ -33,6 +38,18 @@ public final class LeaseServer {
       cutOff.add(host);
     } else {
       cutOff.remove(host);
+    }
+  }
+
+  /** Lets the calls of a host neither return nor time out, until {@link #release}. */
+  public void hold(String host) {
+    heldCalls.putIfAbsent(host, new ArrayList<>());
+  }
+
+  public void release(String host) {
+    List<Runnable> calls = heldCalls.remove(host);
+    if (calls != null) {
+      calls.forEach(Runnable::run);
     }
   }
 
@@ -84,6 +101,11 @@ public final class LeaseServer {
   }
 
   private void call(SimulatedProcess process, Supplier<@Nullable StoredLease> effect) {
+    List<Runnable> held = heldCalls.get(process.host);
+    if (held != null) {
+      held.add(() -> call(process, effect));
+      return;
+    }
     CoreInput input = CoreInput.of(CoreInput.Kind.CALL, process.node);
     Runnable timeOut =
         () ->

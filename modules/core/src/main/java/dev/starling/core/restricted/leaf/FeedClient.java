@@ -327,11 +327,15 @@ public final class FeedClient implements Protocol, Upstream {
       if (compared) {
         noteProgress(now, down);
       }
+      if (!up.awaitsAnswer()) {
+        problems.handleProgress();
+      }
     } else if (message instanceof FeedMessage.Written written
         && written.feed() == feed
         && up.awaitsAnswer()) {
       clock.handleAnswer(now, written.clockMillis(), up.sentNanos());
       timeout.handleAnswered(now.elapsedNanos() - up.sentNanos());
+      problems.handleProgress();
       down.mark(now, written.round());
       up.handleWritten(now, written);
     } else if (message instanceof FeedMessage.Kept kept && kept.feed() == feed) {
@@ -449,6 +453,7 @@ public final class FeedClient implements Protocol, Upstream {
     if (search.takeTurn(now, chosen != null && !chosen.refusal.isEmpty())) {
       host.seekOtherBases(now);
     }
+    noteWait();
     problems.update(now, scope, chosen, phase instanceof Open open ? open.download() : null);
     if (phase instanceof Feeding feeding) {
       search.handleFed();
@@ -462,6 +467,20 @@ public final class FeedClient implements Protocol, Upstream {
       endFeed();
     } else if (phase instanceof Feeding && !lacksValues() && store.ready.isEmpty()) {
       timeout.handleIdle();
+    }
+  }
+
+  private void noteWait() {
+    if (!(phase instanceof Open open)
+        || chosen == null
+        || !parts.members().isReachable(chosen.peer.node())) {
+      return;
+    }
+    if (open.download().isComparing()
+        || (open instanceof Feeding feeding && feeding.upload().awaitsAnswer())) {
+      problems.handleWaited(LOOK_NANOS);
+    } else {
+      problems.handleProgress();
     }
   }
 

@@ -7,6 +7,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.restricted.Scope;
 import dev.starling.core.restricted.leaf.Bases.Base;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Reports what keeps the data of a leaf from flowing. */
@@ -17,13 +18,29 @@ final class FeedProblems {
   private static final Problems.Cause STALLED =
       new Problems.Cause(Problem.Kind.STATE, "feed-stalled");
 
+  /** So long a large value may take on a narrow link. */
+  private static final long UNANSWERED_NANOS = Duration.ofMinutes(30).toNanos();
+
   private final Problems problems;
   private final LeafStore store;
   private @Nullable String stall;
 
+  /** Adds up over feeds and connections, since the leaf begins a new feed when one is silent. */
+  private long unansweredNanos;
+
   FeedProblems(Problems problems, LeafStore store) {
     this.problems = problems;
     this.store = store;
+  }
+
+  /** The leaf has waited so long for a base that is in reach. */
+  void handleWaited(long nanos) {
+    unansweredNanos += nanos;
+  }
+
+  /** The exchange has advanced, or needs no answer. */
+  void handleProgress() {
+    unansweredNanos = 0;
   }
 
   /** Call this periodically. */
@@ -60,6 +77,10 @@ final class FeedProblems {
           + chosen.refusal;
     } else if (download == null) {
       return null;
+    } else if (unansweredNanos >= UNANSWERED_NANOS) {
+      return ("%s is in reach, but the exchange of shared data has not advanced for 30 minutes of contact. Check the"
+              + " memory and the log of that base, and whether the link can carry the largest value")
+          .formatted(chosen.peer.node());
     }
     OverlayKey waiting = chosen.standing == Standing.BEHIND ? findWaiting(download) : null;
     if (waiting != null) {
