@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -34,12 +35,23 @@ public final class LeafProblems implements PeerListener, Timed {
   /** A leaf that says nothing for so long on a new connection has no problems. */
   private static final long RENEWAL_NANOS = 2 * ProblemReporter.SETTLING_NANOS;
 
+  private static final Set<String> OUT_OF_RANGE =
+      Set.of("peer", "candidate", "discovery", "quorum", "commander-relayed");
+
   /**
    * The problems of one leaf, dated by the clock of this node.
    *
    * @param more how many further ones it has
    */
-  public record Reported(List<Problem> problems, int more) {}
+  public record Reported(List<Problem> problems, int more) {
+    /**
+     * Returns how many are more than a sign that the leaf is out of range of some node. Those are
+     * the daily life of a vehicle that roams, and the last words of one that is parked.
+     */
+    public long faults() {
+      return problems.stream().filter(each -> !OUT_OF_RANGE.contains(each.code())).count() + more;
+    }
+  }
 
   private record Connection(long sinceNanos, LeafPace pace) {}
 

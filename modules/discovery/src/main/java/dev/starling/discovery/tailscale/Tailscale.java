@@ -128,11 +128,12 @@ public final class Tailscale implements DiscoveryStrategy {
   }
 
   private boolean fits(TailscaleStatus.Peer peer) {
-    return peer.online()
-        && !peer.expired()
-        && !peer.foreign()
-        && !peer.dnsName().endsWith(PROVIDER_SUFFIX)
-        && hasWantedTag(peer);
+    return peer.online() && !peer.expired() && isWanted(peer);
+  }
+
+  /** Returns whether a machine is searched while it is online. */
+  boolean isWanted(TailscaleStatus.Peer peer) {
+    return !peer.foreign() && !peer.dnsName().endsWith(PROVIDER_SUFFIX) && hasWantedTag(peer);
   }
 
   /**

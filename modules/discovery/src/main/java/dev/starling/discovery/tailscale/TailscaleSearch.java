@@ -23,6 +23,10 @@ final class TailscaleSearch implements DiscoveryStrategy.Running, NetworkDiagnos
       "Tailscale reports this machine as offline; check its Internet connection, and run"
           + " \"tailscale status\"";
 
+  private static final String ALL_ABSENT =
+      "Tailscale reports all other machines as offline, or their keys as expired; if they run, check"
+          + " \"tailscale status\" and the control server";
+
   private final Tailscale strategy;
   private final String localNode;
   private final Poller poller;
@@ -48,15 +52,26 @@ final class TailscaleSearch implements DiscoveryStrategy.Running, NetworkDiagnos
   @Override
   public Optional<String> whyIsolated() {
     TailscaleStatus status = last;
+    return whyCutOff(status).or(() -> whyAllAbsent(status));
+  }
+
+  private static Optional<String> whyCutOff(TailscaleStatus status) {
     if (!status.hasInterface()) {
       return Optional.of(USERSPACE);
     }
     return status.online() ? Optional.empty() : Optional.of(OFFLINE);
   }
 
+  private Optional<String> whyAllAbsent(TailscaleStatus status) {
+    List<Peer> wanted = status.peers().stream().filter(strategy::isWanted).toList();
+    return wanted.isEmpty() || wanted.stream().anyMatch(peer -> peer.online() && !peer.expired())
+        ? Optional.empty()
+        : Optional.of(ALL_ABSENT);
+  }
+
   @Override
   public Optional<String> whyUnreachable(String node) {
-    return machineOf(node).flatMap(peer -> whyIsolated().or(() -> whyAbsent(peer, node)));
+    return machineOf(node).flatMap(peer -> whyCutOff(last).or(() -> whyAbsent(peer, node)));
   }
 
   @Override

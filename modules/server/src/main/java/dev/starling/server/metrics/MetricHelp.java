@@ -25,6 +25,8 @@ final class MetricHelp {
       case "events_dropped" -> "Number of events that slow listeners have missed";
       case "handlers_failed" -> "Number of exceptions from handlers and listeners of the program";
       case "journal_failures" -> "Number of failed writes to the data directory";
+      case "journal_sync_millis" -> "Time that syncs of the journal have taken, in milliseconds";
+      case "journal_syncs" -> "Number of syncs of the journal that have ended";
       case "locks_acquired" -> "Number of locks that were granted to this node";
       case "locks_failed" ->
           "Number of requests about locks that failed, unless the lock was taken";
@@ -34,6 +36,7 @@ final class MetricHelp {
       case "lock_waits" -> "Number of requests for locks that were granted, refused or withdrawn";
       case "locks_waiting" -> "Number of requests of this node that wait for a lock";
       case "locks_held" -> "Number of locks that this node holds, also for HTTP and BEAM clients";
+      case "leaf_faults" -> "Number of problems of leaves, except that they cannot reach some node";
       case "leaf_problems" -> "Number of current problems that leaves have reported to this node";
       case "nodes_missing" -> "Number of Starling nodes that are down and not replaced";
       case "locks_lost" -> "Number of locks of this node that ended before they were released";

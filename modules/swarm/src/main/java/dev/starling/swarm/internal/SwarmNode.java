@@ -230,6 +230,7 @@ public final class SwarmNode implements Swarm, HostedNode {
                 .bases()
                 .forEach(address -> core.connector().addAddress(now, address)));
     discovery.start(strategies, ErlNodeFactory.place(settings, parts.node), parts.reports);
+    IsolationWatch.start(discovery.diagnoses(), loop, parts.node.eventLoop());
     loop.input((core, now) -> core.topology().handleDiscoveryStarted(now));
     if (settings.deployment().handOverOnShutdown()) {
       changeHook(Runtime.getRuntime()::addShutdownHook);
@@ -627,6 +628,9 @@ public final class SwarmNode implements Swarm, HostedNode {
   public Map<String, Long> gauges() {
     Map<String, Long> gauges = new TreeMap<>(loop.gauges());
     gauges.putAll(parts.outbox.gauges());
+    gauges.put(
+        "leaf_faults",
+        loop.leafProblems().values().stream().mapToLong(LeafProblems.Reported::faults).sum());
     gauges.put(
         "leaf_problems",
         loop.leafProblems().values().stream()
