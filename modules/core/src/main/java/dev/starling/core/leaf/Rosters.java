@@ -56,6 +56,7 @@ public final class Rosters implements Protocol {
   private final Publisher publisher;
   private final Visits visits;
   private final DistantTwins twins;
+  private final SuspendedLeaves suspended;
   private final Set<String> followed = new HashSet<>();
 
   /** The creation of each member that has said in its hello that it is no leaf. */
@@ -98,6 +99,7 @@ public final class Rosters implements Protocol {
     this.received = new ReceivedRosters(self, this::answers, comms::routeTo);
 
     this.visits = new Visits(received.nodes(), peers.slices());
+    this.suspended = new SuspendedLeaves(peers, visits, problems);
     this.publisher =
         new Publisher(self, peers, monitor.members(), this::answers, visits::add, effects);
     monitor.watch(this::touch);
@@ -184,6 +186,14 @@ public final class Rosters implements Protocol {
   }
 
   @Override
+  public void handleRightsChanged() {
+    if (dueNanos != null && suspended.mayHaveChanged()) {
+      visits.addAll();
+      changed();
+    }
+  }
+
+  @Override
   public void handleContact(Now now, String node, Contact contact) {
     changed();
   }
@@ -261,6 +271,7 @@ public final class Rosters implements Protocol {
     }
     List<String> nodes = visits.nextSlice();
     List<Report> reports = received.takeReports(nodes);
+    suspended.removeFrom(now, nodes, reports);
     List<String> doubted = new ArrayList<>();
     reports.removeIf(
         report ->
