@@ -74,6 +74,10 @@ module dev.starling.core {
   exports dev.starling.core.problem to
       dev.starling.swarm,
       dev.starling.testkit;
+  exports dev.starling.core.register to
+      dev.starling.server,
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.core.restricted.base to
       dev.starling.server,
       dev.starling.swarm,

@@ -1,5 +1,6 @@
 package dev.starling.app.cli;
 
+import dev.starling.app.cli.admin.LeavesCommand;
 import dev.starling.app.cli.admin.CertsCommand;
 import dev.starling.app.cli.admin.ConnectCommand;
 import dev.starling.app.cli.admin.DoctorCommand;
@@ -72,6 +73,7 @@ final class StarlingCommand extends CommandGroup {
               "Watch a swarm",
               List.of(
                   new Entry(NodesCommand.class, "List the members and the problems"),
+                  new Entry(LeavesCommand.class, "List the registered leaves, also absent ones"),
                   new Entry(TopologyCommand.class, "Show the commander and the roles"),
                   new Entry(LinksCommand.class, "Show the links to other nodes"),
                   new Entry(EventsCommand.class, "Print events as they happen"),

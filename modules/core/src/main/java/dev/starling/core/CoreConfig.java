@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param swarm the name of the swarm; empty if this node takes the first that it meets
  * @param pacing whether links have a window
  * @param leaf whether this node is a leaf; it is then an observer without partial views
+ * @param register the map in which this node keeps an entry for each leaf; null for none, as on
+ *     each leaf
  */
 public record CoreConfig(
     String node,
@@ -43,7 +45,8 @@ public record CoreConfig(
     ElectionOptions election,
     String swarm,
     boolean pacing,
-    boolean leaf) {
+    boolean leaf,
+    @Nullable String register) {
   public CoreConfig {
     features = List.copyOf(features);
     checkRestriction(node, rights, leaf);
@@ -83,7 +86,8 @@ public record CoreConfig(
         ElectionOptions.DEFAULT,
         "",
         true,
-        false);
+        false,
+        null);
   }
 
   /** Returns whether this node confirms only what is on its disk, as it then announces. */

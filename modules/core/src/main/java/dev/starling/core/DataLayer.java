@@ -35,6 +35,7 @@ final class DataLayer {
   final WriteMajority majority;
   final SwarmTime time;
   final TacticalOverlay overlay;
+  final FeedParts parts;
   final FeedServer feeds;
 
   /** Null unless this node is a restricted leaf. */
@@ -83,7 +84,7 @@ final class DataLayer {
                 later::usesPartialView,
                 later::completeness),
             majority);
-    FeedParts parts =
+    this.parts =
         new FeedParts(
             self,
             network.peers,

@@ -1,5 +1,7 @@
 package dev.starling.core;
 
+import org.jspecify.annotations.Nullable;
+import dev.starling.core.register.Register;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.outbox.OutboxManager;
 import dev.starling.core.session.LinkSampler;
@@ -14,6 +16,9 @@ final class DeliveryLayer {
   final TopicManager topics;
   final OutboxManager outbox;
   final LinkSampler sampler;
+
+  /** Null unless this node is a base with a register. */
+  final @Nullable Register register;
 
   DeliveryLayer(
       CoreStart start,
@@ -52,5 +57,10 @@ final class DeliveryLayer {
             start.random()::nextLong);
 
     this.sampler = new LinkSampler(network.monitor.members(), coordination.comms, network.links);
+    String map = config.register();
+    this.register =
+        map == null
+            ? null
+            : new Register(map, data.parts, labels, network.leafProblems, later::mayServeLeaves);
   }
 }

@@ -108,6 +108,9 @@ final class MembershipLayer {
             start.problems(),
             config.election(),
             start.journal() != null);
+    if (delivery.register != null) {
+      lifecycle.beforeLeaving(delivery.register::handleLeaving);
+    }
     this.storage = new JournalStatus(data.durability, this.incarnation, sessions, start.problems());
   }
 

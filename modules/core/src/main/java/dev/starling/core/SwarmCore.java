@@ -1,5 +1,6 @@
 package dev.starling.core;
 
+import dev.starling.core.register.Register;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.dial.Connector;
@@ -195,7 +196,11 @@ public final class SwarmCore implements Timed {
         .add(
             data.feed == null ? data.feeds : data.feed,
             FeedMessage.class,
-            data.feed == null ? data.feeds::handleMessage : data.feed::handleMessage)
+            data.feed == null ? data.feeds::handleMessage : data.feed::handleMessage);
+    if (delivery.register != null) {
+      protocols.add(delivery.register);
+    }
+    protocols
         .add(coordination.comms, CommsMessage.class, this::handleComms)
         .add(delivery.topics)
         .add(delivery.outbox)
@@ -309,6 +314,11 @@ public final class SwarmCore implements Timed {
   /** Returns the component that knows the leaves. */
   public Rosters rosters() {
     return coordination.rosters;
+  }
+
+  /** Returns the register of leaves; null unless this node keeps one. */
+  public @Nullable Register register() {
+    return delivery.register;
   }
 
   /** Returns the time of the swarm. The overlay tells it the clocks of members. */

@@ -125,7 +125,8 @@ final class CoreBench implements Transport, EventSink {
             ElectionOptions.DEFAULT,
             swarm,
             true,
-            true);
+            true,
+            null);
     return new CoreBench(config, INCARNATION + kept.incarnation(), kept, journal, 1);
   }
 

@@ -27,6 +27,7 @@ import org.springframework.util.unit.DataSize;
  * @param mesh Which nodes connect to each other. Default: auto.
  * @param leaf Whether the node connects only to its bases, and never commands. Default: false.
  * @param bases Addresses, HOST:PORT, at which the bases of a leaf answer, whatever their names.
+ * @param register Shared map in which a base keeps an entry for each leaf. Default: none.
  * @param epmd How nodes look up each other's ports. Default: auto.
  * @param epmdPort TCP port of EPMD. Default: ERL_EPMD_PORT, or 4369.
  * @param busyPolling Whether the node polls its sockets before it sleeps. Default: false.
@@ -62,6 +63,7 @@ record NodeProperties(
     @Nullable Mesh mesh,
     @Nullable Boolean leaf,
     @Nullable List<String> bases,
+    @Nullable String register,
     @Nullable EpmdMode epmd,
     @Nullable Integer epmdPort,
     @Nullable Boolean busyPolling,
@@ -98,6 +100,7 @@ record NodeProperties(
     ifSet(
         bases,
         all -> builder.bases(TypedValues.list(String.join(",", all)).toArray(String[]::new)));
+    ifSet(register, builder::register);
     ifSet(epmd, builder::epmd);
     ifSet(epmdPort, builder::epmdPort);
     ifSet(busyPolling, builder::busyPolling);

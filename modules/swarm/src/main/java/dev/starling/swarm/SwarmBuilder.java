@@ -1,5 +1,7 @@
 package dev.starling.swarm;
 
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.OverlayConfig;
@@ -113,6 +115,7 @@ public final class SwarmBuilder {
   private @Nullable Path dataDirectory;
   private Fsync fsync = Fsync.ALWAYS;
   private boolean durableAcks;
+  private @Nullable String register;
   private @Nullable Executor listenerExecutor;
   private long bufferMemory;
   private long storeMemory = Runtime.getRuntime().maxMemory() / 4;
@@ -350,6 +353,25 @@ public final class SwarmBuilder {
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("bases: " + e.getMessage(), e);
     }
+    return this;
+  }
+
+  /**
+   * Keeps an entry for each {@linkplain #leaf leaf} in the shared map of this name, also while the
+   * leaf is switched off. The key is the name of the leaf. The value tells its last contact,
+   * version, tags, problems and certificate; {@code docs/operations/vehicles.md} lists the fields.
+   * Give all bases the same name, and use that map for nothing else. A leaf ignores this setting.
+   * Default: no register, also with {@link #strict}.
+   *
+   * @throws IllegalArgumentException if no map can have that name
+   */
+  public SwarmBuilder register(String map) {
+    try {
+      SharedKey.checkName(map);
+    } catch (OverlayException e) {
+      throw new IllegalArgumentException("register: " + e.getMessage(), e);
+    }
+    this.register = map;
     return this;
   }
 
@@ -689,7 +711,7 @@ public final class SwarmBuilder {
 
   /**
    * The memory for shared data, in bytes; at least 1 MiB. At the limit, writes that need more fail
-   * with an {@link dev.starling.core.api.OverlayException}. Changes of other nodes may use as much
+   * with an {@link OverlayException}. Changes of other nodes may use as much
    * again, so all nodes should have the same limit. {@code docs/reference/limits.md} says what an
    * entry takes. Default: a quarter of the maximum heap size.
    */
@@ -744,7 +766,8 @@ public final class SwarmBuilder {
                 .withReplicaRetention(replicaRetention),
             dataDirectory,
             fsync,
-            durableAcks),
+            durableAcks,
+            leaf ? null : register),
         new SwarmSettings.Messaging(
             CommsConfig.DEFAULT.withCriticalDeadline(criticalDeadline),
             waitForAbsent,

@@ -112,6 +112,15 @@ public final class IdentityOptions {
   private List<String> bases = List.of();
 
   @Option(
+      names = "--register",
+      paramLabel = "MAP",
+      converter = Word.class,
+      description =
+          "On a base: keep an entry for each leaf in this shared map, also while the leaf is switched"
+              + " off, for \"starling leaves\". A leaf ignores it (default: no register).")
+  private @Nullable String register;
+
+  @Option(
       names = "--listen",
       converter = Word.class,
       paramLabel = "ADDRESS",
@@ -206,6 +215,9 @@ public final class IdentityOptions {
       } catch (IllegalArgumentException e) {
         throw new IllegalArgumentException("--rights-file: " + e.getMessage(), e);
       }
+    }
+    if (register != null) {
+      builder.register(register);
     }
     if (listen != null) {
       builder.listen(listen);

@@ -189,7 +189,7 @@ public final class LabelExchange implements Protocol {
     listeners.add(listener);
   }
 
-  /** Sets who learns the name of each member whose record or status may have changed. */
+  /** Adds one who learns the name of each member whose record or status may have changed. */
   public void watch(Consumer<String> watcher) {
     table.watch(watcher);
   }

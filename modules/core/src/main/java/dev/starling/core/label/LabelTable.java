@@ -85,7 +85,7 @@ final class LabelTable {
   }
 
   void watch(Consumer<String> next) {
-    watcher = next;
+    watcher = watcher.andThen(next);
   }
 
   long appearances() {

@@ -1,5 +1,6 @@
 package dev.starling.core.leaf;
 
+import java.util.function.Consumer;
 import dev.starling.core.api.Problem;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.ProblemMessage;
@@ -84,6 +85,7 @@ public final class LeafProblems implements PeerListener, Timed {
   private final NavigableMap<String, Kept> reports = new TreeMap<>();
   private final Walk walk;
   private NameMap<Reported> shown = new NameMap<>();
+  private Consumer<String> watcher = node -> {};
   private boolean waits;
   private long dueNanos;
 
@@ -95,6 +97,11 @@ public final class LeafProblems implements PeerListener, Timed {
   /** Returns the leaves that have problems. Immutable. */
   public Map<String, Reported> all() {
     return shown;
+  }
+
+  /** Sets who learns the name of each leaf whose entry in {@link #all} has changed. */
+  public void watch(Consumer<String> next) {
+    watcher = next;
   }
 
   @Override
@@ -162,6 +169,7 @@ public final class LeafProblems implements PeerListener, Timed {
   private void show(String node, @Nullable Reported reported) {
     if (!Objects.equals(shown.get(node), reported)) {
       shown = shown.with(node, reported);
+      watcher.accept(node);
     }
   }
 

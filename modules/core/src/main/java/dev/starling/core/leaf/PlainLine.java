@@ -1,13 +1,13 @@
 package dev.starling.core.leaf;
 
 /** Makes a text safe to show on another node. */
-final class PlainLine {
+public final class PlainLine {
   private static final String CUT = "...";
 
   private PlainLine() {}
 
   /** Returns one line without invisible characters, of at most so many bytes in UTF-8. */
-  static String of(String text, int maxBytes) {
+  public static String of(String text, int maxBytes) {
     StringBuilder line = new StringBuilder();
     int bytes = 0;
     int lengthIfCut = 0;

@@ -1,5 +1,6 @@
 package dev.starling.core.lifecycle;
 
+import java.util.function.Consumer;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.DownReason;
 import dev.starling.core.api.Problem;
@@ -97,6 +98,8 @@ public final class Lifecycle implements Protocol {
 
   /** This node's part in the elections once it leaves; null before. */
   private @Nullable Participation leaving;
+
+  private Consumer<Now> lastWrites = now -> {};
 
   private @Nullable Long lookedNanos;
 
@@ -364,12 +367,18 @@ public final class Lifecycle implements Protocol {
     return new Readiness(waitingFor);
   }
 
+  /** Sets what writes once more when this node begins to leave, so that it is handed over. */
+  public void beforeLeaving(Consumer<Now> writes) {
+    lastWrites = writes;
+  }
+
   /**
    * This node begins to leave. It is not ready any more, and others prepare to take over.
    *
    * @param timeout for the whole handover
    */
   public void handleLeaving(Now now, Duration timeout) {
+    lastWrites.accept(now);
     leaving = topology.participation(now);
     leaving.beginLeaving(now, Collections.min(List.of(PATIENCE, timeout.dividedBy(8))));
     locks.handleLeaving(now);

@@ -55,6 +55,7 @@ final class CoreRules {
           "dev.starling.core.lock.client",
           "dev.starling.core.lock",
           "dev.starling.core.label",
+          "dev.starling.core.register",
           "dev.starling.core.topic",
           "dev.starling.core.view",
           "dev.starling.core.session",

@@ -34,6 +34,8 @@ final class MetricHelp {
       case "lock_waits" -> "Number of requests for locks that were granted, refused or withdrawn";
       case "locks_waiting" -> "Number of requests of this node that wait for a lock";
       case "locks_held" -> "Number of locks that this node holds, also for HTTP and BEAM clients";
+      case "leaf_certificates_due" ->
+          "Number of leaves in the register whose certificate needs a renewal";
       case "leaf_problems" -> "Number of current problems that leaves have reported to this node";
       case "nodes_missing" -> "Number of Starling nodes that are down and not replaced";
       case "locks_lost" -> "Number of locks of this node that ended before they were released";

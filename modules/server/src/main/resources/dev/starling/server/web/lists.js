@@ -1,8 +1,9 @@
-// The panels of shards, voters, topics and locks.
+// The panels of shards, voters, topics, locks and the register.
 
 import { getJson } from "./api.js";
 import { age, alias, count, plural } from "./format.js";
 import { ListPanel, MAX_ROWS } from "./list-panel.js";
+import * as register from "./register.js";
 import { store } from "./store.js";
 
 /** @typedef {import("./list-panel.js").Content} Content */
@@ -12,6 +13,7 @@ import { store } from "./store.js";
 /** @typedef {{count: number, rows: {name: string, subscribers: number, nodes: string[]}[]}} Topics */
 
 export function start() {
+  register.start();
   new ListPanel("shards", "Shards", "shard", [["Group"], ["Owner"], ["Owns"], ["Shards"]]).poll(() => getJson("/shards"), true, ofShards);
   const voters = new ListPanel("voters", "Voters", "voter", [["Node"], ["State"]]);
   store.on(["topology"], () => voters.show(ofVoters(store.voters ?? { wanted: 0, seats: [] })));

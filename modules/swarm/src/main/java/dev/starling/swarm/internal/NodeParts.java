@@ -1,5 +1,7 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.swarm.internal.security.RegisteredCertificates;
+import dev.starling.core.register.Register;
 import dev.starling.core.CoreConfig;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Right;
@@ -286,6 +288,10 @@ final class NodeParts {
         new SwarmCore(config, incarnation, kept, disk, new SplittableRandom(), transport, events);
     core.comms().whenRelayed(RecordNotes.VIA::put);
     core.sessions().limitLeaves(room);
+    Register register = core.register();
+    if (register != null && certificates != null) {
+      register.useCertificates(new RegisteredCertificates(certificates));
+    }
     core.monitor().places().limitLeaves(room.maxListed());
     return core;
   }

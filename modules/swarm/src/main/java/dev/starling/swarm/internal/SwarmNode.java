@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.swarm.internal.security.RegisterGrants;
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.NodeHealth;
@@ -207,6 +208,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     if (RightsAccess.of(settings.security().rights()).hasRestricted()) {
       checkProofOfNames(settings.security().rights());
     }
+    RegisterGrants.warnOf(settings.security().rights(), registerMap());
     RightsInFile rights = settings.security().rightsFile();
     if (rights != null) {
       watch(WatchedFile.RIGHTS, () -> rights.refresh(this::changeRights), rights::failure);
@@ -318,6 +320,11 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   @Override
+  public @Nullable String registerMap() {
+    return settings.storage().register();
+  }
+
+  @Override
   public boolean mayCall() {
     return parts.permissions.allow(parts.node.name(), Right.CALL);
   }
@@ -415,6 +422,7 @@ public final class SwarmNode implements Swarm, HostedNode {
   private void changeRights(Rights rights) {
     parts.permissions.change(RightsAccess.of(rights).appliedBy(parts.node.name()));
     checkProofOfNames(rights);
+    RegisterGrants.warnOf(rights, registerMap());
     loop.input((core, now) -> core.sessions().handleRights(rights));
   }
 
@@ -627,6 +635,9 @@ public final class SwarmNode implements Swarm, HostedNode {
   public Map<String, Long> gauges() {
     Map<String, Long> gauges = new TreeMap<>(loop.gauges());
     gauges.putAll(parts.outbox.gauges());
+    if (registerMap() == null) {
+      gauges.remove("leaf_certificates_due"); // Without a register, 0 would not mean that none is.
+    }
     gauges.put(
         "leaf_problems",
         loop.leafProblems().values().stream()

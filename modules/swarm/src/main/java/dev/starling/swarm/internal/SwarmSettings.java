@@ -87,7 +87,8 @@ public record SwarmSettings(
             awaitsData()),
         deployment.swarmName(),
         network.pacing(),
-        identity.leaf());
+        identity.leaf(),
+        storage.register());
   }
 
   /** Omits all values, because some are secret. */
@@ -136,7 +137,7 @@ public record SwarmSettings(
 
   /** The shared data, and how it reaches the disk. */
   public record Storage(
-      OverlayConfig overlay, @Nullable Path dataDirectory, Fsync fsync, boolean durableAcks) {}
+      OverlayConfig overlay, @Nullable Path dataDirectory, Fsync fsync, boolean durableAcks, @Nullable String register) {}
 
   /** How messages are sent, stored and repeated. */
   public record Messaging(

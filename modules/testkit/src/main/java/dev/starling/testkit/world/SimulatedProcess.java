@@ -159,7 +159,8 @@ public final class SimulatedProcess implements Transport {
         world.electionOptions(this),
         world.swarmName(),
         world.pacing(),
-        world.isLeaf(host));
+        world.isLeaf(host),
+        null);
   }
 
   public CoreConfig config() {

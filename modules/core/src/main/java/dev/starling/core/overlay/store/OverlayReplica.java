@@ -161,7 +161,7 @@ public final class OverlayReplica {
 
   /** Reports each change of a map or set from now on, just before its event. */
   public void watchEntries(BiConsumer<OverlayKey, Value.@Nullable Dictionary> next) {
-    watcher = next;
+    watcher = watcher.andThen(next);
   }
 
   public StoreLimits limits() {

@@ -1,5 +1,6 @@
 package dev.starling.server.http.endpoint;
 
+import dev.starling.server.http.view.RegisterView;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.Query;
 import dev.starling.server.http.view.FleetQuery;
@@ -10,9 +11,12 @@ import org.jspecify.annotations.Nullable;
 final class FleetParameters {
   static final String LEAVES = "leaves";
   static final List<String> OF_NODE =
-      List.of("rows", "search", "sort", "reverse", "include", "topics");
+      List.of("rows", "search", "sort", "reverse", "include", "topics", "registered", "silentForMs", "expiresWithinMs");
 
   private static final int MAX_ROWS = 1_000;
+
+  /** As many as a store has keys. */
+  private static final int MAX_REGISTERED = 1_000_000;
 
   private enum Flag {
     TRUE,
@@ -46,11 +50,29 @@ final class FleetParameters {
     if (fleet.rows() > 0) {
       return fleet;
     }
-    for (String name : List.of("search", "sort", "reverse", "include")) {
+    warnOfIdle("rows", List.of("search", "sort", "reverse", "include"));
+    return null;
+  }
+
+  /** Returns null if no rows of the register are wanted. */
+  RegisterView.@Nullable Selection registered() {
+    RegisterView.Selection selection =
+        new RegisterView.Selection(
+            query.number("registered", MAX_REGISTERED, 0),
+            query.whole("silentForMs", 0, Long.MAX_VALUE),
+            query.whole("expiresWithinMs", 0, Long.MAX_VALUE));
+    if (selection.rows() > 0) {
+      return selection;
+    }
+    warnOfIdle("registered", List.of("silentForMs", "expiresWithinMs"));
+    return null;
+  }
+
+  private void warnOfIdle(String missing, List<String> names) {
+    for (String name : names) {
       if (!query.text(name).isEmpty()) {
-        query.exchange().warn("The parameter " + name + " has no effect without rows.");
+        query.exchange().warn("The parameter " + name + " has no effect without " + missing + ".");
       }
     }
-    return null;
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.server.http.endpoint;
 
+import dev.starling.server.http.view.RegisterView;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.view.FleetQuery;
@@ -21,9 +22,12 @@ record NodeEndpoint(String path, NodeHandle node) implements Endpoint {
     FleetParameters parameters = new FleetParameters(exchange);
     FleetQuery query = parameters.fleet();
     int topicRows = parameters.topics();
+    RegisterView.Selection registered = parameters.registered();
     Swarm swarm = node.swarm();
     FleetView fleet = query == null ? null : FleetView.of(swarm, node.processes(), query);
     TopicsView topics = topicRows == 0 ? null : TopicsView.of(swarm, topicRows);
-    exchange.json(NodeView.of(swarm, System.currentTimeMillis(), fleet, topics));
+    long nowMillis = System.currentTimeMillis();
+    RegisterView register = RegisterView.of(swarm, nowMillis, registered);
+    exchange.json(NodeView.of(swarm, nowMillis, fleet, topics, register));
   }
 }

@@ -40,7 +40,8 @@ public record NodeView(
     OutboxSize outbox,
     OptionalLong unsentWrites,
     Optional<FleetView> fleet,
-    Optional<TopicsView> topics) {
+    Optional<TopicsView> topics,
+    Optional<RegisterView> register) {
 
   /** The pending messages of the outbox. {@code oldestTo} is null if there are none. */
   record OutboxSize(
@@ -108,11 +109,13 @@ public record NodeView(
   }
 
   /**
-   * With a fleet or topics, the outbox lists no absent receivers, of which there can be thousands.
+   * With rows of any kind, the outbox lists no absent receivers, of which there can be thousands.
    */
   public static NodeView of(
-      Swarm swarm, long nowMillis, @Nullable FleetView fleet, @Nullable TopicsView topics) {
+      Swarm swarm, long nowMillis, @Nullable FleetView fleet, @Nullable TopicsView topics, @Nullable RegisterView register) {
     Self self = swarm.self();
+    boolean hasRows =
+        fleet != null || topics != null || (register != null && register.rows().isPresent());
     return new NodeView(
         self.name(),
         "starling",
@@ -129,9 +132,10 @@ public record NodeView(
         ProcessInfo.of(swarm),
         PeerView.tagsOf(swarm, self.name()),
         swarm.monitor().isLeaf(self.name()),
-        OutboxSize.of(swarm, fleet == null && topics == null),
+        OutboxSize.of(swarm, !hasRows),
         swarm.unsentWrites(),
         Optional.ofNullable(fleet),
-        Optional.ofNullable(topics));
+        Optional.ofNullable(topics),
+        Optional.ofNullable(register));
   }
 }

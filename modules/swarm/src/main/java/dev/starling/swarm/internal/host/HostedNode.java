@@ -90,6 +90,9 @@ public interface HostedNode {
    */
   void endCallbacks(Predicate<String> keptTopics);
 
+  /** Returns the name of the map that is the register of leaves; null if this node keeps none. */
+  @Nullable String registerMap();
+
   /** Returns whether this node is a restricted leaf. */
   default boolean isRestricted() {
     return false;

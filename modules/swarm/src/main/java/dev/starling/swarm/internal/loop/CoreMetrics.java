@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.loop;
 
+import dev.starling.core.register.Register;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Voters;
@@ -42,6 +43,7 @@ final class CoreMetrics {
   private final long lockTablePercent;
   private final long shardsOwned;
   private final long outboxOldestMillis;
+  private final long certificatesDue;
   private final StoreMemory memory;
   private final Voters voters;
   private final boolean ready;
@@ -55,6 +57,8 @@ final class CoreMetrics {
     shardsOwned = core.locks().ownedShards();
     unsettledMembers = core.overlay().unsettledMembers();
     lockTablePercent = core.locks().usedPercent();
+    Register register = core.register();
+    certificatesDue = register == null ? 0 : register.certificatesDue();
     memory = core.overlay().memory();
     for (int i = 0; i < counts.length; i++) {
       counts[i] = read(core, COUNTERS[i]);
@@ -93,6 +97,7 @@ final class CoreMetrics {
         Map.entry("voters_wanted", (long) voters.wanted()),
         Map.entry("nodes_missing", missingNodes),
         Map.entry("candidates", candidates),
+        Map.entry("leaf_certificates_due", certificatesDue),
         Map.entry("overlay_unsettled_members", unsettledMembers),
         Map.entry("lock_table_used_percent", lockTablePercent),
         Map.entry("outbox_oldest_seconds", outboxOldestMillis / 1_000),

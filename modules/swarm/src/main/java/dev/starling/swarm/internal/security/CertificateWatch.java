@@ -103,6 +103,7 @@ public final class CertificateWatch {
       }
       // A vehicle that is out of service must not be listed for ever.
       if (shown.isOfLeaf
+          && core.register() == null
           && (reported.size() < MAX_REPORTED || reported.contains(node))
           && time.isAfter(shown.renewal)
           && time.isBefore(shown.end.plus(MAX_NOTICE))) {

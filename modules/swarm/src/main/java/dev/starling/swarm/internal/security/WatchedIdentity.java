@@ -1,5 +1,7 @@
 package dev.starling.swarm.internal.security;
 
+import org.jspecify.annotations.Nullable;
+import dev.starling.core.register.LeafCertificate;
 import dev.starling.core.port.SwarmSize;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.TlsIdentity;
@@ -26,6 +28,8 @@ public final class WatchedIdentity implements TlsIdentity {
   /** By node, the latest connection last. Only for the event loop. */
   final Map<String, Shown> peers = new LinkedHashMap<>();
 
+  boolean hasRegister;
+
   /** The certificate with which a peer has connected. */
   static final class Shown {
     final Instant renewal;
@@ -33,6 +37,9 @@ public final class WatchedIdentity implements TlsIdentity {
 
     /** Whether it is valid for one node only, and not for all names on its hosts. */
     final boolean bindsName;
+
+    /** What a register keeps of it; null without one. */
+    @Nullable LeafCertificate registered;
 
     /** Stays true when a parked leaf is no member any more. */
     boolean isOfLeaf;
@@ -53,7 +60,10 @@ public final class WatchedIdentity implements TlsIdentity {
     files.verify(peer, session);
     try {
       peers.remove(peer.toString());
-      peers.put(peer.toString(), new Shown((X509Certificate) session.getPeerCertificates()[0]));
+      X509Certificate certificate = (X509Certificate) session.getPeerCertificates()[0];
+      Shown shown = new Shown(certificate);
+      shown.registered = hasRegister ? RegisteredCertificates.describe(certificate) : null;
+      peers.put(peer.toString(), shown);
     } catch (SSLPeerUnverifiedException e) {
       throw new CertificateException(e);
     }

@@ -1,0 +1,69 @@
+package dev.starling.core.register;
+
+import dev.starling.core.api.Value;
+import dev.starling.core.leaf.PlainLine;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the register keeps of a certificate: enough to tell when it is due, and if it is revoked.
+ *
+ * @param name its common name
+ * @param serial in hexadecimal digits
+ * @param issuedMillis the start of its validity, without the backdating for slow clocks
+ */
+public record LeafCertificate(
+    String name, String issuer, String serial, long issuedMillis, long expiresMillis) {
+  private static final int MAX_NAME_BYTES = 128;
+  private static final int MAX_SERIAL_BYTES = 48;
+
+  /** What the TLS of a node knows. */
+  public interface Source {
+    /** That of a node without TLS. */
+    Source NONE = new Source() {};
+
+    /** Returns the certificate of the latest connection of a node; null if it has shown none. */
+    default @Nullable LeafCertificate shownBy(String node) {
+      return null;
+    }
+
+    default boolean isRevoked(LeafCertificate certificate) {
+      return false;
+    }
+  }
+
+  /** Shortens the texts, so that an entry keeps to its limit. */
+  public static LeafCertificate of(
+      String name, String issuer, String serial, long issuedMillis, long expiresMillis) {
+    return new LeafCertificate(
+        shortened(name),
+        shortened(issuer),
+        PlainLine.of(serial, MAX_SERIAL_BYTES),
+        issuedMillis,
+        expiresMillis);
+  }
+
+  /** Returns a name as an entry has it. */
+  public static String shortened(String name) {
+    return PlainLine.of(name, MAX_NAME_BYTES);
+  }
+
+  static LeafCertificate read(Value fields) {
+    return new LeafCertificate(
+        fields.text("name"),
+        fields.text("issuer"),
+        fields.text("serial"),
+        fields.integer("issuedAt"),
+        fields.integer("expiresAt"));
+  }
+
+  Value toValue() {
+    return Value.map(
+        Map.of(
+            "name", Value.of(name),
+            "issuer", Value.of(issuer),
+            "serial", Value.of(serial),
+            "issuedAt", Value.of(issuedMillis),
+            "expiresAt", Value.of(expiresMillis)));
+  }
+}

@@ -1,0 +1,57 @@
+package dev.starling.swarm.internal.security;
+
+import dev.starling.core.register.LeafCertificate;
+import dev.starling.erldist.internal.CertifiedNames;
+import dev.starling.erldist.internal.NominalStart;
+import dev.starling.erldist.internal.Revocations;
+import dev.starling.erldist.internal.TlsAccess;
+import java.math.BigInteger;
+import java.security.cert.X509CRL;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Tells the register what the TLS of its node knows. Only for the event loop. */
+public final class RegisteredCertificates implements LeafCertificate.Source {
+  private final WatchedIdentity identity;
+
+  /** Create this before the node accepts connections. */
+  public RegisteredCertificates(WatchedIdentity identity) {
+    this.identity = identity;
+    identity.hasRegister = true;
+  }
+
+  static LeafCertificate describe(X509Certificate certificate) {
+    return LeafCertificate.of(
+        Objects.requireNonNullElse(CertifiedNames.commonName(certificate), ""),
+        certificate.getIssuerX500Principal().getName(),
+        certificate.getSerialNumber().toString(16),
+        NominalStart.of(certificate).toEpochMilli(),
+        certificate.getNotAfter().getTime());
+  }
+
+  @Override
+  public @Nullable LeafCertificate shownBy(String node) {
+    WatchedIdentity.Shown shown = identity.peers.get(node);
+    return shown == null ? null : shown.registered;
+  }
+
+  @Override
+  public boolean isRevoked(LeafCertificate certificate) {
+    Revocations revocations = TlsAccess.revocations(identity.files);
+    return Instant.ofEpochMilli(certificate.issuedMillis())
+            .isBefore(revocations.earliestStart(certificate.name()))
+        || revocations.lists().stream().anyMatch(list -> includes(list, certificate));
+  }
+
+  private static boolean includes(X509CRL list, LeafCertificate certificate) {
+    try {
+      return list.getRevokedCertificate(new BigInteger(certificate.serial(), 16)) != null
+          && LeafCertificate.shortened(list.getIssuerX500Principal().getName())
+              .equals(certificate.issuer());
+    } catch (NumberFormatException e) {
+      return false; // Any program can write into the map.
+    }
+  }
+}
