@@ -1,11 +1,11 @@
 package dev.starling.app.cli;
 
-import dev.starling.app.cli.admin.LeavesCommand;
 import dev.starling.app.cli.admin.CertsCommand;
 import dev.starling.app.cli.admin.ConnectCommand;
 import dev.starling.app.cli.admin.DoctorCommand;
 import dev.starling.app.cli.admin.EventsCommand;
 import dev.starling.app.cli.admin.ForgetCommand;
+import dev.starling.app.cli.admin.LeavesCommand;
 import dev.starling.app.cli.admin.LinksCommand;
 import dev.starling.app.cli.admin.NodesCommand;
 import dev.starling.app.cli.admin.PromoteCommand;

@@ -1,11 +1,11 @@
 package dev.starling.core;
 
-import org.jspecify.annotations.Nullable;
-import dev.starling.core.register.Register;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.outbox.OutboxManager;
+import dev.starling.core.register.Register;
 import dev.starling.core.session.LinkSampler;
 import dev.starling.core.topic.TopicManager;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The fourth step of a node's assembly: what finds the receivers of publications and stored

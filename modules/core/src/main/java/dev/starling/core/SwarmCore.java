@@ -1,6 +1,5 @@
 package dev.starling.core;
 
-import dev.starling.core.register.Register;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.dial.Connector;
@@ -39,6 +38,7 @@ import dev.starling.core.port.Timed;
 import dev.starling.core.port.Transport;
 import dev.starling.core.problem.DiscoveryStatus;
 import dev.starling.core.problem.Problems;
+import dev.starling.core.register.Register;
 import dev.starling.core.restricted.leaf.Conversion;
 import dev.starling.core.session.ProtocolList;
 import dev.starling.core.session.SessionManager;

@@ -1,5 +1,11 @@
 package dev.starling.core;
 
+import dev.starling.core.topology.ElectionOptions;
+import dev.starling.core.comms.WaitForAbsent;
+import java.util.Objects;
+import java.util.HashSet;
+import java.util.Set;
+import dev.starling.core.register.LeafCertificate;
 import com.sun.management.ThreadMXBean;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.CommsConfig;
@@ -78,6 +84,12 @@ final class Depot {
   long largestStepBytes;
   long labelsBetweenBases;
 
+  /** The register of the bases that start from now on, and what each of them is shown. */
+  @Nullable String register;
+
+  final Map<String, LeafCertificate> certificates = new HashMap<>();
+  final Set<LeafCertificate> revoked = new HashSet<>();
+
   private final Queue<Event> events =
       new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingLong(Event::number));
 
@@ -136,7 +148,7 @@ final class Depot {
     return vehicle;
   }
 
-  final class Base implements Transport {
+  final class Base implements Transport, LeafCertificate.Source {
     final String name;
     final long creation = ++processes;
     final SwarmCore core;
@@ -156,9 +168,15 @@ final class Depot {
               HealthConfig.DEFAULT,
               OverlayConfig.DEFAULT,
               CommsConfig.DEFAULT,
+              WaitForAbsent.WITH_LEAVES,
               TopologyConfig.DEFAULT,
               ViewConfig.OFF,
-              rights);
+              rights,
+              ElectionOptions.DEFAULT,
+              "",
+              true,
+              false,
+              register);
       core =
           new SwarmCore(
               config,
@@ -168,6 +186,19 @@ final class Depot {
               new Random(creation),
               this,
               event -> {});
+      if (register != null) {
+        Objects.requireNonNull(core.register()).useCertificates(this);
+      }
+    }
+
+    @Override
+    public @Nullable LeafCertificate shownBy(String node) {
+      return certificates.get(node);
+    }
+
+    @Override
+    public boolean isRevoked(LeafCertificate certificate) {
+      return revoked.contains(certificate);
     }
 
     void step(BiConsumer<SwarmCore, Now> input) {

@@ -1,5 +1,8 @@
 package dev.starling.core;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.IntFunction;
+import dev.starling.core.register.LeafCertificate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -35,9 +38,20 @@ class FleetStepsTest {
   @Test
   @Tag("full")
   void tenTimesTheVehiclesAtMostDoubleTheLargestStep() {
-    new Day(400).largestSteps(); // Loading classes allocates, too.
-    Map<String, Long> few = new Day(400).largestSteps();
-    Map<String, Long> many = new Day(4_000).largestSteps();
+    assertAtMostDoubled(size -> new Day(size).largestSteps());
+  }
+
+  @Test
+  @Tag("full")
+  void thatAlsoHoldsWithARegisterInWhichAllCertificatesAreDue() {
+    assertAtMostDoubled(size -> new Day(size, "vehicles").largestStepsOfRegister());
+  }
+
+  private static void assertAtMostDoubled(IntFunction<Map<String, Long>> largestSteps) {
+    var unused = largestSteps.apply(400); // Loading classes allocates, too.
+    Map<String, Long> few = largestSteps.apply(400);
+    Map<String, Long> many = largestSteps.apply(4_000);
+    System.out.println(few + "\n" + many);
     List<String> grown = new ArrayList<>();
     few.forEach(
         (event, bytes) -> {
@@ -114,7 +128,12 @@ class FleetStepsTest {
     Base third;
 
     Day(int size) {
+      this(size, null);
+    }
+
+    Day(int size, @Nullable String register) {
       this.size = size;
+      depot.register = register;
       first = depot.start("a");
       depot.run(10);
       second = depot.start("b");
@@ -146,6 +165,32 @@ class FleetStepsTest {
       measure("the leader hands over", this::handOver);
       first.step((core, now) -> core.sessions().handleLeave(now));
       measure("a base has left", () -> depot.run(25));
+      return steps;
+    }
+
+    Map<String, Long> largestStepsOfRegister() {
+      long nowMillis = depot.now().epochMillis();
+      for (int i = 0; i < size; i++) {
+        String name = "truck" + i + "@fleet";
+        depot.certificates.put(
+            name, new LeafCertificate(name, "CN=ca", "1", 0, nowMillis + 86_400_000));
+      }
+      measure("all join", this::gather);
+      measure("idle", this::idle);
+      for (Base base : depot.bases.values()) {
+        assertEquals(size, Objects.requireNonNull(base.core.register()).certificatesDue());
+      }
+      measure("all have a problem", this::complain);
+      measure("a base dies", this::killThird);
+      measure("a base joins", this::startThird);
+      measure(
+          "all reconnect",
+          () -> {
+            reconnect();
+            depot.run(120);
+          });
+      order();
+      measure("the leader hands over", this::handOver);
       return steps;
     }
 

@@ -1,14 +1,14 @@
 package dev.starling.swarm;
 
-import dev.starling.core.api.OverlayException;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayMemory;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
+import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.comms.WaitForAbsent;
 import dev.starling.core.lifecycle.Lifecycle;
@@ -711,9 +711,9 @@ public final class SwarmBuilder {
 
   /**
    * The memory for shared data, in bytes; at least 1 MiB. At the limit, writes that need more fail
-   * with an {@link OverlayException}. Changes of other nodes may use as much
-   * again, so all nodes should have the same limit. {@code docs/reference/limits.md} says what an
-   * entry takes. Default: a quarter of the maximum heap size.
+   * with an {@link OverlayException}. Changes of other nodes may use as much again, so all nodes
+   * should have the same limit. {@code docs/reference/limits.md} says what an entry takes. Default:
+   * a quarter of the maximum heap size.
    */
   public SwarmBuilder storeMemory(long bytes) {
     if (bytes < MIN_STORE_BYTES) {

@@ -1,5 +1,7 @@
 package dev.starling.swarm;
 
+import dev.starling.core.api.Value;
+import java.nio.file.Files;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -83,6 +85,54 @@ class TlsSwarmTest {
         connect(truck, base);
         awaitProblems(base, Problem.Kind.CERTIFICATE, List.of());
       }
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aRegisterKeepsThatWarningThroughRestartsUntilARevocation(@TempDir Path own)
+      throws Exception {
+    PrivateAuthority fleet = PrivateAuthority.open(own.resolve("certs"));
+    fleet.issue(HOST, List.of(), Duration.ofDays(1));
+    String name = "parked@" + HOST;
+    fleet.issue(name, List.of(), Duration.ofHours(3));
+    List<String> due = List.of(name + " [leaf-certificate]");
+    SwarmBuilder depot =
+        node("depot")
+            .tls(fleet.certificate(HOST), fleet.key(HOST), fleet.certificate())
+            .dataDirectory(own.resolve("data"))
+            .register("vehicles");
+    SwarmBuilder parked =
+        node("parked").leaf(true).tls(fleet.certificate(name), fleet.key(name), fleet.certificate());
+    try (Swarm base = depot.start();
+        Swarm truck = parked.start()) {
+      connect(truck, base);
+      awaitProblems(base, Problem.Kind.CERTIFICATE, due);
+    }
+    for (int restart = 0; restart < 2; restart++) {
+      try (Swarm base = depot.start()) {
+        awaitProblems(base, Problem.Kind.CERTIFICATE, due);
+        assertEquals(1, base.gauges().get("leaf_certificates_due"));
+      }
+    }
+    try (Swarm base = depot.start()) {
+      awaitProblems(base, Problem.Kind.CERTIFICATE, due);
+      fleet.revoke(name);
+      awaitProblems(base, Problem.Kind.CERTIFICATE, List.of());
+    }
+    // The list of serial numbers is enough, as with an authority of the user.
+    Files.write(
+        fleet.certificate(),
+        Files.readAllLines(fleet.certificate()).stream()
+            .filter(line -> !line.startsWith("Revoked"))
+            .toList());
+    try (Swarm base = depot.start()) {
+      base.awaitData(Duration.ofSeconds(30));
+      var entries = base.map("vehicles", String.class, Value.class);
+      entries.put("foreign", Value.of(1)).toCompletableFuture().join();
+      awaitProblems(base, Problem.Kind.STATE, List.of("map vehicles [register-foreign-value]"));
+      assertEquals(name, entries.get(name).orElseThrow().get("certificate").text("name"));
+      assertEquals(List.of(), subjects(base, Problem.Kind.CERTIFICATE));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.beam;
 
+import tools.jackson.databind.JsonNode;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -35,6 +36,7 @@ class RestrictedRestoreTest {
   private final Map<String, StarlingProcess> nodes = new HashMap<>();
   private final int basePort = Ports.free();
   private int lostDisks;
+  private List<String> ofBase = List.of();
 
   @TempDir private Path folder;
 
@@ -67,6 +69,7 @@ class RestrictedRestoreTest {
         name.equals(BASE)
             ? List.of("--dist-port=" + basePort)
             : List.of("--leaf", "--bases=127.0.0.1:" + basePort));
+    options.addAll(name.equals(BASE) ? ofBase : List.of());
     nodes.put(
         name,
         StarlingProcess.startFrom(
@@ -187,6 +190,53 @@ class RestrictedRestoreTest {
     }
     start(BASE, THIS);
     loseAndRestore(Map.of(ONE, THIS, TWO, PREVIOUS));
+  }
+
+  @Test
+  void theRegisterReturnsWithARestoreAndKeepsLaterContacts() throws IOException {
+    loseAndRestoreRegister(THIS);
+  }
+
+  @Test
+  @Tag("upgrade")
+  @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
+  void theLastReleaseIsRegisteredAsAVehicle() throws IOException {
+    loseAndRestoreRegister(PREVIOUS);
+  }
+
+  /** One truck stays parked, and the other connects to the empty base before the restore. */
+  private void loseAndRestoreRegister(String ofTrucks) throws IOException {
+    ofBase = List.of("--register=vehicles");
+    start(BASE, THIS);
+    start(ONE, ofTrucks);
+    start(TWO, ofTrucks);
+    awaitKeysOn(BASE, "vehicles", ONE, TWO);
+    JsonNode build = node(TWO).get("/api/v1/node");
+    put(ONE, "jobs", "done");
+    awaitKeysOn(BASE, "jobs", "done");
+    List.of(ONE, TWO).forEach(this::stop);
+    start(BASE, THIS);
+    JsonNode parked = entry(TWO);
+    assertEquals(build.get("version"), parked.get("version"));
+    assertEquals(build.path("commit").asString(""), parked.path("commit").asString(""));
+    String backup = folder.resolve("backup").toString();
+    succeed("backup", backup);
+
+    startEmptyBase();
+    start(ONE, ofTrucks);
+    awaitKeysOn(BASE, "vehicles", ONE);
+    long returnedMillis = entry(ONE).get("connectedAt").asLong();
+    Await.until("an entry does not end the wait for history", BOUND, this::baseWaits);
+    assertEquals(1, starling("backup", backup).exitCode());
+    succeed("restore", backup);
+    assertEquals(parked, entry(TWO));
+    assertTrue(entry(ONE).get("lastContactAt").asLong() >= returnedMillis);
+    String silent = starling("leaves", "--silent-for=1ms").output();
+    assertTrue(silent.contains(TWO) && !silent.contains(ONE), silent);
+  }
+
+  private JsonNode entry(String truck) {
+    return node(BASE).get("/api/v1/maps/vehicles").get(truck);
   }
 
   /** Needs the sixth release. Later ones wait for history, and can end that wait. */

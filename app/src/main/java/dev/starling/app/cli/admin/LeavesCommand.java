@@ -89,7 +89,10 @@ public final class LeavesCommand extends AppCommand {
     for (JsonNode row : rows) {
       boolean isConnected = row.path("connected").asBoolean();
       String problems =
-          row.path("problems").valueStream().map(JsonNode::asString).collect(Collectors.joining(","));
+          row.path("problems")
+              .valueStream()
+              .map(JsonNode::asString)
+              .collect(Collectors.joining(","));
       long moreTags = row.path("moreTags").asLong();
       table.row(
           row.path("node").asString(),

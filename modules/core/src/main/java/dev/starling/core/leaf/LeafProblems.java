@@ -1,6 +1,5 @@
 package dev.starling.core.leaf;
 
-import java.util.function.Consumer;
 import dev.starling.core.api.Problem;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.ProblemMessage;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,5 @@
 package dev.starling.core.lifecycle;
 
-import java.util.function.Consumer;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.DownReason;
 import dev.starling.core.api.Problem;
@@ -34,6 +33,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * The value of one leaf in the register. Programs read its fields by name, so those are never
  * changed or removed.
  *
- * <p>It has two halves, because a leaf can be connected to several bases. One of them may have heard
- * it last, while another has the newer connection, and so has seen its renewed certificate.
+ * <p>It has two halves, because a leaf can be connected to several bases. One of them may have
+ * heard it last, while another has the newer connection, and so has seen its renewed certificate.
  */
 public record RegisterEntry(Contact contact, Connection connection) {
   static final int MAX_BYTES = 1_024;

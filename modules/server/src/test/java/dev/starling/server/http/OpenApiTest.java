@@ -124,6 +124,20 @@ class OpenApiTest {
   }
 
   @Test
+  @Tag("slow")
+  void describesTheRegister() throws Exception {
+    try (ServedNode base = new ServedNode(it -> it.register("vehicles"));
+        Swarm leaf = base.startPeer(it -> it.leaf(true).tag("zone", "north"))) {
+      String rows = "node?registered=5";
+      Await.until("an entry", () -> base.get(rows).at("/register/count").asInt() == 1);
+      assertEquals(leaf.self().name(), base.get(rows).at("/register/rows/0/node").asString());
+      for (String path : List.of("node", rows, rows + "&silentForMs=3d&expiresWithinMs=0")) {
+        api.assertValid(schema("Node"), base.get(path).toString());
+      }
+    }
+  }
+
+  @Test
   void aClientThatNamesOnlyTheTypeOfErrorsIsServed() throws Exception {
     String[] accept = {"Accept", "application/problem+json"};
     try (Api server = Api.started()) {

@@ -1,7 +1,5 @@
 package dev.starling.swarm.internal;
 
-import dev.starling.swarm.internal.security.RegisteredCertificates;
-import dev.starling.core.register.Register;
 import dev.starling.core.CoreConfig;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Right;
@@ -17,6 +15,7 @@ import dev.starling.core.outbox.OutboxStore;
 import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.StateJournal;
+import dev.starling.core.register.Register;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.ErlNodeBuilder;
@@ -58,6 +57,7 @@ import dev.starling.swarm.internal.security.CookieInFile;
 import dev.starling.swarm.internal.security.ErlangDoor;
 import dev.starling.swarm.internal.security.FleetRoom;
 import dev.starling.swarm.internal.security.Permissions;
+import dev.starling.swarm.internal.security.RegisteredCertificates;
 import dev.starling.swarm.internal.security.WatchedIdentity;
 import dev.starling.swarm.internal.topic.TopicHub;
 import dev.starling.swarm.internal.topic.Topics;

@@ -1,6 +1,5 @@
 package dev.starling.swarm.internal;
 
-import dev.starling.swarm.internal.security.RegisterGrants;
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.NodeHealth;
@@ -67,6 +66,7 @@ import dev.starling.swarm.internal.outbox.OutboxThread;
 import dev.starling.swarm.internal.security.CertificateWatch;
 import dev.starling.swarm.internal.security.CookieInFile;
 import dev.starling.swarm.internal.security.ForeignSyntax;
+import dev.starling.swarm.internal.security.RegisterGrants;
 import dev.starling.swarm.internal.security.RightsInFile;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.nio.file.Path;

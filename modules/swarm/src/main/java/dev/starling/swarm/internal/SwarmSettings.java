@@ -137,7 +137,11 @@ public record SwarmSettings(
 
   /** The shared data, and how it reaches the disk. */
   public record Storage(
-      OverlayConfig overlay, @Nullable Path dataDirectory, Fsync fsync, boolean durableAcks, @Nullable String register) {}
+      OverlayConfig overlay,
+      @Nullable Path dataDirectory,
+      Fsync fsync,
+      boolean durableAcks,
+      @Nullable String register) {}
 
   /** How messages are sent, stored and repeated. */
   public record Messaging(

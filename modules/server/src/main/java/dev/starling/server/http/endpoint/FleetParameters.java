@@ -1,9 +1,9 @@
 package dev.starling.server.http.endpoint;
 
-import dev.starling.server.http.view.RegisterView;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.Query;
 import dev.starling.server.http.view.FleetQuery;
+import dev.starling.server.http.view.RegisterView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +11,16 @@ import org.jspecify.annotations.Nullable;
 final class FleetParameters {
   static final String LEAVES = "leaves";
   static final List<String> OF_NODE =
-      List.of("rows", "search", "sort", "reverse", "include", "topics", "registered", "silentForMs", "expiresWithinMs");
+      List.of(
+          "rows",
+          "search",
+          "sort",
+          "reverse",
+          "include",
+          "topics",
+          "registered",
+          "silentForMs",
+          "expiresWithinMs");
 
   private static final int MAX_ROWS = 1_000;
 

@@ -1,11 +1,11 @@
 package dev.starling.server.http.endpoint;
 
-import dev.starling.server.http.view.RegisterView;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.view.FleetQuery;
 import dev.starling.server.http.view.FleetView;
 import dev.starling.server.http.view.NodeView;
+import dev.starling.server.http.view.RegisterView;
 import dev.starling.server.http.view.TopicsView;
 import dev.starling.swarm.Swarm;
 import java.util.List;

@@ -112,7 +112,11 @@ public record NodeView(
    * With rows of any kind, the outbox lists no absent receivers, of which there can be thousands.
    */
   public static NodeView of(
-      Swarm swarm, long nowMillis, @Nullable FleetView fleet, @Nullable TopicsView topics, @Nullable RegisterView register) {
+      Swarm swarm,
+      long nowMillis,
+      @Nullable FleetView fleet,
+      @Nullable TopicsView topics,
+      @Nullable RegisterView register) {
     Self self = swarm.self();
     boolean hasRows =
         fleet != null || topics != null || (register != null && register.rows().isPresent());

@@ -35,7 +35,8 @@ public record RegisterView(
       int rows, @Nullable Long silentForMillis, @Nullable Long expiresWithinMillis) {
     private boolean includes(Row row, @Nullable LeafCertificate certificate, long nowMillis) {
       return (silentForMillis == null
-              || (!row.isConnected && Math.max(0, nowMillis - row.contactMillis) >= silentForMillis))
+              || (!row.isConnected
+                  && Math.max(0, nowMillis - row.contactMillis) >= silentForMillis))
           && (expiresWithinMillis == null
               || (certificate != null
                   && certificate.expiresMillis() - nowMillis <= expiresWithinMillis));

@@ -1,11 +1,11 @@
 package dev.starling.swarm.internal.loop;
 
-import dev.starling.core.register.Register;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Voters;
 import dev.starling.core.overlay.StoreMemory;
 import dev.starling.core.overlay.TacticalOverlay;
+import dev.starling.core.register.Register;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds grants that open the register to restricted leaves, as a star in place of the name of a map does
- * by mistake. They stay in force, since a vehicle may be meant to read its own entry.
+ * Finds grants that open the register to restricted leaves, as a star in place of the name of a map
+ * does by mistake. They stay in force, since a vehicle may be meant to read its own entry.
  */
 public final class RegisterGrants {
   private static final int MAX_NAMED = 5;

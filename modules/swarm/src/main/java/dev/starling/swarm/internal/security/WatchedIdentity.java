@@ -1,8 +1,7 @@
 package dev.starling.swarm.internal.security;
 
-import org.jspecify.annotations.Nullable;
-import dev.starling.core.register.LeafCertificate;
 import dev.starling.core.port.SwarmSize;
+import dev.starling.core.register.LeafCertificate;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.TlsIdentity;
 import dev.starling.erldist.internal.CertifiedNames;
@@ -19,6 +18,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The TLS of a node, which notes the certificates of its peers for the {@link CertificateWatch}.
