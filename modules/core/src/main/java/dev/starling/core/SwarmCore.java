@@ -38,6 +38,7 @@ import dev.starling.core.port.Timed;
 import dev.starling.core.port.Transport;
 import dev.starling.core.problem.DiscoveryStatus;
 import dev.starling.core.problem.Problems;
+import dev.starling.core.register.Register;
 import dev.starling.core.restricted.leaf.Conversion;
 import dev.starling.core.session.ProtocolList;
 import dev.starling.core.session.SessionManager;
@@ -196,7 +197,11 @@ public final class SwarmCore implements Timed {
         .add(
             data.feed == null ? data.feeds : data.feed,
             FeedMessage.class,
-            data.feed == null ? data.feeds::handleMessage : data.feed::handleMessage)
+            data.feed == null ? data.feeds::handleMessage : data.feed::handleMessage);
+    if (delivery.register != null) {
+      protocols.add(delivery.register);
+    }
+    protocols
         .add(coordination.comms, CommsMessage.class, this::handleComms)
         .add(delivery.topics)
         .add(delivery.outbox)
@@ -311,6 +316,11 @@ public final class SwarmCore implements Timed {
   /** Returns the component that knows the leaves. */
   public Rosters rosters() {
     return coordination.rosters;
+  }
+
+  /** Returns the register of leaves; null unless this node keeps one. */
+  public @Nullable Register register() {
+    return delivery.register;
   }
 
   /** Returns the time of the swarm. The overlay tells it the clocks of members. */

@@ -19,6 +19,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,6 +97,7 @@ public final class LeafProblems implements PeerListener, Timed {
   private final NavigableMap<String, Kept> reports = new TreeMap<>();
   private final Walk walk;
   private NameMap<Reported> shown = new NameMap<>();
+  private Consumer<String> watcher = node -> {};
   private boolean waits;
   private long dueNanos;
 
@@ -107,6 +109,11 @@ public final class LeafProblems implements PeerListener, Timed {
   /** Returns the leaves that have problems. Immutable. */
   public Map<String, Reported> all() {
     return shown;
+  }
+
+  /** Sets who learns the name of each leaf whose entry in {@link #all} has changed. */
+  public void watch(Consumer<String> next) {
+    watcher = next;
   }
 
   @Override
@@ -174,6 +181,7 @@ public final class LeafProblems implements PeerListener, Timed {
   private void show(String node, @Nullable Reported reported) {
     if (!Objects.equals(shown.get(node), reported)) {
       shown = shown.with(node, reported);
+      watcher.accept(node);
     }
   }
 
