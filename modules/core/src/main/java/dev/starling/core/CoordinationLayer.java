@@ -64,7 +64,11 @@ final class CoordinationLayer {
                 network.connector::isAnyoneSilent,
                 later::isViewIncomplete),
             new TopologyManager.Disk(
-                start.kept().vote(), this::store, start.journal() != null, later::isDiskRefusing),
+                start.kept().vote(),
+                this::store,
+                start.journal() != null,
+                later::isDiskRefusing,
+                data.journalWatch),
             later::lockKeeper,
             start.random(),
             network.output);

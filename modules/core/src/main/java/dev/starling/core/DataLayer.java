@@ -14,6 +14,7 @@ import dev.starling.core.overlay.WriteMajority;
 import dev.starling.core.port.Home;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
+import dev.starling.core.problem.DiskWatch;
 import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.restricted.base.FeedServer;
 import dev.starling.core.restricted.leaf.Conversion;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DataLayer {
   final Durability durability;
+  final DiskWatch journalWatch = new DiskWatch();
   final WriteMajority majority;
   final SwarmTime time;
   final TacticalOverlay overlay;

@@ -100,7 +100,7 @@ final class LaterProtocols {
   }
 
   boolean isDiskRefusing(Now now) {
-    return core.storage().isRefusing(now, core.topology().commands());
+    return core.storage().isRefusing(now);
   }
 
   /** A snapshot of the journal holds the state of several protocols. */

@@ -111,7 +111,9 @@ final class MembershipLayer {
     if (delivery.register != null) {
       lifecycle.beforeLeaving(delivery.register::handleLeaving);
     }
-    this.storage = new JournalStatus(data.durability, this.incarnation, sessions, start.problems());
+    this.storage =
+        new JournalStatus(
+            data.durability, data.journalWatch, this.incarnation, sessions, start.problems());
   }
 
   private static List<String> announcedFeatures(CoreConfig config) {

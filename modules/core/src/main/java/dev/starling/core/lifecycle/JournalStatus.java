@@ -18,27 +18,23 @@ public final class JournalStatus implements Protocol {
       "the disk has not finished a sync for 10 s; local writes wait or are refused until it answers."
           + " Check the disk, or the network to its volume";
 
-  /**
-   * Nodes sync received changes up to 5 s apart. If all disks stall, a commander that noticed it
-   * first would take the others for sound, and give up a command that nobody can take.
-   */
-  private static final long COMMANDER_DELAY_NANOS = 10_000_000_000L;
-
   private final Durability durability;
   private final OwnIncarnation incarnation;
   private final SessionManager sessions;
   private final Problems problems;
-  private final DiskWatch watch = new DiskWatch();
+  private final DiskWatch watch;
   private long syncs;
   private long syncNanos;
   private long followedNanos;
 
   public JournalStatus(
       Durability durability,
+      DiskWatch watch,
       OwnIncarnation incarnation,
       SessionManager sessions,
       Problems problems) {
     this.durability = durability;
+    this.watch = watch;
     this.incarnation = incarnation;
     this.sessions = sessions;
     this.problems = problems;
@@ -104,14 +100,9 @@ public final class JournalStatus implements Protocol {
     return durability.isFailing();
   }
 
-  /**
-   * Returns whether the journal has failed, or has not answered for too long.
-   *
-   * @param commands whether this node is the commander
-   */
-  public boolean isRefusing(Now now, boolean commands) {
-    return durability.refusal(now) != null
-        || watch.isSilentFor(now, commands ? COMMANDER_DELAY_NANOS : 0);
+  /** Returns whether the journal has failed, or has not answered for too long. */
+  public boolean isRefusing(Now now) {
+    return durability.refusal(now) != null;
   }
 
   /** Returns how many syncs the journal has finished. */

@@ -26,6 +26,11 @@ public final class DiskWatch {
   private long askedNanos;
   private long silentSinceNanos;
 
+  /** After each wait, the disk is in doubt for as long again, but for no more than the patience. */
+  private long doubtNanos;
+
+  private long answeredNanos;
+
   /**
    * Follows the disk.
    *
@@ -34,6 +39,10 @@ public final class DiskWatch {
    */
   public void update(Now now, boolean isBusy, long answered) {
     boolean isLate = phase != Phase.IDLE && now.nanos() - askedNanos >= PATIENCE_NANOS;
+    if (phase != Phase.IDLE && answered != answers) {
+      doubtNanos = Math.max(doubtNanos(now), Math.min(now.nanos() - askedNanos, PATIENCE_NANOS));
+      answeredNanos = now.nanos();
+    }
     if (!isBusy) {
       phase = Phase.IDLE;
     } else if (phase == Phase.IDLE || answered != answers) {
@@ -57,6 +66,11 @@ public final class DiskWatch {
   /** Returns whether {@link #isSilent} has been true for that long. */
   public boolean isSilentFor(Now now, long nanos) {
     return isSilent() && now.nanos() - silentSinceNanos >= nanos;
+  }
+
+  /** Returns for how long disks that have stalled together with this one may still be stalled. */
+  public long doubtNanos(Now now) {
+    return doubtNanos == 0 ? 0 : Math.max(0, answeredNanos + doubtNanos - now.nanos());
   }
 
   /** Returns when {@link #update} will find the disk silent, unless it answers before. */

@@ -9,7 +9,7 @@ import java.util.List;
  * notice its begin and its end at different times, and one that writes nothing does not notice it.
  *
  * <p>So when the disk of a voter begins to fail, the commander tries its own. If that is slow, too,
- * the voter gets as long again to recover, up to two leases.
+ * or has just been, the voter gets some time to recover.
  */
 final class FailingDisks {
   private enum Phase {
@@ -21,7 +21,6 @@ final class FailingDisks {
   private final Electorate electorate;
   private List<String> failing = List.of();
   private Phase phase = Phase.DECIDED;
-  private long triedNanos;
   private long replaceNanos;
   private long yieldNanos;
 
@@ -42,14 +41,13 @@ final class FailingDisks {
     }
     if (!before.containsAll(failing) && electorate.voters() != null) {
       phase = Phase.TRYING_OWN;
-      triedNanos = now.nanos();
       electorate.voter.storeAgain(now);
     }
     if (phase == Phase.TRYING_OWN
         && electorate.voter.isStored()
         && !electorate.notes.diskRefuses()) {
       phase = Phase.AWAITING_RECOVERY;
-      replaceNanos = now.nanos() + Math.min(now.nanos() - triedNanos, 2 * electorate.leaseNanos);
+      replaceNanos = now.nanos() + electorate.notes.diskDoubtNanos();
     }
     if (untilNextNanos(now) <= 0) {
       phase = Phase.DECIDED;

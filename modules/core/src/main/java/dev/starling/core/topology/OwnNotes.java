@@ -11,6 +11,7 @@ final class OwnNotes {
   private final long leaseNanos;
   private @Nullable Long refusingSinceNanos;
   private @Nullable Long patientUntilNanos;
+  private long diskDoubtNanos;
   private boolean diskFails;
   private boolean patient;
   private boolean slow;
@@ -32,6 +33,15 @@ final class OwnNotes {
   /** Returns whether the disk does not work now, however briefly. */
   boolean diskRefuses() {
     return refusingSinceNanos != null;
+  }
+
+  /** See {@link dev.starling.core.problem.DiskWatch#doubtNanos}. */
+  long diskDoubtNanos() {
+    return diskDoubtNanos;
+  }
+
+  void setDiskDoubt(long nanos) {
+    diskDoubtNanos = nanos;
   }
 
   boolean isSlow() {

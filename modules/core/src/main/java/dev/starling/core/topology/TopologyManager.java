@@ -32,6 +32,7 @@ import dev.starling.core.port.Protocol;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.port.SlownessView;
 import dev.starling.core.port.VoteStore;
+import dev.starling.core.problem.DiskWatch;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -53,8 +54,20 @@ public final class TopologyManager implements Protocol, ElectionView {
    * @param store writes votes to disk
    * @param durable whether a later process of this node finds them there
    * @param refuses whether the disk would refuse a vote now
+   * @param watch tells of syncs that take long
    */
-  public record Disk(Vote stored, VoteStore store, boolean durable, Predicate<Now> refuses) {}
+  public record Disk(
+      Vote stored, VoteStore store, boolean durable, Predicate<Now> refuses, DiskWatch watch) {
+    /**
+     * Nodes sync received changes up to 5 s apart. If all disks stall, a commander that noticed it
+     * first would take the others for sound, and give up a command that nobody can take.
+     */
+    private static final long COMMANDER_DELAY_NANOS = 10_000_000_000L;
+
+    boolean fails(Now now, boolean commands) {
+      return refuses.test(now) || watch.isSilentFor(now, commands ? COMMANDER_DELAY_NANOS : 0);
+    }
+  }
 
   /**
    * Minimum time between two decisions in a large swarm, since each takes time for every member.
@@ -596,7 +609,8 @@ public final class TopologyManager implements Protocol, ElectionView {
       run.dirty |= run.joinOrder.setContacting(isContacting(run));
     }
     run.urgent |= run.electorate.search.advance(now, contacts);
-    boolean diskRefuses = run.election.hasVoters() && disk.refuses().test(now);
+    boolean diskRefuses = run.election.hasVoters() && disk.fails(now, commands());
+    run.electorate.notes.setDiskDoubt(disk.watch().doubtNanos(now));
     run.urgent |= run.electorate.notes.advance(now, diskRefuses, slowness.isSlow());
     if (!paused && untilDueNanos(now, run) > 0) {
       return;

@@ -22,6 +22,7 @@ import dev.starling.core.port.FakePeers;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.problem.DiscoveryStatus;
+import dev.starling.core.problem.DiskWatch;
 import dev.starling.core.problem.Problems;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,7 +91,7 @@ final class TopologyBench implements ProtocolEffects {
                 () -> false,
                 () -> false,
                 () -> isLearning),
-            new TopologyManager.Disk(kept, this::keep, true, now -> false),
+            new TopologyManager.Disk(kept, this::keep, true, now -> false, new DiskWatch()),
             () -> locks,
             new SplittableRandom(3),
             this);
