@@ -66,10 +66,11 @@ groups:
           summary: "No node of {{ $labels.job }} reaches a majority of the {{ $value }} voters. Start the missing ones, which \"starling voters\" names; if they are gone for good, run \"starling voters reset\"."
           runbook: docs/operations/alerts.md#starlingmajoritylost
 
-      # The left side is the number of Starling nodes that a node sees, itself included.
+      # The left side is the number of scraped nodes that a node sees, itself included. Vehicles must not make up for a base.
       - alert: StarlingNodesSeparated
         expr: |
-          sum by (namespace, job, instance) (starling_node_healthy{kind="starling"} or starling_info)
+          sum by (namespace, job, instance) (
+            (starling_node_healthy{kind="starling"} and on (namespace, job, node) starling_info) or starling_info)
             < on (namespace, job) group_left count by (namespace, job) (starling_info)
         for: 5m
         labels:
@@ -79,10 +80,14 @@ groups:
           runbook: docs/operations/alerts.md#starlingnodesseparated
 
       # BEAM nodes are left out, because they cannot report that they leave for good.
+      # The last part keeps parked vehicles out: while a scraped node is down, only scraped nodes are named.
       - alert: StarlingNodeDown
         expr: |
           max by (namespace, job, node) (starling_node_healthy{kind="starling"}) == 0
             unless on (namespace, job) max by (namespace, job) (starling_nodes_missing) == 0
+            unless on (namespace, job, node) (
+              (starling_node_healthy == 0 unless on (namespace, job, node) last_over_time(starling_info[1d]))
+                and on (namespace, job) (starling_node_healthy == 0 and on (namespace, job, node) last_over_time(starling_info[1d])))
         for: 5m
         labels:
           severity: warning
@@ -90,8 +95,11 @@ groups:
           summary: No other node reaches {{ $labels.node }}.
           runbook: docs/operations/alerts.md#starlingnodedown
 
+      # Starling nodes that are not scraped are left out: they are vehicles, whose links lose packets every day.
       - alert: StarlingPingsLost
-        expr: starling_node_loss_ratio > 0.05 and starling_node_healthy == 1
+        expr: |
+          starling_node_loss_ratio > 0.05 and starling_node_healthy == 1
+            unless (starling_node_healthy{kind="starling"} unless on (namespace, job, node) last_over_time(starling_info[1d]))
         for: 10m
         labels:
           severity: warning
@@ -198,6 +206,16 @@ groups:
           summary: "{{ $labels.instance }} cannot write to its data directory."
           runbook: docs/operations/alerts.md#starlingdiskfailing
 
+      # The time includes a sync that has not ended, and the 1 counts it.
+      - alert: StarlingDiskHanging
+        expr: increase(starling_journal_sync_millis_total[2m]) / (increase(starling_journal_syncs_total[2m]) + 1) > 10000
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The disk of {{ $labels.instance }} takes over 10 s for a sync, or does not answer.
+          runbook: docs/operations/alerts.md#starlingdiskhanging
+
       - alert: StarlingStoreFilling
         expr: starling_store_bytes / starling_store_limit_bytes > 0.8
         for: 10m
@@ -245,7 +263,8 @@ groups:
 
       # Prometheus usually cannot reach vehicles. A handler that has failed once shows for two minutes.
       - alert: StarlingLeafProblem
-        expr: max by (namespace, job) (starling_leaf_problems) > 0
+        # Earlier releases have only starling_leaf_problems, which also counts vehicles that are out of range of a base.
+        expr: max by (namespace, job) (starling_leaf_faults or starling_leaf_problems) > 0
         for: 1m
         labels:
           severity: warning

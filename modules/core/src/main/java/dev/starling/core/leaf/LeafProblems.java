@@ -36,8 +36,9 @@ public final class LeafProblems implements PeerListener, Timed {
   /** A leaf that says nothing for so long on a new connection has no problems. */
   private static final long RENEWAL_NANOS = 2 * ProblemReporter.SETTLING_NANOS;
 
-  private static final Set<String> OUT_OF_RANGE =
-      Set.of("peer", "candidate", "discovery", "quorum", "commander-relayed");
+  /** The base reports a refusal itself, and knows whether it is meant. */
+  private static final Set<String> OUT_OF_REACH =
+      Set.of("peer", "candidate", "discovery", "quorum", "commander-relayed", "refused");
 
   /**
    * The problems of one leaf, dated by the clock of this node.
@@ -50,7 +51,7 @@ public final class LeafProblems implements PeerListener, Timed {
      * the daily life of a vehicle that roams, and the last words of one that is parked.
      */
     public long faults() {
-      return problems.stream().filter(each -> !OUT_OF_RANGE.contains(each.code())).count() + more;
+      return problems.stream().filter(each -> !OUT_OF_REACH.contains(each.code())).count() + more;
     }
   }
 
