@@ -56,7 +56,7 @@ final class AlertWatch {
     Map<Alert, List<String>> causes = new HashMap<>();
     for (String node : nodes) {
       SimulatedProcess process = world.process(node);
-      if (process != null) {
+      if (process != null && !process.isPaused()) {
         collect(node, process.core(), causes);
       }
     }

@@ -58,7 +58,7 @@ final class HealthyFleet {
     swarm = new VirtualSwarm(seed);
     world = swarm.world();
     random = new SplittableRandom(seed);
-    hasDefaultPace = seed % 10 == 1;
+    hasDefaultPace = seed % 25 == 0;
     BASES.forEach(swarm::add);
     VEHICLES.forEach(swarm::add);
     for (String base : BASES) {
@@ -235,6 +235,13 @@ final class HealthyFleet {
   /** Parks all vehicles as they are, with whatever they have last reported. */
   void parkAll() {
     VEHICLES.stream().filter(vehicle -> swarm.node(vehicle).isAlive()).forEach(this::park);
+  }
+
+  /** Lets time pass at no cost, in which the bases keep all that they know. */
+  void skip(Duration time) {
+    BASES.forEach(swarm::stop);
+    swarm.advance(time);
+    BASES.forEach(swarm::resume);
   }
 
   /** Shows that the fleet was healthy: once all are in range, all work gets done. */

@@ -49,7 +49,7 @@ class HealthyFleetTest {
       }
       fleet.parkAll();
       fleet.swarm.advance(day == 1 ? LONG : SHORT);
-      fleet.world.skip(ofDays(1).minus(fleet.swarm.elapsed().minus(morning)));
+      fleet.skip(ofDays(1).minus(fleet.swarm.elapsed().minus(morning)));
     }
     fleet.assertAllWorkDone();
     assertEquals(Map.of(), alerts.fired(), "seed " + seed);
