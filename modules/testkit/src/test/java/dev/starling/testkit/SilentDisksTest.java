@@ -101,6 +101,18 @@ class SilentDisksTest {
     assertFalse(fleet.commandedVoters().isEmpty());
   }
 
+  @Test
+  void twoSilentVotersDoNotCostTheCommand() {
+    DurableFleet fleet = fleet(1, false);
+    for (int round = 0; round < 2; round++) {
+      fleet.commandedVoters().stream().filter(node -> !node.equals(A)).forEach(node -> fleet.disks.stall(node, ofSeconds(45)));
+      for (int i = 0; i < 70; i++) {
+        write(fleet, LEAF, 1);
+        assertTrue(fleet.commands(A));
+      }
+    }
+  }
+
   /** The writes of a stalled node reach nobody, so with such a writer the others notice nothing. */
   @ParameterizedTest
   @CsvSource({LEAF + ", false", LEAF + ", true", B + ", false", A + ", true"})

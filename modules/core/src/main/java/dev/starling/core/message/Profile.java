@@ -28,6 +28,7 @@ public record Profile(
    *
    * @param diskFails whether its disk has refused writes for a lease, so that it cannot vote in a
    *     new term
+   * @param diskWaits whether a sync has waited for some seconds, so that {@code diskFails} may follow
    * @param patient whether it leaves, and still waits to see whether the other voters leave too
    * @param slow whether its timers keep running late, so that others should command
    * @param jobs a hash for each of its tasks of a commander; null if they are unknown
@@ -35,12 +36,13 @@ public record Profile(
    */
   public record Notes(
       boolean diskFails,
+      boolean diskWaits,
       boolean patient,
       boolean slow,
       @Nullable List<Integer> jobs,
       Beginning beginning) {
     public static final int MAX_JOBS = 256;
-    public static final Notes NONE = new Notes(false, false, false, null, Beginning.NONE);
+    public static final Notes NONE = new Notes(false, false, false, false, null, Beginning.NONE);
   }
 
   /** What a node without voters says when it has searched, and has heard of no commander. */

@@ -24,7 +24,6 @@ public final class DiskWatch {
   private Phase phase = Phase.IDLE;
   private long answers;
   private long askedNanos;
-  private long silentSinceNanos;
 
   /** After each wait, the disk is in doubt for as long again, but for no more than the patience. */
   private long doubtNanos;
@@ -50,7 +49,6 @@ public final class DiskWatch {
       askedNanos = now.nanos();
     } else if (phase == Phase.WAITING && isLate) {
       phase = Phase.SILENT;
-      silentSinceNanos = now.nanos();
     }
     answers = answered;
   }
@@ -63,9 +61,9 @@ public final class DiskWatch {
     return phase == Phase.SILENT;
   }
 
-  /** Returns whether {@link #isSilent} has been true for that long. */
-  public boolean isSilentFor(Now now, long nanos) {
-    return isSilent() && now.nanos() - silentSinceNanos >= nanos;
+  /** Returns whether the disk is silent, or halfway there. */
+  public boolean isWaitingLong(Now now) {
+    return isSilent() || untilSilentNanos(now) <= PATIENCE_NANOS / 2;
   }
 
   /** Returns for how long disks that have stalled together with this one may still be stalled. */

@@ -113,7 +113,7 @@ final class Command {
             electorate.isSeated(peer)
                 && own.isSupportedBy(now, peer)
                 && !peer.isLeaving()
-                && !peer.notes().diskFails()
+                && FailingDisks.isSound(peer)
                 && peer.state.memory() != VoteMemory.FRESH;
     return voters != null
         && !disks.areRecovering(now)

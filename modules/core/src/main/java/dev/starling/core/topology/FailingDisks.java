@@ -1,5 +1,6 @@
 package dev.starling.core.topology;
 
+import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
 import java.util.List;
 
@@ -56,7 +57,23 @@ final class FailingDisks {
 
   /** Returns whether a member counts as absent because of its disk. */
   boolean excludes(PeerState peer) {
-    return peer.notes().diskFails() && (phase == Phase.DECIDED || !electorate.isSeated(peer));
+    if (!electorate.isSeated(peer)) {
+      return failing.isEmpty() ? peer.notes().diskFails() : !isSound(peer);
+    }
+    return peer.notes().diskFails() && phase == Phase.DECIDED && canStoreSmallerSet();
+  }
+
+  /** A voter renews no vote while a new set waits for its disk, which could cost the command. */
+  private boolean canStoreSmallerSet() {
+    VoterSet voters = electorate.voters();
+    long others =
+        electorate.peers.reachable().stream().filter(peer -> electorate.isSeated(peer) && isSound(peer)).count();
+    return voters != null && 2 * (others + 1) > voters.seats().size() - 1;
+  }
+
+  /** Nodes sync received changes up to 5 s apart, so one may announce a stall before the next. */
+  static boolean isSound(PeerState peer) {
+    return !peer.notes().diskFails() && !peer.notes().diskWaits();
   }
 
   /** Returns whether another disk has just recovered, so that this node's own may be about to. */

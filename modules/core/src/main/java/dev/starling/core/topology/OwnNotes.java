@@ -1,5 +1,6 @@
 package dev.starling.core.topology;
 
+import dev.starling.core.problem.DiskWatch;
 import dev.starling.core.message.Profile.Beginning;
 import dev.starling.core.message.Profile.Notes;
 import dev.starling.core.port.Now;
@@ -13,6 +14,7 @@ final class OwnNotes {
   private @Nullable Long patientUntilNanos;
   private long diskDoubtNanos;
   private boolean diskFails;
+  private boolean diskWaits;
   private boolean patient;
   private boolean slow;
   private @Nullable List<Integer> jobs = List.of();
@@ -23,7 +25,7 @@ final class OwnNotes {
   }
 
   Notes get() {
-    return new Notes(diskFails, patient, slow, jobs, beginning);
+    return new Notes(diskFails, diskWaits, patient, slow, jobs, beginning);
   }
 
   boolean diskFails() {
@@ -35,13 +37,17 @@ final class OwnNotes {
     return refusingSinceNanos != null;
   }
 
-  /** See {@link dev.starling.core.problem.DiskWatch#doubtNanos}. */
+  /** See {@link DiskWatch#doubtNanos}. */
   long diskDoubtNanos() {
     return diskDoubtNanos;
   }
 
-  void setDiskDoubt(long nanos) {
-    diskDoubtNanos = nanos;
+  /** Returns whether the notes have changed. */
+  boolean follow(Now now, DiskWatch disk) {
+    boolean waited = diskWaits;
+    diskWaits = disk.isWaitingLong(now);
+    diskDoubtNanos = disk.doubtNanos(now);
+    return diskWaits != waited;
   }
 
   boolean isSlow() {

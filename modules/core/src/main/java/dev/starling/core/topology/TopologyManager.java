@@ -57,17 +57,7 @@ public final class TopologyManager implements Protocol, ElectionView {
    * @param watch tells of syncs that take long
    */
   public record Disk(
-      Vote stored, VoteStore store, boolean durable, Predicate<Now> refuses, DiskWatch watch) {
-    /**
-     * Nodes sync received changes up to 5 s apart. If all disks stall, a commander that noticed it
-     * first would take the others for sound, and give up a command that nobody can take.
-     */
-    private static final long COMMANDER_DELAY_NANOS = 10_000_000_000L;
-
-    boolean fails(Now now, boolean commands) {
-      return refuses.test(now) || watch.isSilentFor(now, commands ? COMMANDER_DELAY_NANOS : 0);
-    }
-  }
+      Vote stored, VoteStore store, boolean durable, Predicate<Now> refuses, DiskWatch watch) {}
 
   /**
    * Minimum time between two decisions in a large swarm, since each takes time for every member.
@@ -609,8 +599,8 @@ public final class TopologyManager implements Protocol, ElectionView {
       run.dirty |= run.joinOrder.setContacting(isContacting(run));
     }
     run.urgent |= run.electorate.search.advance(now, contacts);
-    boolean diskRefuses = run.election.hasVoters() && disk.fails(now, commands());
-    run.electorate.notes.setDiskDoubt(disk.watch().doubtNanos(now));
+    boolean diskRefuses = run.election.hasVoters() && (disk.refuses().test(now) || disk.watch().isSilent());
+    run.urgent |= run.election.hasVoters() && run.electorate.notes.follow(now, disk.watch());
     run.urgent |= run.electorate.notes.advance(now, diskRefuses, slowness.isSlow());
     if (!paused && untilDueNanos(now, run) > 0) {
       return;

@@ -36,7 +36,7 @@ class DiskWatchTest {
       assertFalse(watch.isSilent());
       sync(30);
       sync(12);
-      assertTrue(watch.isSilentFor(now(), 32 * SECOND_NANOS));
+      assertTrue(watch.isSilent());
       sync(1);
       assertFalse(watch.isSilent());
       sync(30);

@@ -19,6 +19,9 @@ final class NotesCodec {
     if (notes.diskFails()) {
       out.put("disk_fails", true);
     }
+    if (notes.diskWaits()) {
+      out.put("disk_waits", true);
+    }
     if (notes.patient()) {
       out.put("patient", true);
     }
@@ -37,6 +40,7 @@ final class NotesCodec {
   static Notes get(FieldReader in) throws FieldException {
     return new Notes(
         in.get("disk_fails") != null && in.bool("disk_fails"),
+        in.get("disk_waits") != null && in.bool("disk_waits"),
         in.get("patient") != null && in.bool("patient"),
         in.get("slow") != null && in.bool("slow"),
         in.get("jobs") == null ? null : jobs(in.list("jobs")),

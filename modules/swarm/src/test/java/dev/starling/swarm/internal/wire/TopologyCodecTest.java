@@ -84,7 +84,7 @@ class TopologyCodecTest {
             true,
             Profile.Stage.LEAVING,
             voters,
-            new Profile.Notes(true, true, true, List.of(-5, 7), Profile.Beginning.RETURNED));
+            new Profile.Notes(true, true, true, true, List.of(-5, 7), Profile.Beginning.RETURNED));
     for (Message message :
         List.of(
             new TopologyMessage.State(
