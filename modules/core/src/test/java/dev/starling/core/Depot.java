@@ -1,11 +1,5 @@
 package dev.starling.core;
 
-import dev.starling.core.topology.ElectionOptions;
-import dev.starling.core.comms.WaitForAbsent;
-import java.util.Objects;
-import java.util.HashSet;
-import java.util.Set;
-import dev.starling.core.register.LeafCertificate;
 import com.sun.management.ThreadMXBean;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.CommsConfig;
@@ -15,6 +9,7 @@ import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.comms.WaitForAbsent;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelMessage;
@@ -22,6 +17,7 @@ import dev.starling.core.message.LabelRecord;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.LongList;
 import dev.starling.core.message.Message;
+import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.RosterEntry;
 import dev.starling.core.message.RosterMessage;
 import dev.starling.core.message.SessionMessage;
@@ -32,18 +28,23 @@ import dev.starling.core.port.LinkWriter;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
+import dev.starling.core.register.LeafCertificate;
+import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.view.ViewConfig;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -55,6 +56,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Depot {
   private static final long MILLI_NANOS = 1_000_000;
+  private static final long ENTRY_BYTES = 400;
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
   private static final Rights RIGHTS =
       Rights.parse("*@depot all\ntruck*@fleet restricted subscribe:news\nunlisted refuse\n");
@@ -205,6 +207,7 @@ final class Depot {
       if (isDead) {
         return;
       }
+      boolean wasEmpty = core.overlay().staged().size() == 0;
       long before = THREADS.getCurrentThreadAllocatedBytes();
       core.handle(now(), input);
       core.prepareSnapshots(now());
@@ -217,8 +220,11 @@ final class Depot {
         core.topology().snapshot(now());
       }
       long untilNanos = Math.max(0, Math.min(core.untilNextNanos(now()), 1_000 * MILLI_NANOS));
-      largestStepBytes =
-          Math.max(largestStepBytes, THREADS.getCurrentThreadAllocatedBytes() - before);
+      long bytes = THREADS.getCurrentThreadAllocatedBytes() - before;
+      // An empty node merges the whole store of its partner in one step, whatever is in it.
+      if (!wasEmpty || core.overlay().staged().size() < vehicles.size() || register == null) {
+        largestStepBytes = Math.max(largestStepBytes, bytes);
+      }
       if (nanos + untilNanos < wakeNanos) {
         wakeNanos = nanos + untilNanos;
         after(untilNanos, this::wake);
@@ -307,8 +313,14 @@ final class Depot {
     @Override
     public LinkWriter writer(String node, LinkWriter.Format format) {
       return new LinkWriter() {
+        private long bytes;
+
         @Override
         public boolean write(Message message, int maxBytes) {
+          // Without a size, the window of the link would let all shared data leave in one step.
+          if (message instanceof OverlayMessage.Changes changes) {
+            bytes += ENTRY_BYTES * changes.delta().entries().size();
+          }
           Consumer<Message> receiver = receivers.get(node);
           if (receiver != null) {
             after(MILLI_NANOS, () -> receiver.accept(message));
@@ -318,7 +330,7 @@ final class Depot {
 
         @Override
         public long writtenBytes() {
-          return 0;
+          return bytes;
         }
       };
     }

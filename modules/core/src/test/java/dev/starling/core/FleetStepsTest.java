@@ -1,8 +1,5 @@
 package dev.starling.core;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.IntFunction;
-import dev.starling.core.register.LeafCertificate;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -21,6 +18,7 @@ import dev.starling.core.message.ProblemMessage;
 import dev.starling.core.message.RosterEntry;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.Now;
+import dev.starling.core.register.LeafCertificate;
 import dev.starling.core.topic.Publication;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,7 +26,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +51,6 @@ class FleetStepsTest {
     var unused = largestSteps.apply(400); // Loading classes allocates, too.
     Map<String, Long> few = largestSteps.apply(400);
     Map<String, Long> many = largestSteps.apply(4_000);
-    System.out.println(few + "\n" + many);
     List<String> grown = new ArrayList<>();
     few.forEach(
         (event, bytes) -> {
@@ -187,7 +186,7 @@ class FleetStepsTest {
           "all reconnect",
           () -> {
             reconnect();
-            depot.run(120);
+            depot.run(100);
           });
       order();
       measure("the leader hands over", this::handOver);

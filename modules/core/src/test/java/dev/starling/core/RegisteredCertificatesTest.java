@@ -75,7 +75,9 @@ class RegisteredCertificatesTest {
     assertTrue(second.core.problems().all().toString().contains("certificates of 200 leaves"));
     assertEquals(200, Objects.requireNonNull(second.core.register()).certificatesDue());
 
-    depot.vehicles.stream().skip(2).forEach(it -> depot.revoked.add(depot.certificates.get(it.name)));
+    depot.vehicles.stream()
+        .skip(2)
+        .forEach(it -> depot.revoked.add(depot.certificates.get(it.name)));
     depot.run(6);
     assertEquals(List.of("truck0@fleet", "truck1@fleet"), due(second));
   }

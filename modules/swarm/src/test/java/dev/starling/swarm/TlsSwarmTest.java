@@ -1,16 +1,16 @@
 package dev.starling.swarm;
 
-import dev.starling.core.api.Value;
-import java.nio.file.Files;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Rights;
+import dev.starling.core.api.Value;
 import dev.starling.erldist.support.Ports;
 import dev.starling.erldist.tls.PrivateAuthority;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -103,7 +103,9 @@ class TlsSwarmTest {
             .dataDirectory(own.resolve("data"))
             .register("vehicles");
     SwarmBuilder parked =
-        node("parked").leaf(true).tls(fleet.certificate(name), fleet.key(name), fleet.certificate());
+        node("parked")
+            .leaf(true)
+            .tls(fleet.certificate(name), fleet.key(name), fleet.certificate());
     try (Swarm base = depot.start();
         Swarm truck = parked.start()) {
       connect(truck, base);

@@ -140,7 +140,8 @@ class LeafRegisterTest {
     fleet.swarm.cutPower(TRUCK);
     pass(4_000);
     assertEquals(
-        Set.copyOf(reported), Set.copyOf(fleet.entry(A, TRUCK).get("problems").asList(String.class)));
+        Set.copyOf(reported),
+        Set.copyOf(fleet.entry(A, TRUCK).get("problems").asList(String.class)));
   }
 
   @Test

@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
@@ -28,6 +30,7 @@ import tools.jackson.databind.JsonNode;
  * certificates. Each machine has a folder of its own. {@code truck2} is parked during each change.
  */
 @Tag("long")
+@Timeout(value = 30, unit = TimeUnit.MINUTES)
 class VehiclesPageTest {
   private static final Path DOCS = Path.of("..", "..", "docs");
   private static final Duration BOUND = Duration.ofMinutes(3);
@@ -88,7 +91,8 @@ class VehiclesPageTest {
     start(OLD_BASE);
     for (String truck : List.of(FIRST, SLEEPER, STOLEN)) {
       equip(truck, "certs");
-      String rights = documented("base@*        all") + "\n" + documented("truck*@fleet  restricted");
+      String rights =
+          documented("base@*        all") + "\n" + documented("truck*@fleet  restricted");
       Files.writeString(folder.resolve(truck).resolve("rights"), rights + "\n");
       connect(truck);
     }
@@ -197,7 +201,8 @@ class VehiclesPageTest {
     return ask("/node?registered=9")
         .at("/register/rows")
         .valueStream()
-        .anyMatch(row -> row.get("node").asString().equals(truck) && row.get("connected").asBoolean());
+        .anyMatch(
+            row -> row.get("node").asString().equals(truck) && row.get("connected").asBoolean());
   }
 
   private void connect(String truck) throws IOException {
@@ -263,7 +268,11 @@ class VehiclesPageTest {
         .environment()
         .forEach((name, value) -> command.add(name + "=" + value));
     command.add("NO_FAKE_STAT=1");
-    command.addAll(JavaCommand.with("-Xmx128m", "-Djdk.net.hosts.file=" + folder.resolve("hosts"), "-Dsun.net.inetaddr.ttl=0"));
+    command.addAll(
+        JavaCommand.with(
+            "-Xmx128m",
+            "-Djdk.net.hosts.file=" + folder.resolve("hosts"),
+            "-Dsun.net.inetaddr.ttl=0"));
     command.add("dev.starling.app.Main");
     return command;
   }

@@ -55,7 +55,10 @@ public final class Register implements PeerListener, Timed {
   private static final long FIRST_WRITE_MILLIS = 1_000;
 
   /** Between two slices, so that a fleet that reconnects leaves room for its own writes. */
-  private static final long PAUSE_MILLIS = 100;
+  private static final long PAUSE_MILLIS = 50;
+
+  /** A write costs more than other work for a leaf, so a step takes half the usual number. */
+  private static final Slices SLICES = new Slices(32, 32);
 
   private static final Problems.Cause UNWRITTEN =
       new Problems.Cause(Problem.Kind.STATE, "register-unwritten");
@@ -190,13 +193,14 @@ public final class Register implements PeerListener, Timed {
 
   @Override
   public void advance(Now now) {
-    watch.advance(now);
-    if (untilVisitsNanos(now) <= 0) {
+    if (untilVisitsNanos(now) > 0) {
+      watch.advance(now);
+    } else {
       resumeNanos = in(now, PAUSE_MILLIS);
       if (mayWrite(now)) {
-        visit(now, agenda.takeDue(now.nanos(), parts.slices()), false);
+        visit(now, agenda.takeDue(now.nanos(), SLICES), false);
       } else if (leaves.size() > SwarmSize.NODES) {
-        agenda.takeDue(now.nanos(), parts.slices()).forEach(node -> postpone(now, node));
+        agenda.takeDue(now.nanos(), SLICES).forEach(node -> postpone(now, node));
       }
     }
   }
@@ -207,8 +211,7 @@ public final class Register implements PeerListener, Timed {
    */
   public void handleLeaving(Now now) {
     if (mayWrite(now)) {
-      int most = parts.slices().few();
-      visit(now, agenda.takeDue(in(now, 2 * HOUR_MILLIS), new Slices(most, most)), true);
+      visit(now, agenda.takeDue(in(now, 2 * HOUR_MILLIS), parts.slices()), true);
     }
   }
 

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -55,11 +56,15 @@ final class RegisterWatch {
 
   private final String prefix;
   private final String subject;
+  private final FeedParts parts;
   private final Problems problems;
   private final Judge judge;
   private final NavigableMap<String, LeafCertificate> certificates = new TreeMap<>();
   private final NavigableSet<String> foreignKeys = new TreeSet<>();
   private final Walk walk;
+
+  /** A restore changes all entries in one step, so they are read later, in slices. */
+  private final Set<OverlayKey> unread = new LinkedHashSet<>();
 
   /** What the present check has found: the most urgent leaves, and the number of all. */
   private final NavigableSet<Due> urgent =
@@ -76,11 +81,12 @@ final class RegisterWatch {
   RegisterWatch(String map, FeedParts parts, Judge judge) {
     this.prefix = SharedKey.prefix(SharedKind.MAP, map);
     this.subject = "map " + map;
+    this.parts = parts;
     this.problems = parts.problems();
     this.judge = judge;
     this.walk = new Walk(certificates.navigableKeySet(), parts.slices());
-    parts.store().forEach(write -> handleChanged(write.key(), write.value()));
-    parts.overlay().watchEntries(this::handleChanged);
+    parts.store().forEachKey(this::handleChanged);
+    parts.overlay().watchEntries((key, value) -> handleChanged(key));
   }
 
   int certificatesDue() {
@@ -94,11 +100,15 @@ final class RegisterWatch {
     }
   }
 
-  private void handleChanged(OverlayKey key, Value.@Nullable Dictionary stored) {
-    if (!key.id().startsWith(prefix) || !SharedKey.isShared(key)) {
-      return;
+  private void handleChanged(OverlayKey key) {
+    if (key.id().startsWith(prefix) && SharedKey.isShared(key)) {
+      unread.add(key);
     }
+  }
+
+  private void read(OverlayKey key) {
     String node = key.id().substring(prefix.length());
+    Value.Dictionary stored = parts.overlay().snapshot().store().get(key);
     RegisterEntry entry = RegisterEntry.ofStored(stored);
     LeafCertificate certificate = entry == null ? null : entry.connection().certificate();
     certificates.compute(node, (same, before) -> certificate);
@@ -110,13 +120,20 @@ final class RegisterWatch {
   }
 
   long untilNextNanos(Now now) {
-    return checkedNanos == null || walk.isRunning() ? 0 : checkedNanos + CHECK_NANOS - now.nanos();
+    return checkedNanos == null || walk.isRunning() || !unread.isEmpty()
+        ? 0
+        : checkedNanos + CHECK_NANOS - now.nanos();
   }
 
   void advance(Now now) {
-    if (untilNextNanos(now) > 0) {
-      return;
+    if (!unread.isEmpty()) {
+      parts.slices().take(unread).forEach(this::read);
+    } else if (untilNextNanos(now) <= 0) {
+      check(now);
     }
+  }
+
+  private void check(Now now) {
     if (!walk.isRunning()) {
       checkedNanos = now.nanos();
       reportForeign(now);

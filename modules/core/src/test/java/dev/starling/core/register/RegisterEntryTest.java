@@ -19,17 +19,24 @@ class RegisterEntryTest {
   /** Data directories and backups have this form, and programs read it. */
   private static final Map<String, Object> STORED =
       Map.of(
-          "lastContactAt", 2_000,
-          "base", "base@a",
-          "tags", Map.of("zone", "north"),
-          "moreTags", 3,
-          "problems", List.of("disk"),
-          "connectedAt", 1_000,
-          "version", "1.2.3",
-          "commit", "0123abcd",
+          "lastContactAt",
+          2_000,
+          "base",
+          "base@a",
+          "tags",
+          Map.of("zone", "north"),
+          "moreTags",
+          3,
+          "problems",
+          List.of("disk"),
+          "connectedAt",
+          1_000,
+          "version",
+          "1.2.3",
+          "commit",
+          "0123abcd",
           "certificate",
-              Map.of(
-                  "name", "t@f", "issuer", "CN=ca", "serial", "1f", "issuedAt", 5, "expiresAt", 9));
+          Map.of("name", "t@f", "issuer", "CN=ca", "serial", "1f", "issuedAt", 5, "expiresAt", 9));
 
   private static Value with(String field, Object value) {
     Map<String, Object> fields = new HashMap<>(STORED);
