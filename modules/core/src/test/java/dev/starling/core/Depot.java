@@ -320,6 +320,10 @@ final class Depot {
           // Without a size, the window of the link would let all shared data leave in one step.
           if (message instanceof OverlayMessage.Changes changes) {
             bytes += ENTRY_BYTES * changes.delta().entries().size();
+          } else if (message instanceof OverlayMessage.News news) {
+            bytes += ENTRY_BYTES * news.range().writes().size();
+          } else if (message instanceof OverlayMessage.Range range) {
+            bytes += ENTRY_BYTES * range.writes().size();
           }
           Consumer<Message> receiver = receivers.get(node);
           if (receiver != null) {
