@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Rights;
 import dev.starling.core.api.Value;
 import dev.starling.crdt.VersionVector;
 import dev.starling.swarm.Swarm;
@@ -133,7 +134,7 @@ class LeafRegisterTest {
   void theCodesOfItsProblemsStayWhenTheLeafIsGone() {
     startAll();
     fleet.clocks.world.disks().makeReadOnly(TRUCK);
-    var unused = fleet.clocks.map(TRUCK).put("k", "v");
+    var unused = fleet.clocks.map(TRUCK).put("k", "v").exceptionally(refused -> null);
     pass(30);
     List<String> reported = fleet.problems(TRUCK);
     assertFalse(reported.isEmpty());
@@ -250,6 +251,16 @@ class LeafRegisterTest {
       fleet.swarm.leave(A);
       pass(30);
     }
+  }
+
+  @Test
+  void aDoctorGetsNoEntry() {
+    fleet = new RegisterFleet(1, List.of(A), List.of("doctor-1"));
+    fleet.swarm.configure(A, it -> it.rights(Rights.ALL));
+    fleet.swarm.configure("doctor-1", it -> it.rights(Rights.ALL).hidden(true));
+    startAll();
+    assertTrue(fleet.swarm.node(A).monitor().isLeaf(fleet.nameOf("doctor-1")));
+    assertEquals(0, fleet.entries(A).size());
   }
 
   @Test

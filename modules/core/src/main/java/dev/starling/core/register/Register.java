@@ -112,7 +112,9 @@ public final class Register implements PeerListener, Timed {
   public void handleGreeted(Now now, Greeting greeting) {
     String node = greeting.node();
     SeenLeaf before = leaves.get(node);
-    if (greeting.hello().leaf() == null || (before != null && before.phase == Phase.CONNECTED)) {
+    // Each run of "starling doctor" has a new name, which would stay in the register for ever.
+    boolean isDoctor = !greeting.peer().visible() && node.startsWith("doctor-");
+    if (greeting.hello().leaf() == null || isDoctor || connected(node) != null) {
       return;
     }
     if (leaves.isEmpty()) {
