@@ -32,7 +32,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -341,7 +340,7 @@ public final class Register implements PeerListener, Timed {
   }
 
   private static long in(Now now, long millis) {
-    return now.nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
+    return now.nanos() + millis * 1_000_000;
   }
 
   /** What the disk has made of one slice. */

@@ -137,7 +137,7 @@ class CoreRulesTest {
                 "restoredSeries",
                 "usesPartialView"),
             "DeliveryLayer",
-            Set.of("knowsSwarm"),
+            Set.of("knowsSwarm", "mayServeLeaves"),
             "MembershipLayer",
             Set.of("closeUnneeded", "isMoveHolding"),
             "NetworkLayer",
