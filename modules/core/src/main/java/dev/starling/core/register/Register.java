@@ -32,7 +32,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +54,10 @@ public final class Register implements PeerListener, Timed {
   private static final long FIRST_WRITE_MILLIS = 1_000;
 
   /** Between two slices, so that a fleet that reconnects leaves room for its own writes. */
-  private static final long PAUSE_MILLIS = 100;
+  private static final long PAUSE_MILLIS = 50;
+
+  /** A write costs more than other work for a leaf, so a step takes half the usual number. */
+  private static final Slices SLICES = new Slices(32, 32);
 
   private static final Problems.Cause UNWRITTEN =
       new Problems.Cause(Problem.Kind.STATE, "register-unwritten");
@@ -109,7 +111,9 @@ public final class Register implements PeerListener, Timed {
   public void handleGreeted(Now now, Greeting greeting) {
     String node = greeting.node();
     SeenLeaf before = leaves.get(node);
-    if (greeting.hello().leaf() == null || (before != null && before.phase == Phase.CONNECTED)) {
+    // Each run of "starling doctor" has a new name, which would stay in the register for ever.
+    boolean isDoctor = !greeting.peer().visible() && node.startsWith("doctor-");
+    if (greeting.hello().leaf() == null || isDoctor || connected(node) != null) {
       return;
     }
     if (leaves.isEmpty()) {
@@ -190,13 +194,14 @@ public final class Register implements PeerListener, Timed {
 
   @Override
   public void advance(Now now) {
-    watch.advance(now);
-    if (untilVisitsNanos(now) <= 0) {
+    if (untilVisitsNanos(now) > 0) {
+      watch.advance(now);
+    } else {
       resumeNanos = in(now, PAUSE_MILLIS);
       if (mayWrite(now)) {
-        visit(now, agenda.takeDue(now.nanos(), parts.slices()), false);
+        visit(now, agenda.takeDue(now.nanos(), SLICES), false);
       } else if (leaves.size() > SwarmSize.NODES) {
-        agenda.takeDue(now.nanos(), parts.slices()).forEach(node -> postpone(now, node));
+        agenda.takeDue(now.nanos(), SLICES).forEach(node -> postpone(now, node));
       }
     }
   }
@@ -207,8 +212,7 @@ public final class Register implements PeerListener, Timed {
    */
   public void handleLeaving(Now now) {
     if (mayWrite(now)) {
-      int most = parts.slices().few();
-      visit(now, agenda.takeDue(in(now, 2 * HOUR_MILLIS), new Slices(most, most)), true);
+      visit(now, agenda.takeDue(in(now, 2 * HOUR_MILLIS), parts.slices()), true);
     }
   }
 
@@ -336,7 +340,7 @@ public final class Register implements PeerListener, Timed {
   }
 
   private static long in(Now now, long millis) {
-    return now.nanos() + TimeUnit.MILLISECONDS.toNanos(millis);
+    return now.nanos() + millis * 1_000_000;
   }
 
   /** What the disk has made of one slice. */

@@ -1,13 +1,10 @@
 package dev.starling.swarm.internal.security;
 
 import dev.starling.core.register.LeafCertificate;
-import dev.starling.erldist.internal.CertifiedNames;
-import dev.starling.erldist.internal.NominalStart;
 import dev.starling.erldist.internal.Revocations;
 import dev.starling.erldist.internal.TlsAccess;
 import java.math.BigInteger;
 import java.security.cert.X509CRL;
-import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -16,25 +13,21 @@ import org.jspecify.annotations.Nullable;
 public final class RegisteredCertificates implements LeafCertificate.Source {
   private final WatchedIdentity identity;
 
-  /** Create this before the node accepts connections. */
   public RegisteredCertificates(WatchedIdentity identity) {
     this.identity = identity;
-    identity.hasRegister = true;
-  }
-
-  static LeafCertificate describe(X509Certificate certificate) {
-    return LeafCertificate.of(
-        Objects.requireNonNullElse(CertifiedNames.commonName(certificate), ""),
-        certificate.getIssuerX500Principal().getName(),
-        certificate.getSerialNumber().toString(16),
-        NominalStart.of(certificate).toEpochMilli(),
-        certificate.getNotAfter().getTime());
   }
 
   @Override
   public @Nullable LeafCertificate shownBy(String node) {
     WatchedIdentity.Shown shown = identity.peers.get(node);
-    return shown == null ? null : shown.registered;
+    return shown == null
+        ? null
+        : LeafCertificate.of(
+            Objects.requireNonNullElse(shown.commonName, ""),
+            shown.issuer.name().getName(),
+            shown.serial.toString(16),
+            shown.start.toEpochMilli(),
+            shown.end.toEpochMilli());
   }
 
   @Override
@@ -45,6 +38,7 @@ public final class RegisteredCertificates implements LeafCertificate.Source {
         || revocations.lists().stream().anyMatch(list -> includes(list, certificate));
   }
 
+  /** An entry has only the beginning of a long name of an issuer. */
   private static boolean includes(X509CRL list, LeafCertificate certificate) {
     try {
       return list.getRevokedCertificate(new BigInteger(certificate.serial(), 16)) != null
