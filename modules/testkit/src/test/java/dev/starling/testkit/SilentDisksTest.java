@@ -105,7 +105,9 @@ class SilentDisksTest {
   void twoSilentVotersDoNotCostTheCommand() {
     DurableFleet fleet = fleet(1, false);
     for (int round = 0; round < 2; round++) {
-      fleet.commandedVoters().stream().filter(node -> !node.equals(A)).forEach(node -> fleet.disks.stall(node, ofSeconds(45)));
+      fleet.commandedVoters().stream()
+          .filter(node -> !node.equals(A))
+          .forEach(node -> fleet.disks.stall(node, ofSeconds(45)));
       for (int i = 0; i < 70; i++) {
         write(fleet, LEAF, 1);
         assertTrue(fleet.commands(A));

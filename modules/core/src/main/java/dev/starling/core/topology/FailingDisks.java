@@ -67,7 +67,9 @@ final class FailingDisks {
   private boolean canStoreSmallerSet() {
     VoterSet voters = electorate.voters();
     long others =
-        electorate.peers.reachable().stream().filter(peer -> electorate.isSeated(peer) && isSound(peer)).count();
+        electorate.peers.reachable().stream()
+            .filter(peer -> electorate.isSeated(peer) && isSound(peer))
+            .count();
     return voters != null && 2 * (others + 1) > voters.seats().size() - 1;
   }
 

@@ -1,9 +1,9 @@
 package dev.starling.core.topology;
 
-import dev.starling.core.problem.DiskWatch;
 import dev.starling.core.message.Profile.Beginning;
 import dev.starling.core.message.Profile.Notes;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.DiskWatch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -599,7 +599,8 @@ public final class TopologyManager implements Protocol, ElectionView {
       run.dirty |= run.joinOrder.setContacting(isContacting(run));
     }
     run.urgent |= run.electorate.search.advance(now, contacts);
-    boolean diskRefuses = run.election.hasVoters() && (disk.refuses().test(now) || disk.watch().isSilent());
+    boolean diskRefuses =
+        run.election.hasVoters() && (disk.refuses().test(now) || disk.watch().isSilent());
     run.urgent |= run.election.hasVoters() && run.electorate.notes.follow(now, disk.watch());
     run.urgent |= run.electorate.notes.advance(now, diskRefuses, slowness.isSlow());
     if (!paused && untilDueNanos(now, run) > 0) {
