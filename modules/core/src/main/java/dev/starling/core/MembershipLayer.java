@@ -108,7 +108,12 @@ final class MembershipLayer {
             start.problems(),
             config.election(),
             start.journal() != null);
-    this.storage = new JournalStatus(data.durability, this.incarnation, sessions, start.problems());
+    if (delivery.register != null) {
+      lifecycle.beforeLeaving(delivery.register::handleLeaving);
+    }
+    this.storage =
+        new JournalStatus(
+            data.durability, data.journalWatch, this.incarnation, sessions, start.problems());
   }
 
   private static List<String> announcedFeatures(CoreConfig config) {

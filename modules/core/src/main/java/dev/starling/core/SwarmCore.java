@@ -38,6 +38,7 @@ import dev.starling.core.port.Timed;
 import dev.starling.core.port.Transport;
 import dev.starling.core.problem.DiscoveryStatus;
 import dev.starling.core.problem.Problems;
+import dev.starling.core.register.Register;
 import dev.starling.core.restricted.leaf.Conversion;
 import dev.starling.core.session.ProtocolList;
 import dev.starling.core.session.SessionManager;
@@ -157,7 +158,8 @@ public final class SwarmCore implements Timed {
   /**
    * Lists the protocols in the order in which they are called. The view selects whom the connector
    * dials, the lifecycle reads locks and labels, a move holds back the overlay and the outbox,
-   * topics need labels and messages, and the links send what all others have left.
+   * topics need labels and messages, and the links send what all others have left. Any of them may
+   * begin a sync, which the storage then watches.
    */
   private void listProtocols(@Nullable ReadyRecord ready) {
     if (network.peers.isLeaf()) {
@@ -195,7 +197,11 @@ public final class SwarmCore implements Timed {
         .add(
             data.feed == null ? data.feeds : data.feed,
             FeedMessage.class,
-            data.feed == null ? data.feeds::handleMessage : data.feed::handleMessage)
+            data.feed == null ? data.feeds::handleMessage : data.feed::handleMessage);
+    if (delivery.register != null) {
+      protocols.add(delivery.register);
+    }
+    protocols
         .add(coordination.comms, CommsMessage.class, this::handleComms)
         .add(delivery.topics)
         .add(delivery.outbox)
@@ -204,6 +210,7 @@ public final class SwarmCore implements Timed {
         .add(problems)
         .add(network.leafProblems, ProblemMessage.class, network.leafProblems::handleMessage)
         .add(network.links, LinkMessage.class, network.links::handleMessage)
+        .add(membership.storage)
         .requireAllReaders();
   }
 
@@ -314,6 +321,11 @@ public final class SwarmCore implements Timed {
   /** Returns the component that knows the leaves. */
   public Rosters rosters() {
     return coordination.rosters;
+  }
+
+  /** Returns the register of leaves; null unless this node keeps one. */
+  public @Nullable Register register() {
+    return delivery.register;
   }
 
   /** Returns the time of the swarm. The overlay tells it the clocks of members. */

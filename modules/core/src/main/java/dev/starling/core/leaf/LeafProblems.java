@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,12 +36,24 @@ public final class LeafProblems implements PeerListener, Timed {
   /** A leaf that says nothing for so long on a new connection has no problems. */
   private static final long RENEWAL_NANOS = 2 * ProblemReporter.SETTLING_NANOS;
 
+  /** The base reports a refusal itself, and knows whether it is meant. */
+  private static final Set<String> OUT_OF_REACH =
+      Set.of("peer", "candidate", "discovery", "quorum", "commander-relayed", "refused");
+
   /**
    * The problems of one leaf, dated by the clock of this node.
    *
    * @param more how many further ones it has
    */
-  public record Reported(List<Problem> problems, int more) {}
+  public record Reported(List<Problem> problems, int more) {
+    /**
+     * Returns how many are more than a sign that the leaf is out of range of some node. Those are
+     * the daily life of a vehicle that roams, and the last words of one that is parked.
+     */
+    public long faults() {
+      return problems.stream().filter(each -> !OUT_OF_REACH.contains(each.code())).count() + more;
+    }
+  }
 
   private record Connection(long sinceNanos, LeafPace pace) {}
 
@@ -84,6 +98,7 @@ public final class LeafProblems implements PeerListener, Timed {
   private final NavigableMap<String, Kept> reports = new TreeMap<>();
   private final Walk walk;
   private NameMap<Reported> shown = new NameMap<>();
+  private Consumer<String> watcher = node -> {};
   private boolean waits;
   private long dueNanos;
 
@@ -95,6 +110,11 @@ public final class LeafProblems implements PeerListener, Timed {
   /** Returns the leaves that have problems. Immutable. */
   public Map<String, Reported> all() {
     return shown;
+  }
+
+  /** Sets who learns the name of each leaf whose entry in {@link #all} has changed. */
+  public void watch(Consumer<String> next) {
+    watcher = next;
   }
 
   @Override
@@ -162,6 +182,7 @@ public final class LeafProblems implements PeerListener, Timed {
   private void show(String node, @Nullable Reported reported) {
     if (!Objects.equals(shown.get(node), reported)) {
       shown = shown.with(node, reported);
+      watcher.accept(node);
     }
   }
 

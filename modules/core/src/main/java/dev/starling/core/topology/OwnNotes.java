@@ -3,6 +3,7 @@ package dev.starling.core.topology;
 import dev.starling.core.message.Profile.Beginning;
 import dev.starling.core.message.Profile.Notes;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.DiskWatch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +12,9 @@ final class OwnNotes {
   private final long leaseNanos;
   private @Nullable Long refusingSinceNanos;
   private @Nullable Long patientUntilNanos;
+  private long diskDoubtNanos;
   private boolean diskFails;
+  private boolean diskWaits;
   private boolean patient;
   private boolean slow;
   private @Nullable List<Integer> jobs = List.of();
@@ -22,11 +25,29 @@ final class OwnNotes {
   }
 
   Notes get() {
-    return new Notes(diskFails, patient, slow, jobs, beginning);
+    return new Notes(diskFails, diskWaits, patient, slow, jobs, beginning);
   }
 
   boolean diskFails() {
     return diskFails;
+  }
+
+  /** Returns whether the disk does not work now, however briefly. */
+  boolean diskRefuses() {
+    return refusingSinceNanos != null;
+  }
+
+  /** See {@link DiskWatch#doubtNanos}. */
+  long diskDoubtNanos() {
+    return diskDoubtNanos;
+  }
+
+  /** Returns whether the notes have changed. */
+  boolean follow(Now now, DiskWatch disk) {
+    boolean waited = diskWaits;
+    diskWaits = disk.isWaitingLong(now);
+    diskDoubtNanos = disk.doubtNanos(now);
+    return diskWaits != waited;
   }
 
   boolean isSlow() {

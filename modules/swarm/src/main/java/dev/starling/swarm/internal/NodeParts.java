@@ -15,6 +15,7 @@ import dev.starling.core.outbox.OutboxStore;
 import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.StateJournal;
+import dev.starling.core.register.Register;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.ErlNodeBuilder;
@@ -56,6 +57,7 @@ import dev.starling.swarm.internal.security.CookieInFile;
 import dev.starling.swarm.internal.security.ErlangDoor;
 import dev.starling.swarm.internal.security.FleetRoom;
 import dev.starling.swarm.internal.security.Permissions;
+import dev.starling.swarm.internal.security.RegisteredCertificates;
 import dev.starling.swarm.internal.security.WatchedIdentity;
 import dev.starling.swarm.internal.topic.TopicHub;
 import dev.starling.swarm.internal.topic.Topics;
@@ -286,6 +288,10 @@ final class NodeParts {
         new SwarmCore(config, incarnation, kept, disk, new SplittableRandom(), transport, events);
     core.comms().whenRelayed(RecordNotes.VIA::put);
     core.sessions().limitLeaves(room);
+    Register register = core.register();
+    if (register != null && certificates != null) {
+      register.useCertificates(new RegisteredCertificates(certificates));
+    }
     core.monitor().places().limitLeaves(room.maxListed());
     return core;
   }

@@ -66,6 +66,7 @@ import dev.starling.swarm.internal.outbox.OutboxThread;
 import dev.starling.swarm.internal.security.CertificateWatch;
 import dev.starling.swarm.internal.security.CookieInFile;
 import dev.starling.swarm.internal.security.ForeignSyntax;
+import dev.starling.swarm.internal.security.RegisterGrants;
 import dev.starling.swarm.internal.security.RightsInFile;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.nio.file.Path;
@@ -207,6 +208,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     if (RightsAccess.of(settings.security().rights()).hasRestricted()) {
       checkProofOfNames(settings.security().rights());
     }
+    RegisterGrants.warnOf(settings.security().rights(), registerMap());
     RightsInFile rights = settings.security().rightsFile();
     if (rights != null) {
       watch(WatchedFile.RIGHTS, () -> rights.refresh(this::changeRights), rights::failure);
@@ -230,6 +232,7 @@ public final class SwarmNode implements Swarm, HostedNode {
                 .bases()
                 .forEach(address -> core.connector().addAddress(now, address)));
     discovery.start(strategies, ErlNodeFactory.place(settings, parts.node), parts.reports);
+    IsolationWatch.start(discovery.diagnoses(), loop, parts.node.eventLoop());
     loop.input((core, now) -> core.topology().handleDiscoveryStarted(now));
     if (settings.deployment().handOverOnShutdown()) {
       changeHook(Runtime.getRuntime()::addShutdownHook);
@@ -315,6 +318,11 @@ public final class SwarmNode implements Swarm, HostedNode {
   @Override
   public boolean restrictsAny() {
     return RightsAccess.of(parts.permissions.rights()).hasRestricted();
+  }
+
+  @Override
+  public @Nullable String registerMap() {
+    return settings.storage().register();
   }
 
   @Override
@@ -415,6 +423,7 @@ public final class SwarmNode implements Swarm, HostedNode {
   private void changeRights(Rights rights) {
     parts.permissions.change(RightsAccess.of(rights).appliedBy(parts.node.name()));
     checkProofOfNames(rights);
+    RegisterGrants.warnOf(rights, registerMap());
     loop.input((core, now) -> core.sessions().handleRights(rights));
   }
 
@@ -627,6 +636,12 @@ public final class SwarmNode implements Swarm, HostedNode {
   public Map<String, Long> gauges() {
     Map<String, Long> gauges = new TreeMap<>(loop.gauges());
     gauges.putAll(parts.outbox.gauges());
+    if (registerMap() == null) {
+      gauges.remove("leaf_certificates_due"); // Without a register, 0 would not mean that none is.
+    }
+    gauges.put(
+        "leaf_faults",
+        loop.leafProblems().values().stream().mapToLong(LeafProblems.Reported::faults).sum());
     gauges.put(
         "leaf_problems",
         loop.leafProblems().values().stream()

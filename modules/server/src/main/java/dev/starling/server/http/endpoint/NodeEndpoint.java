@@ -5,6 +5,7 @@ import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.view.FleetQuery;
 import dev.starling.server.http.view.FleetView;
 import dev.starling.server.http.view.NodeView;
+import dev.starling.server.http.view.RegisterView;
 import dev.starling.server.http.view.TopicsView;
 import dev.starling.swarm.Swarm;
 import java.util.List;
@@ -21,9 +22,12 @@ record NodeEndpoint(String path, NodeHandle node) implements Endpoint {
     FleetParameters parameters = new FleetParameters(exchange);
     FleetQuery query = parameters.fleet();
     int topicRows = parameters.topics();
+    RegisterView.Selection registered = parameters.registered();
     Swarm swarm = node.swarm();
     FleetView fleet = query == null ? null : FleetView.of(swarm, node.processes(), query);
     TopicsView topics = topicRows == 0 ? null : TopicsView.of(swarm, topicRows);
-    exchange.json(NodeView.of(swarm, System.currentTimeMillis(), fleet, topics));
+    long nowMillis = System.currentTimeMillis();
+    RegisterView register = RegisterView.of(swarm, nowMillis, registered);
+    exchange.json(NodeView.of(swarm, nowMillis, fleet, topics, register));
   }
 }

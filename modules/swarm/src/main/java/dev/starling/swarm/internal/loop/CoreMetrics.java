@@ -5,6 +5,7 @@ import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Voters;
 import dev.starling.core.overlay.StoreMemory;
 import dev.starling.core.overlay.TacticalOverlay;
+import dev.starling.core.register.Register;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -21,6 +22,8 @@ final class CoreMetrics {
     DIALS_FAILED,
     DISCOVERY_FAILURES,
     JOURNAL_FAILURES,
+    JOURNAL_SYNC_MILLIS,
+    JOURNAL_SYNCS,
     MESSAGES_EXPIRED,
     MESSAGES_OUTLIVED,
     OVERLAY_DIVERGENCES,
@@ -42,6 +45,7 @@ final class CoreMetrics {
   private final long lockTablePercent;
   private final long shardsOwned;
   private final long outboxOldestMillis;
+  private final long certificatesDue;
   private final StoreMemory memory;
   private final Voters voters;
   private final boolean ready;
@@ -55,6 +59,8 @@ final class CoreMetrics {
     shardsOwned = core.locks().ownedShards();
     unsettledMembers = core.overlay().unsettledMembers();
     lockTablePercent = core.locks().usedPercent();
+    Register register = core.register();
+    certificatesDue = register == null ? 0 : register.certificatesDue();
     memory = core.overlay().memory();
     for (int i = 0; i < counts.length; i++) {
       counts[i] = read(core, COUNTERS[i]);
@@ -70,6 +76,8 @@ final class CoreMetrics {
       case DIALS_FAILED -> core.connector().failedDials();
       case DISCOVERY_FAILURES -> core.discovery().failures();
       case JOURNAL_FAILURES -> core.storage().failures();
+      case JOURNAL_SYNC_MILLIS -> core.storage().syncMillis();
+      case JOURNAL_SYNCS -> core.storage().syncs();
       case MESSAGES_EXPIRED -> core.comms().expiredMessages();
       case MESSAGES_OUTLIVED -> core.comms().outlivedMessages();
       case OVERLAY_DIVERGENCES -> overlay.divergences();
@@ -93,6 +101,7 @@ final class CoreMetrics {
         Map.entry("voters_wanted", (long) voters.wanted()),
         Map.entry("nodes_missing", missingNodes),
         Map.entry("candidates", candidates),
+        Map.entry("leaf_certificates_due", certificatesDue),
         Map.entry("overlay_unsettled_members", unsettledMembers),
         Map.entry("lock_table_used_percent", lockTablePercent),
         Map.entry("outbox_oldest_seconds", outboxOldestMillis / 1_000),

@@ -40,7 +40,7 @@ public final class WatchedIdentity implements TlsIdentity {
     final Instant end;
     final Issuers.Issuer issuer;
     final BigInteger serial;
-    private final Instant start;
+    final Instant start;
     final @Nullable String commonName;
 
     /** Whether it is valid for one node only, and not for all names on its hosts. */
