@@ -202,7 +202,7 @@ final class RegisterWatch {
         now.epochMillis(),
         FOREIGN,
         subject,
-        ("this map is the register, but has other values under the key \"")
+        "this map is the register, but has other values under the key \""
             + (PlainLine.of(foreignKeys.first(), SharedKey.MAX_KEY_BYTES) + "\"" + others)
             + ". They are kept, and a leaf of that name gets no entry; remove them, or give the"
             + " register another map");

@@ -28,7 +28,8 @@ export function start() {
 
 /** @returns {Promise<Register | undefined>} */
 async function read() {
-  return store.self?.register && (await getJson(`/node?registered=${MAX_ROWS}&silentForMs=0`)).register;
+  if (!Object.hasOwn(store.self ?? {}, "register")) return undefined;
+  return (await getJson(`/node?registered=${MAX_ROWS}&silentForMs=0`)).register;
 }
 
 /**
