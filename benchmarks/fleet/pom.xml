@@ -21,5 +21,19 @@
       <groupId>dev.starling</groupId>
       <artifactId>starling-discovery</artifactId>
     </dependency>
+    <!-- TLS for the stand-ins. The bases use that of the JDK. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <!-- Installed in a base only with the option "native". -->
+    <dependency>
+      <groupId>software.amazon.cryptools</groupId>
+      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+      <version>2.5.0</version>
+      <classifier>linux-x86_64</classifier>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 </project>

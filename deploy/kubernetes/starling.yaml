@@ -205,6 +205,9 @@ spec:
               path: /health/ready
               port: http
             periodSeconds: 5
+          # For a base of a fleet, request cpu: "2" and set no limit for it: when all vehicles dial at once, a tenth of a core
+          # is far too little to admit them. For 10,000 vehicles, request and allow 2Gi of memory, and add -Xms1g -Xmx1g to
+          # JAVA_OPTS. See docs/guides/fleet-sizing.md.
           resources:
             requests:
               cpu: 100m

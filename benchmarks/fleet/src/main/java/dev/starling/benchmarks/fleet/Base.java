@@ -3,33 +3,62 @@ package dev.starling.benchmarks.fleet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Starts and asks the process of one base. */
 final class Base {
   static final String COOKIE = "reference-fleet";
   static final int PORT = 9_100;
+  static final List<String> NATIVE_CRYPTO =
+      List.of(
+          "-XX:TieredStopAtLevel=1",
+          "-Djava.security.properties=" + System.getProperty("fleet.security"));
 
-  private final ProcessBuilder command;
+  private final List<String> command = new ArrayList<>();
+  private final boolean nativeCrypto;
+  private final Path log;
+  private final Path folder;
   private Process process;
 
   Base(Path folder, int index, Options options) throws IOException {
-    this.command =
+    this.folder = folder;
+    this.log = folder.resolve("base" + index + ".log");
+    command.addAll(List.of("@" + System.getProperty("fleet.jvmopts"), "-Xms1g", "-Xmx1g"));
+    Pattern.compile("\\s+")
+        .splitAsStream(System.getenv().getOrDefault("JAVA_OPTS", ""))
+        .filter(word -> !word.isEmpty())
+        .forEach(command::add);
+    command.addAll(
+        List.of(
+            "-Dfleet.certs=" + System.getProperty("fleet.certs"),
+            "-cp",
+            System.getProperty("java.class.path"),
+            BaseProgram.class.getName(),
+            String.valueOf(index),
+            String.valueOf(options.bases()),
+            String.valueOf(options.tls()),
+            String.valueOf(options.register())));
+    this.nativeCrypto = options.nativeCrypto();
+    launch(List.of());
+  }
+
+  /** Starts a process, with these words before its command. */
+  void launch(List<String> prefix) throws IOException {
+    launch(prefix, nativeCrypto ? NATIVE_CRYPTO : List.of());
+  }
+
+  void launch(List<String> prefix, List<String> jvmOptions) throws IOException {
+    List<String> java = List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    process =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "@" + System.getProperty("fleet.jvmopts"),
-                "-Xms1g",
-                "-Xmx1g",
-                "-cp",
-                System.getProperty("java.class.path"),
-                BaseProgram.class.getName(),
-                String.valueOf(index),
-                String.valueOf(options.bases()),
-                String.valueOf(options.tls()))
+                Stream.of(prefix, java, jvmOptions, command).flatMap(List::stream).toList())
             .directory(folder.toFile())
-            .redirectError(
-                ProcessBuilder.Redirect.appendTo(folder.resolve("base" + index + ".log").toFile()));
-    this.process = command.start();
+            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
+            .start();
   }
 
   static String host(int index) {
@@ -44,7 +73,7 @@ final class Base {
     return process;
   }
 
-  /** Returns the answer to a command of {@link BaseProgram}. It answers once it is ready. */
+  /** Returns the answer to a command of {@link BaseProgram}. */
   long ask(String line) {
     try {
       process.outputWriter().append(line).append('\n').flush();
@@ -71,7 +100,11 @@ final class Base {
 
   /** Returns when the new process is ready. */
   void startAgain() throws IOException {
-    process = command.start();
-    ask("probe");
+    launch(List.of());
+    awaitReady();
+  }
+
+  void awaitReady() {
+    ask("ready");
   }
 }

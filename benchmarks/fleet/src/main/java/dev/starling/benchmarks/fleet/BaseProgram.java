@@ -1,9 +1,9 @@
 package dev.starling.benchmarks.fleet;
 
+import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.SwarmEvent;
-import dev.starling.erldist.tls.PrivateAuthority;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
@@ -45,7 +45,7 @@ final class BaseProgram {
             });
   }
 
-  /** Takes the number of this base, the number of bases, and whether to use TLS. */
+  /** Takes the number of this base, the number of bases, and whether to use TLS and a register. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     int index = Integer.parseInt(arguments[0]);
     int count = Integer.parseInt(arguments[1]);
@@ -67,24 +67,25 @@ final class BaseProgram {
             .rightsFile(Path.of("rights"))
             .dataDirectory(Path.of("data" + index));
     if (Boolean.parseBoolean(arguments[2])) {
-      PrivateAuthority authority = PrivateAuthority.open(Path.of("../certs"));
-      builder.tls(
-          authority.certificate(Base.name(index)),
-          authority.key(Base.name(index)),
-          authority.certificate());
+      String name = Base.name(index);
+      builder.tls(Certificates.certificate(name), Certificates.key(name), Certificates.authority());
+    }
+    if (Boolean.parseBoolean(arguments[3])) {
+      builder.register("vehicles");
     }
     try (Swarm swarm = builder.start();
         var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
       BaseProgram program = new BaseProgram(swarm);
-      swarm.awaitReady(Duration.ofMinutes(5));
       for (String line = input.readLine(); line != null; line = input.readLine()) {
         System.out.println(program.answer(line.split(" ", -1)));
       }
     }
   }
 
-  private long answer(String[] words) {
+  private long answer(String[] words) throws InterruptedException {
     return switch (words[0]) {
+      case "ready" -> awaitReady();
+      case "met" -> awaitPartnerMillis();
       case "import" -> importStops(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
       case "subscribers" ->
           swarm.topics().getOrDefault("news", Collections.emptySortedSet()).size();
@@ -100,6 +101,20 @@ final class BaseProgram {
       case "heap" -> liveHeapBytes();
       default -> throw new IllegalArgumentException(words[0]);
     };
+  }
+
+  private long awaitReady() throws InterruptedException {
+    swarm.awaitReady(Duration.ofMinutes(5));
+    return 0;
+  }
+
+  /** Returns when the other one of two bases has joined this one. */
+  private long awaitPartnerMillis() throws InterruptedException {
+    String other = Base.name(swarm.self().name().equals(Base.name(0)) ? 1 : 0);
+    Devices.await(
+        "the other base",
+        () -> swarm.monitor().health(other).filter(NodeHealth::connected).isPresent());
+    return swarm.monitor().health(other).orElseThrow().joinedAtMillis();
   }
 
   private long importStops(int count, int version) {

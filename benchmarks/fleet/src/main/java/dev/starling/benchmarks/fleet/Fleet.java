@@ -1,8 +1,5 @@
 package dev.starling.benchmarks.fleet;
 
-import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.tls.PrivateAuthority;
-import dev.starling.erldist.tls.TlsFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -13,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /** Running bases with their vehicles. */
 final class Fleet implements AutoCloseable {
@@ -21,35 +17,22 @@ final class Fleet implements AutoCloseable {
   final Devices<Vehicle> vehicles;
 
   private final Options options;
+  private final Certificates certificates;
   private final Path folder = Files.createTempDirectory(Path.of("."), "fleet");
 
   /** Starts the bases, and writes the common keys. */
-  Fleet(Options options) throws IOException {
+  Fleet(Options options, Certificates certificates) throws IOException {
     this.options = options;
+    this.certificates = certificates;
     writeRights(0, "");
     List<InetSocketAddress> addresses = new ArrayList<>();
     for (int i = 0; i < options.bases(); i++) {
-      var unused = certificateOf(Base.name(i));
       bases.add(new Base(folder, i, options));
       addresses.add(new InetSocketAddress(Base.host(i), Base.PORT));
     }
     this.vehicles = new Devices<>(addresses);
+    bases.forEach(Base::awaitReady);
     bases.get(0).ask("import " + options.keys() + " 1");
-  }
-
-  private @Nullable TlsFiles certificateOf(String node) throws IOException {
-    if (!options.tls()) {
-      return null;
-    }
-    PrivateAuthority authority = PrivateAuthority.open(Path.of("certs"));
-    if (!Files.exists(authority.certificate(node))) {
-      authority.issue(node, List.of(), Duration.ofDays(30));
-    }
-    return new TlsFiles(
-        NodeName.parse(node),
-        authority.certificate(node),
-        authority.key(node),
-        authority.certificate());
   }
 
   /** Writes a line for each vehicle. The first {@code count} of them get one more grant. */
@@ -67,21 +50,24 @@ final class Fleet implements AutoCloseable {
         StandardCopyOption.ATOMIC_MOVE);
   }
 
+  void join() throws InterruptedException {
+    addVehicles();
+    awaitAll();
+  }
+
   /**
    * One vehicle loads the common keys. All others start with a copy, as after an earlier contact.
    */
-  void join() throws IOException, InterruptedException {
+  void addVehicles() throws InterruptedException {
     CommonKeys common = new CommonKeys(options.keys());
-    Vehicle first =
-        new Vehicle(0, common, new byte[options.keys()], certificateOf(Vehicle.node(0)));
-    vehicles.add(first);
+    Vehicle first = new Vehicle(0, common, new byte[options.keys()]);
+    vehicles.add(first, certificates.ofVehicle(0));
     vehicles.awaitEach(
         "the first vehicle",
         it -> IntStream.range(0, options.keys()).allMatch(i -> it.versions[i] == 1));
     for (int i = 1; i < options.vehicles(); i++) {
-      vehicles.add(new Vehicle(i, common, first.versions, certificateOf(Vehicle.node(i))));
+      vehicles.add(new Vehicle(i, common, first.versions), certificates.ofVehicle(i));
     }
-    awaitAll();
   }
 
   /** Waits until all vehicles are fed, and each base knows their subscriptions. */

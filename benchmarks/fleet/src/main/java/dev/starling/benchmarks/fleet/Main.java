@@ -7,7 +7,10 @@ import java.util.stream.Stream;
 /** The command {@code benchmarks/fleet/run}. */
 final class Main {
   private static final String USAGE =
-      "usage: benchmarks/fleet/run operations|restart|load [--bases N] [--vehicles N] [--keys N] [--samples N] [--seconds N] [--tls]";
+      """
+      usage: benchmarks/fleet/run operations|restart|meet|load [--bases N] [--vehicles N] [--keys N]
+                 [--samples N] [--seconds N] [--cpu-percent N] [--no-tls] [--native] [--register]\
+      """;
 
   private Main() {}
 
@@ -15,10 +18,10 @@ final class Main {
     List<String> words = Stream.of(arguments).skip(1).toList();
     try {
       switch (arguments.length == 0 ? "" : arguments[0]) {
-        case "operations" ->
-            Operations.run(new Options(3, 10_000, 10_000, 1, 20, false).with(words));
-        case "restart" -> Restarts.run(new Options(1, 4_000, 10_000, 5, 20, false).with(words));
-        case "load" -> Load.run(new Options(1, 4_000, 10_000, 5, 20, false).with(words));
+        case "operations" -> Operations.run(Options.of(3, 10_000, words));
+        case "restart" -> Restarts.run(Options.of(1, 4_000, words));
+        case "meet" -> Meetings.run(Options.of(2, 4_000, words));
+        case "load" -> Load.run(Options.of(1, 4_000, words));
         case "--help" -> System.out.println(USAGE);
         default -> throw new IllegalArgumentException("name a scenario");
       }

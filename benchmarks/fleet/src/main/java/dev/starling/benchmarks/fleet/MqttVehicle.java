@@ -33,7 +33,6 @@ final class MqttVehicle implements Device {
 
   @Override
   public void attach(ChannelPipeline pipeline) {
-    accepted = null;
     // All packets are shorter than 128 bytes, so their length takes one byte.
     pipeline.addLast(
         new LengthFieldBasedFrameDecoder(129, 1, 1),
@@ -48,6 +47,16 @@ final class MqttVehicle implements Device {
                     .writeByte(0)
                     .writeShort((int) (2 * Devices.PING_INTERVAL.toSeconds()))
                     .writeBytes(text(name)));
+          }
+
+          @Override
+          public void channelInactive(ChannelHandlerContext context) {
+            accepted = null;
+          }
+
+          @Override
+          public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            var unused = context.close();
           }
 
           @Override

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Takes a moving fleet through an import, edits of its rights, a rollout and a crash. */
+/** Takes a moving fleet through an import, edits of its rights, a rollout and crashes. */
 final class Operations {
   private interface Step {
     void run() throws IOException, InterruptedException;
@@ -22,12 +22,13 @@ final class Operations {
   }
 
   static void run(Options options) throws IOException, InterruptedException {
-    try (Fleet fleet = new Fleet(options)) {
+    try (Fleet fleet = new Fleet(options, new Certificates(options))) {
       new Operations(fleet, options).runSteps();
     }
   }
 
   private void runSteps() throws IOException, InterruptedException {
+    fleet.bases.forEach(Base::awaitReady);
     fleet.askAll("probe");
     System.out.println(
         "| work | s | longest wait for a base, ms | new feeds | changes of leader | suspicions among bases | live heap, MB |");
@@ -50,15 +51,32 @@ final class Operations {
           for (Base base : fleet.bases) {
             base.stop();
             base.startAgain();
+            base.ask("probe");
             fleet.awaitAll();
           }
         });
+    if (options.bases() > 1) {
+      step(
+          "a base is killed, and returns",
+          null,
+          () -> {
+            fleet.bases.get(0).kill();
+            fleet.bases.get(0).startAgain();
+            fleet.bases.get(0).ask("probe");
+            fleet.awaitAll();
+          });
+    }
     step(
-        "a base is killed, and returns",
+        "all bases are killed, and return",
         null,
         () -> {
-          fleet.bases.get(0).kill();
-          fleet.bases.get(0).startAgain();
+          fleet.vehicles.holdDialsAfter(() -> fleet.bases.forEach(Base::kill));
+          for (Base base : fleet.bases) {
+            base.launch(List.of());
+          }
+          fleet.vehicles.dialWhenListening();
+          fleet.askAll("probe");
+          fleet.bases.forEach(Base::awaitReady);
           fleet.awaitAll();
         });
     fleet.verify();

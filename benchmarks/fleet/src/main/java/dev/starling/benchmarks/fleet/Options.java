@@ -1,21 +1,34 @@
 package dev.starling.benchmarks.fleet;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** The size of a run. */
-record Options(int bases, int vehicles, int keys, int samples, int seconds, boolean tls) {
-  /** Returns these options with those of a command line. */
-  Options with(List<String> words) {
+/**
+ * The size of a run.
+ *
+ * @param cpuPercent the share of one core that a restarted server gets
+ * @param switches the options without a value
+ */
+record Options(
+    int bases,
+    int vehicles,
+    int keys,
+    int samples,
+    int seconds,
+    int cpuPercent,
+    Set<String> switches) {
+  static Options of(int bases, int vehicles, List<String> words) {
     Map<String, Integer> numbers = new HashMap<>();
-    boolean useTls = tls;
+    Set<String> switches = new HashSet<>();
     for (Iterator<String> each = words.iterator(); each.hasNext(); ) {
       String word = each.next();
-      if (word.equals("--tls")) {
-        useTls = true;
-      } else if (word.matches("--(bases|vehicles|keys|samples|seconds)")) {
+      if (word.matches("--(tls|no-tls|native|register)")) {
+        switches.add(word);
+      } else if (word.matches("--(bases|vehicles|keys|samples|seconds|cpu-percent)")) {
         String number = each.hasNext() ? each.next() : "";
         if (!number.matches("[1-9]\\d{0,4}")) {
           throw new IllegalArgumentException(word + " needs a number from 1 to 99999");
@@ -28,13 +41,28 @@ record Options(int bases, int vehicles, int keys, int samples, int seconds, bool
     return new Options(
         numbers.getOrDefault("--bases", bases),
         numbers.getOrDefault("--vehicles", vehicles),
-        numbers.getOrDefault("--keys", keys),
-        numbers.getOrDefault("--samples", samples),
-        numbers.getOrDefault("--seconds", seconds),
-        useTls);
+        numbers.getOrDefault("--keys", 10_000),
+        numbers.getOrDefault("--samples", 5),
+        numbers.getOrDefault("--seconds", 20),
+        numbers.getOrDefault("--cpu-percent", 100),
+        switches);
   }
 
-  Options withoutKeys() {
-    return new Options(bases, vehicles, 0, samples, seconds, tls);
+  boolean tls() {
+    return !switches.contains("--no-tls");
+  }
+
+  boolean nativeCrypto() {
+    return switches.contains("--native");
+  }
+
+  boolean register() {
+    return switches.contains("--register");
+  }
+
+  void requireBases(int count) {
+    if (bases != count) {
+      throw new IllegalArgumentException("this scenario needs --bases " + count);
+    }
   }
 }

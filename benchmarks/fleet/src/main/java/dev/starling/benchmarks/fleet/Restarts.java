@@ -1,38 +1,67 @@
 package dev.starling.benchmarks.fleet;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
-/** Measures how soon all positions are back when all vehicles dial a restarted base at once. */
+/** Measures what it costs a restarted server on one core until a whole fleet is back. */
 final class Restarts {
+  private final Samples cpuSeconds = new Samples();
+  private final Samples seconds = new Samples();
+
   private Restarts() {}
 
+  /** With {@code --native}, the base takes turns with and without the native provider. */
   static void run(Options options) throws IOException, InterruptedException {
-    if (options.bases() != 1) {
-      throw new IllegalArgumentException("this scenario has one base");
+    options.requireBases(1);
+    Map<String, List<String>> setups = new TreeMap<>(Map.of("JDK", List.of()));
+    if (options.nativeCrypto()) {
+      setups.put("native provider", Base.NATIVE_CRYPTO);
     }
-    Samples with = new Samples();
-    Samples without = new Samples();
-    for (int i = 0; i < options.samples(); i++) {
-      with.add(seconds(options));
-      without.add(seconds(options.withoutKeys()));
+    Map<String, Restarts> starling = new TreeMap<>();
+    Restarts mosquitto = new Restarts();
+    Certificates certificates = new Certificates(options);
+    try (Fleet fleet = new Fleet(options, certificates);
+        Broker broker = new Broker(options, certificates, 1)) {
+      fleet.join();
+      Base base = fleet.bases.get(0);
+      for (int i = 0; i < options.samples(); i++) {
+        broker.vehicles.holdDialsAfter(broker::kill);
+        for (String setup : setups.keySet()) {
+          fleet.vehicles.holdDialsAfter(base::kill);
+          base.launch(Cpu.oneCore(0), setups.get(setup));
+          base.awaitReady();
+          starling
+              .computeIfAbsent(setup, first -> new Restarts())
+              .sample(base.process(), fleet.vehicles, options);
+        }
+        fleet.verify();
+        fleet.vehicles.holdDialsAfter(base::kill);
+        broker.startAgain(Cpu.oneCore(0));
+        mosquitto.sample(broker.process(), broker.vehicles, options);
+      }
     }
-    System.out.println("| work | with common keys | without | ratio |\n| --- | --- | --- | --- |");
-    System.out.println(with.beside("all positions are back, s", without));
+    System.out.println("| until all are back | Starling | Mosquitto | ratio |");
+    System.out.println("| --- | --- | --- | --- |");
+    starling.forEach(
+        (setup, base) -> {
+          System.out.println(
+              base.cpuSeconds.beside(
+                  setup + ": processor time from the start, s", mosquitto.cpuSeconds));
+          System.out.println(
+              base.seconds.beside(setup + ": time from the first dial, s", mosquitto.seconds));
+        });
   }
 
-  private static double seconds(Options options) throws IOException, InterruptedException {
-    try (Fleet fleet = new Fleet(options)) {
-      fleet.join();
-      fleet.vehicles.holdDials();
-      fleet.bases.get(0).kill();
-      fleet.bases.get(0).startAgain();
-      Devices.await("the end of all connections", fleet.vehicles::areAllHeld);
-      long start = System.nanoTime();
-      fleet.vehicles.moveAndDialAtOnce();
-      fleet.vehicles.awaitEach("all positions", Vehicle::isConfirmed);
-      double seconds = (System.nanoTime() - start) / 1e9;
-      fleet.verify();
-      return seconds;
-    }
+  private void sample(Process server, Devices<?> vehicles, Options options)
+      throws IOException, InterruptedException {
+    Cpu.limit(server, options.cpuPercent());
+    long start = System.nanoTime();
+    vehicles.moveAndDialAtOnce();
+    vehicles.awaitEach("all positions", Device::isConfirmed);
+    seconds.add((double) (System.nanoTime() - start) / 1e9);
+    cpuSeconds.add(Cpu.seconds(server));
+    System.err.println("a sample has ended; so far " + cpuSeconds + " s of processor time");
   }
 }

@@ -16,9 +16,7 @@ import dev.starling.core.message.LongList;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.restricted.EntryHash;
 import dev.starling.crdt.HybridClock;
-import dev.starling.erldist.tls.TlsFiles;
 import io.netty.channel.ChannelPipeline;
-import io.netty.handler.ssl.SslHandler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -67,7 +65,6 @@ final class Vehicle implements Device {
 
   private final String name;
   private final CommonKeys common;
-  private final @Nullable TlsFiles tls;
   private final Map<OverlayKey, Long> ownHashes = new HashMap<>();
   private final Map<OverlayKey, Item> unsent = new LinkedHashMap<>();
   private final List<FeedMessage.Mark> marks = new ArrayList<>();
@@ -85,12 +82,11 @@ final class Vehicle implements Device {
   private long pings;
   private int checkedKeys;
 
-  Vehicle(int index, CommonKeys common, byte[] versions, @Nullable TlsFiles tls) {
+  Vehicle(int index, CommonKeys common, byte[] versions) {
     this.name = "truck" + index;
     this.node = node(index);
     this.common = common;
     this.versions = versions.clone();
-    this.tls = tls;
     for (int i = 0; i < RECORDS; i++) {
       put(
           new SharedKey(SharedKind.MAP, "records", name + "/" + i).toOverlayKey(),
@@ -124,9 +120,6 @@ final class Vehicle implements Device {
 
   @Override
   public void attach(ChannelPipeline pipeline) {
-    if (tls != null) {
-      pipeline.addLast(new SslHandler(tls.dial()));
-    }
     pipeline.addLast(new Connection(this, pipeline.channel()));
   }
 
