@@ -261,6 +261,10 @@ class CertificateProblemsTest {
                 issuer,
                 time.format(Instant.now().minus(Duration.ofDays(100))),
                 time.format(Instant.now().plus(Duration.ofDays(daysLeft))));
+    shell(script);
+  }
+
+  private void shell(String script) throws Exception {
     Process shell =
         new ProcessBuilder("sh", "-ec", script)
             .directory(folder.toFile())
@@ -328,6 +332,40 @@ class CertificateProblemsTest {
       awaitProblems(node, "CERTIFICATE authority of this node");
       Problem problem = node.problems().get(0);
       assertTrue(problem.text().contains("the authority middle expires at "), problem.text());
+    }
+  }
+
+  @Test
+  void aRegisteredVehicleOfARevokedAuthorityNeedsNoRenewal() throws Exception {
+    String name = "base@" + HOST;
+    String vehicle = "truck@" + HOST;
+    openssl("root", "root", "root", 900);
+    openssl("middle", "middle", "root", 800);
+    openssl(name, name, "root", 300);
+    openssl(vehicle, vehicle, "middle", 3);
+    Path trusted = joined("root");
+    try (Swarm base =
+        node(name)
+            .distPort(port)
+            .register("vehicles")
+            .tls(joined(name), folder.resolve(name + ".key"), trusted)
+            .start()) {
+      try (Swarm truck =
+          node(vehicle)
+              .leaf(true)
+              .bases(HOST + ":" + port)
+              .tls(joined(vehicle + " middle"), folder.resolve(vehicle + ".key"), joined("root"))
+              .start()) {
+        awaitProblems(base, "CERTIFICATE " + truck.self().name() + " [leaf-certificate]");
+      }
+      shell(
+          """
+          ca='openssl ca -config config -cert root.pem -keyfile root.key'
+          $ca -revoke middle.pem
+          $ca -gencrl -crldays 30 -out list.pem
+          """);
+      Files.move(joined("root list"), trusted, StandardCopyOption.ATOMIC_MOVE);
+      awaitProblems(base);
     }
   }
 

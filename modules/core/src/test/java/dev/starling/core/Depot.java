@@ -199,7 +199,7 @@ final class Depot {
     }
 
     @Override
-    public boolean isRevoked(LeafCertificate certificate) {
+    public boolean isRevoked(String node, LeafCertificate certificate) {
       return revoked.contains(certificate);
     }
 

@@ -160,6 +160,36 @@ class LeafRegisterTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {15, 55, 200})
+  void anEntryThatIsRemovedBeforeTheBasesMissItsLeafStaysRemoved(int runSeconds) {
+    startWithTwoBases(TRUCK);
+    for (int round = 0; round < 2; round++) {
+      fleet.swarm.tag(TRUCK, "round", "r" + round);
+      pass(runSeconds - 15);
+      fleet.swarm.cutPower(TRUCK);
+      pass(1);
+      assertTrue(fleet.swarm.node(B).monitor().health(fleet.nameOf(TRUCK)).get().connected());
+      fleet.clocks.await(fleet.entries(A).remove(fleet.nameOf(TRUCK)));
+      pass(200);
+      assertEquals(Map.of(), fleet.entries(A).entries());
+      fleet.swarm.start(TRUCK);
+      pass(15);
+      assertEquals(1, fleet.entries(A).size());
+    }
+  }
+
+  @Test
+  void theRemovedEntryOfARunningLeafReturnsWithinAMinute() {
+    startAll();
+    for (int round = 0; round < 2; round++) {
+      pass(200);
+      fleet.clocks.await(fleet.entries(A).remove(fleet.nameOf(TRUCK)));
+      pass(60);
+      assertEquals(1, fleet.entries(A).size());
+    }
+  }
+
   @Test
   void aForeignValueIsReportedAndKept() {
     startAll();

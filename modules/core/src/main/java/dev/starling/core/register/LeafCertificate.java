@@ -27,7 +27,7 @@ public record LeafCertificate(
       return null;
     }
 
-    default boolean isRevoked(LeafCertificate certificate) {
+    default boolean isRevoked(String node, LeafCertificate certificate) {
       return false;
     }
   }

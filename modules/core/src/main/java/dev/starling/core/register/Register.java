@@ -20,7 +20,6 @@ import dev.starling.core.port.PeerListener;
 import dev.starling.core.port.SwarmSize;
 import dev.starling.core.port.Timed;
 import dev.starling.core.problem.Problems;
-import dev.starling.core.register.SeenLeaf.Phase;
 import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.slice.Agenda;
 import dev.starling.core.slice.Slices;
@@ -92,7 +91,7 @@ public final class Register implements PeerListener, Timed {
     this.labels = labels;
     this.reports = reports;
     this.serves = serves;
-    this.watch = new RegisterWatch(map, parts, this::demandsRenewal);
+    this.watch = new RegisterWatch(map, parts, this::demandsRenewal, this::handleRemoved);
     labels.watch(this::observe);
     reports.watch(this::observe);
   }
@@ -132,6 +131,10 @@ public final class Register implements PeerListener, Timed {
     SeenLeaf leaf = connected(node);
     if (leaf != null) {
       leaf.heardNanos = now.elapsedNanos();
+      if (leaf.isRemoved) {
+        leaf.isRemoved = false;
+        noteNews(node, leaf);
+      }
     }
   }
 
@@ -144,14 +147,21 @@ public final class Register implements PeerListener, Timed {
   public void handleDisconnected(Now now, String node) {
     SeenLeaf leaf = connected(node);
     if (leaf != null) {
-      leaf.phase = shown(node) == null ? Phase.ENDED_UNLISTED : Phase.ENDED;
+      leaf.isConnected = false;
       noteNews(node, leaf);
+    }
+  }
+
+  private void handleRemoved(String node) {
+    SeenLeaf leaf = leaves.get(node);
+    if (leaf != null) {
+      leaf.isRemoved = true;
     }
   }
 
   private @Nullable SeenLeaf connected(String node) {
     SeenLeaf leaf = leaves.get(node);
-    return leaf != null && leaf.phase == Phase.CONNECTED ? leaf : null;
+    return leaf != null && leaf.isConnected ? leaf : null;
   }
 
   /** The tags or the problems of a node may have changed. */
@@ -250,12 +260,13 @@ public final class Register implements PeerListener, Timed {
     OverlayKey key = keyOf(node);
     Write<OverlayKey, Value.Dictionary> old = parts.store().write(key);
     RegisterEntry stored = old == null ? null : RegisterEntry.ofStored(old.value());
-    if (leaf.phase != Phase.CONNECTED
-        && (!leaf.hasNews || (old == null && leaf.phase == Phase.ENDED))) {
+    // A removal that is still being stored has not been reported yet.
+    boolean staysRemoved = old == null && (leaf.isRemoved || shown(node) != null);
+    if (!leaf.isConnected && (!leaf.hasNews || staysRemoved)) {
       leaves.remove(node);
       return false;
-    } else if (old != null && stored == null) {
-      postpone(now, node); // The watch reports the foreign value.
+    } else if (staysRemoved || (old != null && stored == null)) {
+      postpone(now, node); // The watch reports a foreign value.
       return false;
     }
     long nowMillis = parts.writes().clockMillis(now);
@@ -324,7 +335,7 @@ public final class Register implements PeerListener, Timed {
         return false;
       }
     }
-    return !certificates.isRevoked(listed);
+    return !certificates.isRevoked(node, listed);
   }
 
   private Value.@Nullable Dictionary shown(String node) {

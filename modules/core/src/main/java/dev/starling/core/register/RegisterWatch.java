@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +79,7 @@ final class RegisterWatch {
   private int certificatesDue;
   private @Nullable Long checkedNanos;
 
-  RegisterWatch(String map, FeedParts parts, Judge judge) {
+  RegisterWatch(String map, FeedParts parts, Judge judge, Consumer<String> removed) {
     this.prefix = SharedKey.prefix(SharedKind.MAP, map);
     this.subject = "map " + map;
     this.parts = parts;
@@ -86,7 +87,15 @@ final class RegisterWatch {
     this.judge = judge;
     this.walk = new Walk(certificates.navigableKeySet(), parts.slices());
     parts.store().forEachKey(this::handleChanged);
-    parts.overlay().watchEntries((key, value) -> handleChanged(key));
+    parts
+        .overlay()
+        .watchEntries(
+            (key, value) -> {
+              handleChanged(key);
+              if (value == null && isOfRegister(key)) {
+                removed.accept(nodeOf(key));
+              }
+            });
   }
 
   int certificatesDue() {
@@ -101,13 +110,21 @@ final class RegisterWatch {
   }
 
   private void handleChanged(OverlayKey key) {
-    if (key.id().startsWith(prefix) && SharedKey.isShared(key)) {
+    if (isOfRegister(key)) {
       unread.add(key);
     }
   }
 
+  private boolean isOfRegister(OverlayKey key) {
+    return key.id().startsWith(prefix) && SharedKey.isShared(key);
+  }
+
+  private String nodeOf(OverlayKey key) {
+    return key.id().substring(prefix.length());
+  }
+
   private void read(OverlayKey key) {
-    String node = key.id().substring(prefix.length());
+    String node = nodeOf(key);
     Value.Dictionary stored = parts.overlay().snapshot().store().get(key);
     RegisterEntry entry = RegisterEntry.ofStored(stored);
     LeafCertificate certificate = entry == null ? null : entry.connection().certificate();

@@ -17,26 +17,24 @@ final class SeenLeaf {
   private static final Pattern RELEASE = Pattern.compile("(.*)\\+([0-9a-f]{8})[0-9a-f]*");
   private static final int MAX_VERSION_BYTES = 48;
 
-  enum Phase {
-    CONNECTED,
-    /** The connection has ended before this base has stored any entry for the leaf. */
-    ENDED_UNLISTED,
-    /** It has ended, and there was an entry. If that is gone, an operator has removed it. */
-    ENDED
-  }
-
   final long creation;
   private final long connectedNanos;
   private final String release;
   final @Nullable LeafCertificate certificate;
 
-  Phase phase = Phase.CONNECTED;
+  boolean isConnected = true;
   long heardNanos;
   Map<String, String> tags = Map.of();
   List<String> problems = List.of();
 
   /** Whether the entry may lack more than the time of the last contact. */
   boolean hasNews;
+
+  /**
+   * Whether its entry was removed after it was last heard. The connection of a vehicle that was
+   * switched off lasts for a while, and its end must not bring a retired vehicle back.
+   */
+  boolean isRemoved;
 
   /** Before this time, the base does not write the entry again. */
   long quietUntilNanos;

@@ -31,7 +31,12 @@ public final class RegisteredCertificates implements LeafCertificate.Source {
   }
 
   @Override
-  public boolean isRevoked(LeafCertificate certificate) {
+  public boolean isRevoked(String node, LeafCertificate certificate) {
+    // Only the handshake has told the intermediate authorities, which can be revoked, too.
+    WatchedIdentity.Shown shown = identity.peers.get(node);
+    if (shown != null && identity.isRevoked(shown) && certificate.equals(shownBy(node))) {
+      return true;
+    }
     Revocations revocations = TlsAccess.revocations(identity.files);
     return Instant.ofEpochMilli(certificate.issuedMillis())
             .isBefore(revocations.earliestStart(certificate.name()))
