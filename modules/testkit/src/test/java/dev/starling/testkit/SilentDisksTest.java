@@ -115,6 +115,41 @@ class SilentDisksTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({B + ", " + C, C + ", " + B})
+  void aSpareForADeadVoterDoesNotCostTheCommandWhileAnotherIsFull(String full, String dead) {
+    DurableFleet fleet = new DurableFleet(1, false);
+    fleet.start(LEAF);
+    fleet.disks.fill(full);
+    write(fleet, LEAF, 20);
+    fleet.swarm.kill(dead);
+    fleet.swarm.start(SPARE);
+    for (int i = 0; i < 40; i++) {
+      write(fleet, LEAF, 1);
+      assertTrue(fleet.commands(A));
+    }
+    fleet.disks.heal(full);
+    write(fleet, LEAF, 30);
+    assertEquals(List.of(A, full, SPARE), fleet.commandedVoters());
+  }
+
+  /** Such disks could elect no successor, although each of them looks sound now and then. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
+  void disksThatAreAllSlowKeepTheCommandAndTheSeats(long seed) {
+    DurableFleet fleet = fleet(seed, false);
+    for (int round = 0; round < 2; round++) {
+      BASES.forEach(node -> fleet.disks.slowDown(node, ofSeconds(14)));
+      for (int i = 0; i < 300; i++) {
+        write(fleet, LEAF, 1);
+        assertTrue(fleet.commands(A));
+        assertEquals(VOTERS, fleet.commandedVoters());
+      }
+      BASES.forEach(fleet.disks::heal);
+      write(fleet, LEAF, 60);
+    }
+  }
+
   /** The writes of a stalled node reach nobody, so with such a writer the others notice nothing. */
   @ParameterizedTest
   @CsvSource({LEAF + ", false", LEAF + ", true", B + ", false", A + ", true"})

@@ -28,8 +28,8 @@ public record Profile(
    *
    * @param diskFails whether its disk has refused writes for a lease, so that it cannot vote in a
    *     new term
-   * @param diskWaits whether a sync has waited for some seconds, so that {@code diskFails} may
-   *     follow
+   * @param diskWaits whether a sync has lately waited for some seconds, so that {@code diskFails}
+   *     may follow
    * @param patient whether it leaves, and still waits to see whether the other voters leave too
    * @param slow whether its timers keep running late, so that others should command
    * @param jobs a hash for each of its tasks of a commander; null if they are unknown

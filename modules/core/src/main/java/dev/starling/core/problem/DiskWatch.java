@@ -1,6 +1,7 @@
 package dev.starling.core.problem;
 
 import dev.starling.core.port.Now;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Notices a disk that neither fails nor answers, as a network volume does when it hangs. The thread
@@ -8,6 +9,13 @@ import dev.starling.core.port.Now;
  */
 public final class DiskWatch {
   private static final long PATIENCE_NANOS = 10_000_000_000L;
+  private static final long LONG_WAIT_NANOS = PATIENCE_NANOS / 2;
+
+  /**
+   * A disk still counts as slow for so long after a long wait. Otherwise one that is always slow
+   * would look sound at the begin of each sync, and a commander would rely on it.
+   */
+  private static final long SLOW_NANOS = 30_000_000_000L;
 
   private enum Phase {
     IDLE,
@@ -29,6 +37,7 @@ public final class DiskWatch {
   private long doubtNanos;
 
   private long answeredNanos;
+  private @Nullable Long slowUntilNanos;
 
   /**
    * Follows the disk.
@@ -41,6 +50,9 @@ public final class DiskWatch {
     if (phase != Phase.IDLE && answered != answers) {
       doubtNanos = Math.max(doubtNanos(now), Math.min(now.nanos() - askedNanos, PATIENCE_NANOS));
       answeredNanos = now.nanos();
+      if (now.nanos() - askedNanos >= LONG_WAIT_NANOS) {
+        slowUntilNanos = now.nanos() + SLOW_NANOS;
+      }
     }
     if (!isBusy) {
       phase = Phase.IDLE;
@@ -61,9 +73,11 @@ public final class DiskWatch {
     return phase == Phase.SILENT;
   }
 
-  /** Returns whether the disk is silent, or halfway there. */
+  /** Returns whether the disk is silent, is halfway there, or has lately been. */
   public boolean isWaitingLong(Now now) {
-    return isSilent() || untilSilentNanos(now) <= PATIENCE_NANOS / 2;
+    return isSilent()
+        || (isBusy() && now.nanos() - askedNanos >= LONG_WAIT_NANOS)
+        || (slowUntilNanos != null && slowUntilNanos - now.nanos() > 0);
   }
 
   /** Returns for how long disks that have stalled together with this one may still be stalled. */

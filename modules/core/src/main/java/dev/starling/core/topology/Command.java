@@ -179,6 +179,7 @@ final class Command {
     if (next == null
         || withData == null
         || !isConfirmed(voters, next)
+        || !disks.canStore(next)
         || !electorate.locks.mayChangeVoters(own.term)) {
       return false;
     }

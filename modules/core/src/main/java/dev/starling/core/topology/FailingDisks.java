@@ -63,14 +63,24 @@ final class FailingDisks {
     return peer.notes().diskFails() && phase == Phase.DECIDED && canStoreSmallerSet();
   }
 
-  /** A voter renews no vote while a new set waits for its disk, which could cost the command. */
   private boolean canStoreSmallerSet() {
     VoterSet voters = electorate.voters();
-    long others =
-        electorate.peers.reachable().stream()
-            .filter(peer -> electorate.isSeated(peer) && isSound(peer))
+    return voters != null
+        && !electorate.notes.diskWaits()
+        && 2 * countSound(voters) > voters.seats().size() - 1;
+  }
+
+  /** A voter renews no vote while a new set waits for its disk, which could cost the command. */
+  boolean canStore(VoterSet next) {
+    return failing.isEmpty() || next.isDissolved() || countSound(next) >= next.majority();
+  }
+
+  /** Counts the commander, too, which keeps its seat in each change. */
+  private long countSound(VoterSet voters) {
+    return 1
+        + electorate.peers.reachable().stream()
+            .filter(peer -> voters.hasSeat(peer.voter()) && isSound(peer))
             .count();
-    return voters != null && 2 * (others + 1) > voters.seats().size() - 1;
   }
 
   /** Nodes sync received changes up to 5 s apart, so one may announce a stall before the next. */

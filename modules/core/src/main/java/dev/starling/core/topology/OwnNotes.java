@@ -32,6 +32,10 @@ final class OwnNotes {
     return diskFails;
   }
 
+  boolean diskWaits() {
+    return diskWaits;
+  }
+
   /** Returns whether the disk does not work now, however briefly. */
   boolean diskRefuses() {
     return refusingSinceNanos != null;
