@@ -127,3 +127,67 @@ tests:
         exp_samples:
           - {labels: '{alertname="StarlingDiskHanging", instance="a"}', value: 1}
           - {labels: '{alertname="StarlingLeafProblem"}', value: 1}
+
+  - name: ordinary nodes that are not scraped lose pings or die, and so does a base
+    interval: 1m
+    input_series:
+      - {series: 'starling_info{job="fleet", instance="a", node="base@a", version="1"}', values: 1x20}
+      - {series: 'starling_info{job="fleet", instance="b", node="base@b", version="1"}', values: 1 stale}
+      - {series: 'starling_nodes_missing{job="fleet", instance="a"}', values: 0 2x20}
+      - {series: 'starling_node_healthy{job="fleet", instance="a", node="base@b", kind="starling"}', values: 1 0x20}
+      - {series: 'starling_node_healthy{job="fleet", instance="a", node="parked@fleet", kind="starling"}', values: 0x20}
+      - {series: 'starling_node_healthy{job="fleet", instance="a", node="app@c", kind="starling"}', values: 1x20}
+      - {series: 'starling_node_loss_ratio{job="fleet", instance="a", node="app@c", kind="starling"}', values: 0.3x20}
+      - {series: 'starling_node_ordinary{job="fleet", instance="a", node="app@c"}', values: 1x20}
+      - {series: 'starling_node_healthy{job="fleet", instance="a", node="app@d", kind="starling"}', values: 1 0x20}
+      - {series: 'starling_node_ordinary{job="fleet", instance="a", node="app@d"}', values: 1x20}
+    promql_expr_test:
+      - expr: count by (alertname, instance, node) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="StarlingPingsLost", instance="a", node="app@c"}', value: 1}
+          - {labels: '{alertname="StarlingNodeDown", node="base@b"}', value: 1}
+          - {labels: '{alertname="StarlingNodeDown", node="app@d"}', value: 1}
+
+  - name: for 20 minutes one of ten vehicles misses a base, and then a firewall keeps all from b
+    interval: 1m
+    input_series:
+      - {series: 'starling_info{job="fleet", instance="a", node="base@a", version="1"}', values: 1x40}
+      - {series: 'starling_node_healthy{job="fleet", instance="a", node="base@b", kind="starling"}', values: 1x40}
+      - {series: 'starling_nodes{job="fleet", instance="a", status="healthy"}', values: 12x40}
+      - {series: 'starling_leaf_problems{job="fleet", instance="a"}', values: 1x20 10x20}
+      - {series: 'starling_leaf_faults{job="fleet", instance="a"}', values: 0x40}
+      - {series: 'starling_info{job="fleet", instance="b", node="base@b", version="1"}', values: 1x40}
+      - {series: 'starling_node_healthy{job="fleet", instance="b", node="base@a", kind="starling"}', values: 1x40}
+      - {series: 'starling_link_overloaded{job="fleet", instance="b", node="base@a"}', values: 0x40}
+      - {series: 'starling_node_healthy{job="fleet", instance="b", node="elixir@c", kind="beam"}', values: 1x40}
+      - {series: 'starling_link_overloaded{job="fleet", instance="b", node="elixir@c"}', values: 0x40}
+      - {series: 'starling_node_healthy{job="fleet", instance="b", node="truck1@fleet", kind="starling"}', values: 1x40}
+      - {series: 'starling_nodes{job="fleet", instance="b", status="healthy"}', values: 12x40}
+      - {series: 'starling_leaf_problems{job="fleet", instance="b"}', values: 0x40}
+      - {series: 'starling_leaf_faults{job="fleet", instance="b"}', values: 0x40}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS[1h])
+        eval_time: 20m
+      - expr: count by (alertname, instance, node) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="StarlingBaseUnreached", instance="b"}', value: 1}
+
+  - name: one of two vehicles reaches both bases
+    interval: 1m
+    input_series:
+      - {series: 'starling_nodes{job="fleet", instance="a", status="healthy"}', values: 3x40}
+      - {series: 'starling_info{job="fleet", instance="a", node="base@a", version="1"}', values: 1x40}
+      - {series: 'starling_node_healthy{job="fleet", instance="a", node="base@b", kind="starling"}', values: 1x40}
+      - {series: 'starling_leaf_problems{job="fleet", instance="a"}', values: 1x40}
+      - {series: 'starling_leaf_faults{job="fleet", instance="a"}', values: 0x40}
+      - {series: 'starling_info{job="fleet", instance="b", node="base@b", version="1"}', values: 1x40}
+      - {series: 'starling_node_healthy{job="fleet", instance="b", node="base@a", kind="starling"}', values: 1x40}
+      - {series: 'starling_node_healthy{job="fleet", instance="b", node="truck1@fleet", kind="starling"}', values: 1x40}
+      - {series: 'starling_link_overloaded{job="fleet", instance="b", node="truck1@fleet"}', values: 0x40}
+      - {series: 'starling_leaf_problems{job="fleet", instance="b"}', values: 0x40}
+      - {series: 'starling_leaf_faults{job="fleet", instance="b"}', values: 0x40}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS[1h])
+        eval_time: 40m

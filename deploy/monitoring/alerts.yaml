@@ -80,13 +80,13 @@ groups:
           runbook: docs/operations/alerts.md#starlingnodesseparated
 
       # BEAM nodes are left out, because they cannot report that they leave for good.
-      # The last part keeps parked vehicles out: while a scraped node is down, only scraped nodes are named.
+      # The last part keeps parked vehicles out: while a scraped node is down, only scraped and ordinary nodes are named.
       - alert: StarlingNodeDown
         expr: |
           max by (namespace, job, node) (starling_node_healthy{kind="starling"}) == 0
             unless on (namespace, job) max by (namespace, job) (starling_nodes_missing) == 0
             unless on (namespace, job, node) (
-              (starling_node_healthy == 0 unless on (namespace, job, node) last_over_time(starling_info[1d]))
+              (starling_node_healthy == 0 unless on (namespace, job, node) (starling_node_ordinary or last_over_time(starling_info[1d])))
                 and on (namespace, job) (starling_node_healthy == 0 and on (namespace, job, node) last_over_time(starling_info[1d])))
         for: 5m
         labels:
@@ -95,11 +95,11 @@ groups:
           summary: No other node reaches {{ $labels.node }}.
           runbook: docs/operations/alerts.md#starlingnodedown
 
-      # Starling nodes that are not scraped are left out: they are vehicles, whose links lose packets every day.
+      # Leaves that are not scraped are left out: the links of vehicles lose packets every day.
       - alert: StarlingPingsLost
         expr: |
           starling_node_loss_ratio > 0.05 and starling_node_healthy == 1
-            unless (starling_node_healthy{kind="starling"} unless on (namespace, job, node) last_over_time(starling_info[1d]))
+            unless (starling_node_healthy{kind="starling"} unless on (namespace, job, node) (starling_node_ordinary or last_over_time(starling_info[1d])))
         for: 10m
         labels:
           severity: warning
@@ -271,6 +271,23 @@ groups:
         annotations:
           summary: Leaves of {{ $labels.job }} report problems.
           runbook: docs/operations/alerts.md#starlingleafproblem
+
+      # No leaf reports to this node or has a link to it, while there is a report of a missed node for every second leaf.
+      - alert: StarlingBaseUnreached
+        expr: |
+          starling_leaf_problems == 0
+            and on (namespace, job) (
+              2 * sum by (namespace, job) (starling_leaf_problems - starling_leaf_faults)
+                >= (max by (namespace, job) (starling_nodes{status="healthy"}) + 1 - count by (namespace, job) (starling_info) > 0))
+            unless on (namespace, job, instance) (
+              starling_link_overloaded and on (namespace, job, instance, node) starling_node_healthy{kind="starling"}
+                unless on (namespace, job, node) (starling_node_ordinary or starling_info))
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: No leaf reaches {{ $labels.instance }}, and many report that they miss a base.
+          runbook: docs/operations/alerts.md#starlingbaseunreached
 
       - alert: StarlingVersionsDiffer
         # Earlier releases have only starling_info.

@@ -234,4 +234,14 @@ class LeafProblemsTest {
       solve("t2");
     }
   }
+
+  @Test
+  void otherSettingsForTheElectionAreAFaultAndALostMajorityIsNot() {
+    for (String subject : List.of("majority", "settings")) {
+      Problem problem = new Problem(0, Problem.Kind.QUORUM, subject, "");
+      assertEquals(
+          subject.equals("settings") ? 1 : 0,
+          new LeafProblems.Reported(List.of(problem), 0).faults());
+    }
+  }
 }

@@ -51,7 +51,12 @@ public final class LeafProblems implements PeerListener, Timed {
      * the daily life of a vehicle that roams, and the last words of one that is parked.
      */
     public long faults() {
-      return problems.stream().filter(each -> !OUT_OF_REACH.contains(each.code())).count() + more;
+      return problems.stream().filter(Reported::isFault).count() + more;
+    }
+
+    private static boolean isFault(Problem problem) {
+      return !OUT_OF_REACH.contains(problem.code())
+          || (problem.kind() == Problem.Kind.QUORUM && problem.about().equals("settings"));
     }
   }
 

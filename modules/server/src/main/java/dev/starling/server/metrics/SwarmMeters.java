@@ -4,6 +4,7 @@ import dev.starling.core.api.Commander;
 import dev.starling.core.api.MessageCounts;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
+import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Rtt;
@@ -48,6 +49,7 @@ final class SwarmMeters {
   private final Cached<Map<String, NodeHealth>> health;
   private final Cached<Map<String, Long>> counters;
   private final MultiGauge healthy;
+  private final MultiGauge ordinary;
   private final MultiGauge loss;
   private final MultiGauge rtt;
   private final MultiGauge discoveryFailing;
@@ -68,6 +70,7 @@ final class SwarmMeters {
                     .collect(Collectors.toMap(NodeHealth::node, Function.identity())));
     counters = new Cached<>(swarm::counters);
     healthy = gauges("starling.node.healthy", "1 if the node is healthy, otherwise 0");
+    ordinary = gauges("starling.node.ordinary", "1 for each Starling node that is no leaf");
     loss = gauges("starling.node.loss.ratio", "Share of recent pings without an answer, 0 to 1");
     rtt = gauges("starling.node.rtt.seconds", "Round-trip time of recent pings");
     discoveryFailing =
@@ -185,6 +188,7 @@ final class SwarmMeters {
     overlay.clear();
     links.refresh();
     List<Row<?>> healthyRows = new ArrayList<>();
+    List<Row<?>> ordinaryRows = new ArrayList<>();
     List<Row<?>> lossRows = new ArrayList<>();
     List<Row<?>> rttRows = new ArrayList<>();
     for (NodeHealth node : swarm.monitor().all()) {
@@ -193,6 +197,9 @@ final class SwarmMeters {
       }
       Tags of = Tags.of("node", node.node(), "kind", JsonNames.of(node.kind()));
       healthyRows.add(row(of, node, now -> now.status() == NodeStatus.HEALTHY ? 1 : 0));
+      if (node.kind() == PeerKind.STARLING && !swarm.monitor().isLeaf(node.node())) {
+        ordinaryRows.add(Row.of(Tags.of("node", node.node()), 1));
+      }
       lossRows.add(row(of, node, NodeHealth::loss));
       if (!node.rtt().isEmpty()) {
         rttRows.add(row(of.and("figure", "last"), node, now -> seconds(now, Rtt::lastNanos)));
@@ -202,6 +209,7 @@ final class SwarmMeters {
       }
     }
     healthy.register(healthyRows);
+    ordinary.register(ordinaryRows);
     loss.register(lossRows);
     rtt.register(rttRows);
     List<Row<?>> failingRows = new ArrayList<>();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.StrategyStatus;
@@ -44,7 +45,7 @@ class MetricsTest {
     Set<String> actual = names("^# TYPE (starling_\\w+)", new PrometheusText(swarm).read());
     SwarmBuilder restricted =
         Swarm.builder().leaf(true).rights(Rights.parse("metrics@* restricted"));
-    for (SwarmBuilder builder : List.of(Swarm.builder(), restricted)) {
+    for (SwarmBuilder builder : List.of(Swarm.builder().register("vehicles"), restricted)) {
       try (Swarm node = builder.name("metrics@127.0.0.1").cookie("x").epmd(EpmdMode.NONE).start()) {
         String text = new PrometheusText(node).read();
         actual.addAll(names("^# TYPE (starling_\\w+)", text));
@@ -145,6 +146,24 @@ class MetricsTest {
     }
     delayed.remove(0).run();
     assertEquals(222, countSeries(registry));
+  }
+
+  @Test
+  void theOrdinaryNodesOfAFleetAreMarked() {
+    swarm.setFleet(2);
+    List<NodeHealth> members = new ArrayList<>(swarm.nodes);
+    members.add(FakeSwarm.silent("c@h"));
+    swarm.nodes = members;
+
+    List<String> marks =
+        new PrometheusText(swarm)
+            .read()
+            .lines()
+            .filter(line -> line.startsWith("starling_node_ordinary"))
+            .toList();
+
+    assertTrue(marks.contains("starling_node_ordinary{node=\"c@h\"} 1.0"), marks::toString);
+    assertTrue(marks.stream().noneMatch(line -> line.contains("truck")), marks::toString);
   }
 
   private static int countSeries(SimpleMeterRegistry registry) {
