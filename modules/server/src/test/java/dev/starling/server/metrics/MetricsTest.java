@@ -162,8 +162,7 @@ class MetricsTest {
             .filter(line -> line.startsWith("starling_node_ordinary"))
             .toList();
 
-    assertTrue(marks.contains("starling_node_ordinary{node=\"c@h\"} 1.0"), marks::toString);
-    assertTrue(marks.stream().noneMatch(line -> line.contains("truck")), marks::toString);
+    assertEquals(List.of("starling_node_ordinary{node=\"b@h\"} 1.0"), marks);
   }
 
   private static int countSeries(SimpleMeterRegistry registry) {
