@@ -1,6 +1,7 @@
 package dev.starling.testkit;
 
 import static java.time.Duration.ofDays;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -80,6 +81,28 @@ class OutboxStallsTest {
       swarm.start(TRUCK);
       fleet.pass(30);
       assertEquals(1, stalls().size());
+    }
+  }
+
+  /** The base misses it only after 12 minutes. Ten more would fire an alert. */
+  @Test
+  void theSilenceOfATruckThatPingsRarelyIsNoContact() {
+    swarm.configure(
+        TRUCK,
+        it ->
+            it.leaf(true)
+                .pingInterval(ofMinutes(4))
+                .suspectAfter(ofMinutes(12))
+                .downAfter(ofMinutes(30)));
+    swarm.start(BASE);
+    for (int round = 0; round < 2; round++) {
+      fleet.listen(TRUCK);
+      fleet.send("load");
+      fleet.drain();
+      swarm.cutPower(TRUCK);
+      fleet.send("unload");
+      fleet.pass(13 * 60);
+      assertQuietFor(15 * 60);
     }
   }
 

@@ -64,6 +64,7 @@ final class Backlog {
   private int unstored;
   private long expiredCount;
   private boolean inDoubt;
+  private long contacts;
 
   Backlog(Now now, String to, long series, OutboxStore store, Dates dates) {
     this.to = to;
@@ -238,6 +239,7 @@ final class Backlog {
 
   /** The receiver is ready, so the time off is settled now, before anything leaves. */
   void handleContact(Now now) {
+    contacts++;
     dates.handleContact(now);
     for (Series series : all.values()) {
       if (!series.clock.isSettled()) {
@@ -245,6 +247,11 @@ final class Backlog {
       }
       inDoubt |= series.clock.takeDoubt();
     }
+  }
+
+  /** Returns how often a receiver has been heard. */
+  long contacts() {
+    return contacts;
   }
 
   /** Returns whether messages of an unknown age were let go since the last call. */

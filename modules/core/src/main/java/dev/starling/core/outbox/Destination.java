@@ -63,7 +63,7 @@ abstract sealed class Destination permits Sender, PatternSender {
       inquire(now);
       backlog.report(backlog.inquiries.tick());
     }
-    stall.tick(now, backlog.first(), presentWait(), progress);
+    stall.tick(now, backlog.first(), presentWait(), progress, backlog.contacts());
     wake.run();
   }
 

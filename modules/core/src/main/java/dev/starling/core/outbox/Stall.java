@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 final class Stall {
   private static final long OVERDUE_NANOS = 300_000_000_000L;
 
-  /** A receiver that is away for longer is parked, and does not merely restart. */
+  /**
+   * A receiver that has not answered for longer is parked, and does not merely restart. Its path is
+   * no measure: that of a leaf that pings rarely outlasts it, and the two times would fire an
+   * alert.
+   */
   private static final long PARKED_NANOS = 600_000_000_000L;
 
   /** A body may travel as slowly as 200 bytes a second. */
@@ -32,10 +36,13 @@ final class Stall {
 
   private long waitedNanos;
   private long tickNanos;
+  private long contacts;
   private long contactNanos;
+  private boolean isReachable;
 
   Stall(Now now) {
     skipTo(now);
+    contactNanos = now.nanos() - PARKED_NANOS;
   }
 
   /** The time without ticks is no stall. */
@@ -48,18 +55,21 @@ final class Stall {
    *
    * @param oldest the first pending message
    * @param progress whether a message was confirmed since the last call
+   * @param heard how often a receiver has been heard
    */
-  void tick(Now now, @Nullable Pending oldest, Wait wait, boolean progress) {
+  void tick(Now now, @Nullable Pending oldest, Wait wait, boolean progress, long heard) {
     long passedNanos = now.nanos() - tickNanos;
     tickNanos = now.nanos();
     if (oldest != null && !oldest.equals(first)) {
       transferNanos = oldest.letter.bytes() * NANOS_PER_BYTE;
     }
     first = oldest;
+    contactNanos = heard == contacts ? contactNanos : now.nanos();
+    contacts = heard;
+    isReachable = wait != Wait.OTHER;
     if (progress || oldest == null) {
       waitedNanos = 0;
-    } else if (wait != Wait.OTHER) {
-      contactNanos = now.nanos();
+    } else if (isReachable) {
       transferNanos = wait == Wait.TRANSFER ? transferNanos : 0;
       waitedNanos += Math.max(0, passedNanos - transferNanos);
       transferNanos = Math.max(0, transferNanos - passedNanos);
@@ -76,6 +86,7 @@ final class Stall {
 
   /** Returns the first message if the stall is a problem, as of the last tick; otherwise null. */
   @Nullable Pending overdue() {
-    return waitedNanos >= OVERDUE_NANOS && tickNanos - contactNanos < PARKED_NANOS ? first : null;
+    boolean isParked = !isReachable && tickNanos - contactNanos >= PARKED_NANOS;
+    return waitedNanos >= OVERDUE_NANOS && !isParked ? first : null;
   }
 }
