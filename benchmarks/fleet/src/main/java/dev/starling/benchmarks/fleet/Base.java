@@ -28,6 +28,8 @@ final class Base {
     this.folder = folder;
     this.log = folder.resolve("base" + index + ".log");
     command.addAll(List.of("@" + System.getProperty("fleet.jvmopts"), "-Xms1g", "-Xmx1g"));
+    // Runs side by side have the same process ids, and a warning about that would be an answer.
+    command.add("-XX:-UsePerfData");
     Pattern.compile("\\s+")
         .splitAsStream(System.getenv().getOrDefault("JAVA_OPTS", ""))
         .filter(word -> !word.isEmpty())
