@@ -187,8 +187,7 @@ final class RegisterWatch {
       texts.put(
           subject,
           ("the certificates of " + found + " leaves need a renewal, and only the first ")
-              + (urgent.size() + " to expire are named; list all with ")
-              + "\"starling leaves --expires-within 60d\"");
+              + (urgent.size() + " to expire are named; \"starling leaves\" lists all"));
     }
     // Those that have ended make room for the others.
     reported.stream()
