@@ -45,7 +45,7 @@ final class Base {
             String.valueOf(options.tls()),
             String.valueOf(options.register())));
     this.nativeCrypto = options.nativeCrypto();
-    launch(List.of());
+    this.process = start(List.of(), nativeCrypto ? NATIVE_CRYPTO : List.of());
   }
 
   /** Starts a process, with these words before its command. */
@@ -54,13 +54,16 @@ final class Base {
   }
 
   void launch(List<String> prefix, List<String> jvmOptions) throws IOException {
+    process = start(prefix, jvmOptions);
+  }
+
+  private Process start(List<String> prefix, List<String> jvmOptions) throws IOException {
     List<String> java = List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    process =
-        new ProcessBuilder(
-                Stream.of(prefix, java, jvmOptions, command).flatMap(List::stream).toList())
-            .directory(folder.toFile())
-            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
+    return new ProcessBuilder(
+            Stream.of(prefix, java, jvmOptions, command).flatMap(List::stream).toList())
+        .directory(folder.toFile())
+        .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
+        .start();
   }
 
   static String host(int index) {
