@@ -253,6 +253,40 @@ class RaxolSharerBeamTest {
     awaitSharer("b", raxol, b);
   }
 
+  /** The sharer of another swarm does that if it has read the peers at the same moment. */
+  @Test
+  void aSharerReturnsToPeersThatAreOverwrittenRightAfterItsIntroduction() throws IOException {
+    Elixir raxol = raxol("raxol");
+    raxol.eval(
+        """
+        introductions = :counters.new(1, [])
+        overwrite = fn
+          none, {:in, {:"$gen_cast", {:set_peers, [_ | _]}}}, _ ->
+            :counters.add(introductions, 1, 1)
+            if :counters.get(introductions, 1) < 3, do: Raxol.Swarm.TacticalOverlay.cast({:set_peers, []})
+            none
+          none, _, _ -> none
+        end
+        :sys.install(Raxol.Swarm.TacticalOverlay, {overwrite, nil})
+        """);
+    Swarm a = node("a", "raxol");
+
+    Await.until("the third", SOON, () -> raxol.eval(":counters.get(introductions, 1)").equals("3"));
+    awaitSharer("a", raxol, a);
+  }
+
+  @Test
+  void anOverlayThatMayNotWriteKeepsItsOwnPeers() throws IOException {
+    Elixir raxol = raxol("raxol");
+    raxol.eval("Raxol.Swarm.TacticalOverlay.cast({:set_peers, [:\"other@127.0.0.1\"]})");
+    Swarm a = node("a", it -> it.rights(Rights.parse("a@* all")), "raxol");
+
+    Await.until("a shares", SOON, () -> senders(raxol, a).equals("a" + HOST));
+    assertEquals(
+        "[:\"other@127.0.0.1\", :\"a@127.0.0.1\"]",
+        raxol.eval(":sys.get_state(Raxol.Swarm.TacticalOverlay).peers"));
+  }
+
   @Test
   void aStateOfAnotherFormatGetsOneWarning() throws IOException {
     List<String> warnings = recordWarnings();

@@ -252,6 +252,29 @@ final class RaxolFinder {
             .whenComplete(
                 (second, failure) ->
                     sync.later(() -> sync.handleSecondRead(first.beam, first.state, second)));
+    if (!first.state.peers().contains(Atom.of(swarm.self()))) {
+      var unusedTimer =
+          node.eventLoop().schedule(() -> confirmPeer(first.beam), CHECK_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+
+  /**
+   * Raxol can only replace the whole list of peers. If the sharers of two swarms add themselves at
+   * the same moment, one is dropped, and would never get a change. It then attaches again.
+   */
+  private void confirmPeer(String beam) {
+    if (!sync.isAttached(beam)) {
+      return;
+    }
+    var unused =
+        readState(beam)
+            .thenAcceptAsync(
+                state -> {
+                  if (!state.peers().contains(Atom.of(swarm.self()))) {
+                    sync.handleLost(beam);
+                  }
+                },
+                node.eventLoop());
   }
 
   /**
@@ -262,7 +285,8 @@ final class RaxolFinder {
     List<Term> arguments = List.of(Atom.of(RaxolOverlays.MODULE), IntegerTerm.of(TIMEOUT_MILLIS));
     return node.rpc(beam, "sys", "get_state", arguments, TIMEOUT)
         .thenApply(term -> Objects.requireNonNull(parse(beam, term), "not an overlay"))
-        .thenApply(state -> swarm.permissions().allow(beam, Right.WRITE) ? state : state.emptied())
+        .thenApply(
+            state -> swarm.permissions().allow(beam, Right.WRITE) ? state : state.onlyPeers())
         .toCompletableFuture();
   }
 

@@ -211,6 +211,11 @@ record RaxolState(MapTerm state) {
             set));
   }
 
+  /** Returns the same state without entries, but with the peers. */
+  RaxolState onlyPeers() {
+    return new RaxolState(with(emptied().state, "peers", new ListTerm(peers())));
+  }
+
   /**
    * Adds a waypoint to an {@linkplain #emptied empty} state. An overlay that merges it adds the
    * waypoint.

@@ -206,9 +206,14 @@ final class RaxolSync implements ProcessHandler {
   @Override
   public void down(LocalProcess watcher, Reference monitor, Term object, Term reason) {
     if (object instanceof TupleTerm name && name.get(1) instanceof Atom beam) {
-      finder.lost(beam.name());
-      later(() -> detach(beam.name()));
+      handleLost(beam.name());
     }
+  }
+
+  /** An overlay sends no more changes to this node. Called on the event loop. */
+  void handleLost(String beam) {
+    finder.lost(beam);
+    later(() -> detach(beam));
   }
 
   private synchronized void detach(String beam) {
