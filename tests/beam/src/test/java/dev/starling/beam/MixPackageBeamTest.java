@@ -204,12 +204,14 @@ class MixPackageBeamTest {
     }
   }
 
-  /** With these leases, nothing would move within the test unless it is handed over. */
+  /**
+   * With these leases, nothing would move within the test unless it is handed over. A holder has an
+   * eighth of the leave timeout to finish, which must also suffice on a busy machine.
+   */
   @Test
   @Tag("full")
   void allWorkMovesToANodeWithANewName() throws InterruptedException {
-    try (Swarm old = builder("old").swarmName("moves").start();
-        Swarm fresh = builder("fresh").swarmName("moves").start()) {
+    try (Swarm old = builder("old").swarmName("moves").leaveTimeout(BUILD).start()) {
       elixir.eval(
           """
           {:ok, client} = Starling.Client.start_link(name: Moves, nodes: :"old@127.0.0.1")
@@ -220,12 +222,22 @@ class MixPackageBeamTest {
           Job.started()
           {:ok, news} = Starling.Topic.subscribe(Moves, "news")
           """);
-      fresh.connect("old@127.0.0.1").toCompletableFuture().join();
-      fresh.awaitReady(BUILD);
-      elixir.eval(
-          """
-          Job.await(fn -> {:"fresh@127.0.0.1", :ready} in Starling.Client.nodes(Moves) end)
-          holder = Task.async(fn ->
+      // Only now, or it would command a swarm of its own, whose locks the merge could take.
+      try (Swarm fresh = builder("fresh").swarmName("moves").start()) {
+        moveWork(old, fresh);
+      }
+    }
+  }
+
+  private static void moveWork(Swarm old, Swarm fresh) throws InterruptedException {
+    fresh.connect("old@127.0.0.1").toCompletableFuture().join();
+    fresh.awaitReady(BUILD);
+    elixir.eval(
+        """
+          both = ["old@127.0.0.1": :ready, "fresh@127.0.0.1": :ready]
+          Job.await(fn -> Starling.Client.nodes(Moves) == both end)
+          {:ok, tasks} = Task.Supervisor.start_link()
+          holder = Task.Supervisor.async_nolink(tasks, fn ->
             Starling.Lock.run(Moves, "work", fn _ ->
               Process.register(self(), :holder)
               Job.await(fn -> match?([{:"fresh@127.0.0.1", _} | _], Starling.Client.nodes(Moves)) end)
@@ -234,22 +246,21 @@ class MixPackageBeamTest {
           end)
           Job.await(fn -> Process.whereis(:holder) end)
           """);
-      assertEquals(List.of(), old.leave().missed());
-      check("{:ok, :ok}", "Task.await(holder, 30_000)");
-      check("{:ok, 1}", "Starling.Counter.value(Moves, \"done\")");
-      elixir.eval(
-          """
+    assertEquals(List.of(), old.leave().missed());
+    check("{:ok, :ok}", "Task.await(holder, 30_000)");
+    check("{:ok, 1}", "Starling.Counter.value(Moves, \"done\")");
+    elixir.eval(
+        """
           receive do: ({:starling, {:missed, {:topic, "news"}, :unknown}} -> :ok)
           {job, _} = receive do: ({:started, pid, {_, _, _} = later} when later > token -> {pid, later})
           {_, {0, _}} = Job.started()
           Job.await(fn -> GenServer.whereis(Starling.Singleton.via("one")) == job end)
           """);
-      fresh.topic("news", Integer.class).publish(7);
-      check("7", "receive do: ({:starling, {:topic, \"news\", _, value}} -> value)");
-      elixir.eval(
-          "Starling.unsubscribe(news); Job.stop(singleton); Job.stop(shards);"
-              + " GenServer.stop(client)");
-    }
+    fresh.topic("news", Integer.class).publish(7);
+    check("7", "receive do: ({:starling, {:topic, \"news\", _, value}} -> value)");
+    elixir.eval(
+        "Starling.unsubscribe(news); Job.stop(singleton); Job.stop(shards);"
+            + " Job.stop(tasks); GenServer.stop(client)");
   }
 
   @Test
