@@ -90,6 +90,7 @@ module dev.starling.core {
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.slice to
+      dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.time to
       dev.starling.swarm,

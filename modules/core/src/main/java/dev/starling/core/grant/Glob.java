@@ -22,6 +22,11 @@ public record Glob(List<String> parts) {
     return of(Grants.canonical(pattern), Grants.NAME);
   }
 
+  /** Returns whether the receiver of a message is a pattern, and not the name of one node. */
+  public static boolean isPattern(String receiver) {
+    return receiver.indexOf('*') >= 0;
+  }
+
   /** Returns the text with which all matches begin. */
   public String prefix() {
     return parts.get(0);
@@ -48,6 +53,11 @@ public record Glob(List<String> parts) {
     }
     String last = parts.get(parts.size() - 1);
     return text.length() - last.length() >= at && text.endsWith(last);
+  }
+
+  /** Matches a pattern {@linkplain #ofNodes of nodes}, and ignores the case of the host. */
+  public boolean matchesNode(String node) {
+    return matches(Grants.canonical(node));
   }
 
   /** Returns whether some text matches both patterns. */

@@ -1,7 +1,6 @@
 package dev.starling.core.label;
 
 import dev.starling.core.grant.Glob;
-import dev.starling.core.grant.Grants;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelRecord;
 import java.util.EnumMap;
@@ -29,7 +28,7 @@ final class HeldTags {
 
   /** Takes a name, or a pattern of the outbox. */
   void showTo(String to) {
-    if (to.indexOf('*') >= 0) {
+    if (Glob.isPattern(to)) {
       patterns.computeIfAbsent(to, Glob::ofNodes);
     }
     viewers.add(to);
@@ -37,7 +36,7 @@ final class HeldTags {
 
   boolean areShownTo(String node) {
     return viewers.contains(node)
-        || patterns.values().stream().anyMatch(each -> each.matches(Grants.canonical(node)));
+        || patterns.values().stream().anyMatch(each -> each.matchesNode(node));
   }
 
   LabelRecord addTo(LabelRecord own) {

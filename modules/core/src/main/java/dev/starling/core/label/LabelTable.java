@@ -50,7 +50,7 @@ final class LabelTable {
   private final Walk regranting;
 
   /** The records of the snapshot, and those of their nodes that are suspect. */
-  private NameMap<LabelRecord> live = new NameMap<>();
+  private NameMap<LabelRecord> live = NameMap.empty();
 
   private final Set<String> suspect = new HashSet<>();
 

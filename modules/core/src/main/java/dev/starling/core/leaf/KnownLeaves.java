@@ -18,7 +18,7 @@ public final class KnownLeaves {
 
   private final Map<String, Long> creations = new LinkedHashMap<>();
   private final @Nullable String self;
-  private NameMap<Boolean> names = new NameMap<>();
+  private NameMap<Boolean> names = NameMap.empty();
   private Consumer<String> watcher = node -> {};
 
   /** Creates a table that always has {@code self}, which is null unless this node is a leaf. */

@@ -102,7 +102,7 @@ public final class LeafProblems implements PeerListener, Timed {
   private final Map<String, Connection> connections = new HashMap<>();
   private final NavigableMap<String, Kept> reports = new TreeMap<>();
   private final Walk walk;
-  private NameMap<Reported> shown = new NameMap<>();
+  private NameMap<Reported> shown = NameMap.empty();
   private Consumer<String> watcher = node -> {};
   private boolean waits;
   private long dueNanos;

@@ -3,6 +3,7 @@ package dev.starling.core.outbox;
 import dev.starling.core.api.OutboxMessage.State;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
+import dev.starling.core.grant.Glob;
 import dev.starling.core.outbox.OutboxStore.ClockMark;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
@@ -68,7 +69,7 @@ final class Backlog {
 
   Backlog(Now now, String to, long series, OutboxStore store, Dates dates) {
     this.to = to;
-    this.forPattern = NamePattern.isPattern(to);
+    this.forPattern = Glob.isPattern(to);
     this.store = store;
     this.dates = dates;
     this.own = new Series(series, SeriesClock.begin(now, dates, series));

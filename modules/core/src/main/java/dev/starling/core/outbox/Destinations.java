@@ -1,5 +1,6 @@
 package dev.starling.core.outbox;
 
+import dev.starling.core.grant.Glob;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -12,7 +13,7 @@ final class Destinations {
 
   /** Returns where the messages wait that are addressed so. */
   @Nullable Destination get(String to) {
-    return NamePattern.isPattern(to) ? patterns.get(to) : senders.get(to);
+    return Glob.isPattern(to) ? patterns.get(to) : senders.get(to);
   }
 
   Stream<Destination> all() {

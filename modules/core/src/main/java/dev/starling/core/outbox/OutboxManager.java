@@ -10,6 +10,7 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.api.Value;
 import dev.starling.core.comms.OutboxChannel;
 import dev.starling.core.comms.OutboxChannel.Path;
+import dev.starling.core.grant.Glob;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.message.StoredMessage;
 import dev.starling.core.monitor.MembershipView;
@@ -145,7 +146,7 @@ public final class OutboxManager implements PeerListener, Timed, OutboxChannel.E
   }
 
   private Destination destination(Now now, String receiver) {
-    if (!NamePattern.isPattern(receiver)) {
+    if (!Glob.isPattern(receiver)) {
       return senderTo(now, receiver);
     }
     OutboxStore disk = Objects.requireNonNull(store);

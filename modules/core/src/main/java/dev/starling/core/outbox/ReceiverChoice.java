@@ -4,6 +4,7 @@ import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.comms.OutboxChannel;
 import dev.starling.core.comms.OutboxChannel.Path;
+import dev.starling.core.grant.Glob;
 import dev.starling.core.message.NameHash;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
@@ -88,7 +89,7 @@ final class ReceiverChoice {
     if (peers.isLeaf(pattern) && members.isMember(pattern)) {
       all = Stream.concat(all, Stream.of(pattern));
     }
-    return all.filter(node -> mayReceive(pattern, node) && NamePattern.matches(pattern, node))
+    return all.filter(node -> mayReceive(pattern, node) && Glob.ofNodes(pattern).matchesNode(node))
         .toList();
   }
 
@@ -106,7 +107,7 @@ final class ReceiverChoice {
       candidates.clear();
       candidates.add(self);
       for (NodeHealth member : members.withoutLeaves(now)) {
-        if (member.kind() == PeerKind.STARLING || NamePattern.isPattern(member.node())) {
+        if (member.kind() == PeerKind.STARLING || Glob.isPattern(member.node())) {
           candidates.add(member.node());
         }
       }

@@ -1,6 +1,5 @@
 package dev.starling.core.session;
 
-import dev.starling.core.api.PeerKind;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.link.LinkScheduler;
@@ -108,7 +107,7 @@ public final class OwnIncarnation {
   /** Sends a hello to all peers, after something in it has changed. */
   void sendHellos() {
     for (Session session : sessions.all()) {
-      if (session.peer.takesFirstMessage() || session.kind == PeerKind.STARLING) {
+      if (session.takesHello()) {
         sendHello(session.node());
       }
     }

@@ -64,6 +64,11 @@ public final class Session implements LinkPeer {
     return peer.node();
   }
 
+  /** Returns whether the peer may be sent a hello, also a further one when its content changes. */
+  boolean takesHello() {
+    return peer.takesFirstMessage() || kind == PeerKind.STARLING;
+  }
+
   /** Returns whether the peer has announced that feature. */
   public boolean supports(Feature feature) {
     return features != null && features.contains(feature);

@@ -514,7 +514,7 @@ public final class SessionManager implements Timed, HealthListener {
     }
     sessions.enterFleet();
     for (Session each : sessions.unrestricted()) {
-      if (!each.leafLink && (each.peer.takesFirstMessage() || each.kind == PeerKind.STARLING)) {
+      if (!each.leafLink && each.takesHello()) {
         incarnation.sendHello(each.node());
         guards |= each.member && earlier.handleGreeted(now, each);
       }

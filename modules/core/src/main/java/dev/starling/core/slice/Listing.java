@@ -40,7 +40,7 @@ public final class Listing<V> {
   }
 
   private final List<Row> outdated = new ArrayList<>();
-  private NameMap<V> values = new NameMap<>();
+  private NameMap<V> values = NameMap.empty();
 
   /** Null if {@link #values} has changed. */
   private @Nullable List<V> list;

@@ -10,93 +10,99 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map, sorted by name. A changed copy shares all but a logarithmic number of nodes
- * with its original, so the event loop can publish one after each change.
+ * An immutable map that is sorted by its text keys. A changed copy shares all but a logarithmic
+ * number of nodes with the original, so the event loop can publish one after each change. The JDK
+ * has no such map.
  *
- * <p>It is a weight-balanced tree: no side of a node is more than three times as heavy as the
- * other.
+ * <p>This is a weight-balanced tree with the parameters 3 and 2. Source: Y. Hirai and K. Yamamoto,
+ * Balancing Weight-Balanced Trees, 2011.
  */
 @SuppressWarnings("JdkObsolete") // No reader needs the further methods of NavigableMap.
 public final class NameMap<V> extends AbstractMap<String, V> implements SortedMap<String, V> {
-  private static final class Node<V> {
-    final String name;
-    final V value;
-    final @Nullable Node<V> left;
-    final @Nullable Node<V> right;
-    final int size;
+  private static final NameMap<?> EMPTY = new NameMap<>(null);
 
-    Node(String name, V value, @Nullable Node<V> left, @Nullable Node<V> right) {
-      this.name = name;
-      this.value = value;
-      this.left = left;
-      this.right = right;
-      this.size = weight(left) + weight(right) - 1;
-    }
+  /** Neither side of a node weighs more than this many times the other. */
+  private static final int DELTA = 3;
 
-    Node<V> above(@Nullable Node<V> lower, @Nullable Node<V> higher) {
-      return new Node<>(name, value, lower, higher);
-    }
-  }
+  /** From this ratio of the inner to the outer grandchild on, a rotation is a double one. */
+  private static final int GAMMA = 2;
 
-  private static final class Entries<V> implements Iterator<Map.Entry<String, V>> {
-    private final Deque<Node<V>> path = new ArrayDeque<>();
-
-    Entries(@Nullable Node<V> root) {
-      descend(root);
-    }
-
-    private void descend(@Nullable Node<V> top) {
-      for (Node<V> node = top; node != null; node = node.left) {
-        path.push(node);
-      }
-    }
-
-    @Override
-    public boolean hasNext() {
-      return !path.isEmpty();
-    }
-
-    @Override
-    public Map.Entry<String, V> next() {
-      Node<V> node = path.pop();
-      descend(node.right);
-      return Map.entry(node.name, node.value);
+  private record Node<V>(
+      String key, V value, @Nullable Node<V> left, @Nullable Node<V> right, int size) {
+    Node<V> over(@Nullable Node<V> newLeft, @Nullable Node<V> newRight) {
+      return new Node<>(key, value, newLeft, newRight, weight(newLeft) + weight(newRight) - 1);
     }
   }
 
   private final @Nullable Node<V> root;
 
-  /** Creates an empty map. */
-  public NameMap() {
-    this.root = null;
-  }
-
   private NameMap(@Nullable Node<V> root) {
     this.root = root;
   }
 
-  /** Returns a copy in which a name has that value, or none if it is null. */
-  public NameMap<V> with(String name, @Nullable V value) {
-    return new NameMap<>(change(root, name, value));
+  @SuppressWarnings("unchecked") // It has no values.
+  public static <V> NameMap<V> empty() {
+    return (NameMap<V>) EMPTY;
   }
 
-  /** Returns a copy with other values for the same names. */
-  NameMap<V> withEach(BiFunction<String, V, V> change) {
-    return new NameMap<>(changeEach(root, change));
+  /** Builds a tree from all entries at once, which is faster than adding them one by one. */
+  public static <T, V> NameMap<V> copyOf(Map<String, T> entries, Function<T, V> value) {
+    return copyOf(entries::forEach, key -> key, value);
+  }
+
+  /** Same as the other {@code copyOf} with other keys. */
+  public static <T, V> NameMap<V> copyOf(
+      Consumer<BiConsumer<String, T>> entries, UnaryOperator<String> key, Function<T, V> value) {
+    List<Map.Entry<String, V>> sorted = new ArrayList<>();
+    entries.accept((text, each) -> sorted.add(Map.entry(key.apply(text), value.apply(each))));
+    sorted.sort(Map.Entry.comparingByKey());
+    // A concurrent map may return a key twice if it is removed and added again meanwhile.
+    int size = 0;
+    for (int i = 0; i < sorted.size(); i++) {
+      if (size == 0 || !sorted.get(i).getKey().equals(sorted.get(size - 1).getKey())) {
+        sorted.set(size++, sorted.get(i));
+      }
+    }
+    return new NameMap<>(build(sorted, 0, size));
+  }
+
+  private static <V> @Nullable Node<V> build(List<Map.Entry<String, V>> sorted, int from, int to) {
+    if (from == to) {
+      return null;
+    }
+    int middle = (from + to) >>> 1;
+    Map.Entry<String, V> entry = sorted.get(middle);
+    return new Node<>(
+        entry.getKey(),
+        entry.getValue(),
+        build(sorted, from, middle),
+        build(sorted, middle + 1, to),
+        to - from);
+  }
+
+  @Override
+  public int size() {
+    return weight(root) - 1;
   }
 
   @Override
   public @Nullable V get(@Nullable Object key) {
     Node<V> node = root;
-    while (node != null && key instanceof String name) {
-      int order = name.compareTo(node.name);
+    while (node != null && key instanceof String text) {
+      int order = text.compareTo(node.key);
       if (order == 0) {
         return node.value;
       }
@@ -110,12 +116,72 @@ public final class NameMap<V> extends AbstractMap<String, V> implements SortedMa
     return get(key) != null;
   }
 
-  @Override
-  public int size() {
-    return weight(root) - 1;
+  /** Returns a copy in which {@code key} has that value, or none if it is null. */
+  public NameMap<V> with(String key, @Nullable V value) {
+    return new NameMap<>(with(root, key, value));
   }
 
-  /** Returns the values in the order of their names, as a {@link LazyList}. */
+  private static <V> @Nullable Node<V> with(@Nullable Node<V> node, String key, @Nullable V value) {
+    if (node == null) {
+      return value == null ? null : new Node<>(key, value, null, null, 1);
+    }
+    int order = key.compareTo(node.key);
+    if (order < 0) {
+      return balance(node, with(node.left, key, value), node.right);
+    } else if (order > 0) {
+      return balance(node, node.left, with(node.right, key, value));
+    } else if (value != null) {
+      return new Node<>(key, value, node.left, node.right, node.size);
+    } else if (node.right == null) {
+      return node.left;
+    }
+    Node<V> successor = node.right;
+    while (successor.left != null) {
+      successor = successor.left;
+    }
+    return balance(successor, node.left, with(node.right, successor.key, null));
+  }
+
+  /** Returns a copy with other values for the same keys. */
+  NameMap<V> withEach(BiFunction<String, V, V> change) {
+    return new NameMap<>(withEach(root, change));
+  }
+
+  private static <V> @Nullable Node<V> withEach(
+      @Nullable Node<V> node, BiFunction<String, V, V> change) {
+    return node == null
+        ? null
+        : new Node<>(
+            node.key,
+            change.apply(node.key, node.value),
+            withEach(node.left, change),
+            withEach(node.right, change),
+            node.size);
+  }
+
+  /** Joins two trees that were in balance before one of them gained or lost one entry. */
+  private static <V> Node<V> balance(Node<V> top, @Nullable Node<V> left, @Nullable Node<V> right) {
+    if (right != null && weight(right) > DELTA * weight(left)) {
+      if (weight(right.left) < GAMMA * weight(right.right)) {
+        return right.over(top.over(left, right.left), right.right);
+      }
+      Node<V> inner = Objects.requireNonNull(right.left);
+      return inner.over(top.over(left, inner.left), right.over(inner.right, right.right));
+    } else if (left != null && weight(left) > DELTA * weight(right)) {
+      if (weight(left.right) < GAMMA * weight(left.left)) {
+        return left.over(left.left, top.over(left.right, right));
+      }
+      Node<V> inner = Objects.requireNonNull(left.right);
+      return inner.over(left.over(left.left, inner.left), top.over(inner.right, right));
+    }
+    return top.over(left, right);
+  }
+
+  private static int weight(@Nullable Node<?> node) {
+    return node == null ? 1 : node.size + 1;
+  }
+
+  /** Returns the values in the order of their keys, as a {@link LazyList}. */
   List<V> toList() {
     return new LazyList<>(
         size(),
@@ -126,12 +192,24 @@ public final class NameMap<V> extends AbstractMap<String, V> implements SortedMa
         });
   }
 
+  private void collect(@Nullable Node<V> top, List<V> all) {
+    for (Node<V> node = top; node != null; node = node.right) {
+      collect(node.left, all);
+      all.add(node.value);
+    }
+  }
+
+  /** Returns the entries whose keys are at least {@code start}, in ascending order. */
+  public Iterator<Map.Entry<String, V>> from(String start) {
+    return new Ascending<>(root, start);
+  }
+
   @Override
   public Set<Map.Entry<String, V>> entrySet() {
-    return new AbstractSet<Map.Entry<String, V>>() {
+    return new AbstractSet<>() {
       @Override
       public Iterator<Map.Entry<String, V>> iterator() {
-        return new Entries<>(root);
+        return from("");
       }
 
       @Override
@@ -171,67 +249,42 @@ public final class NameMap<V> extends AbstractMap<String, V> implements SortedMa
     return copy().subMap(from, to);
   }
 
-  /** Ranges take time for each name. */
+  /** Ranges take time for each key. */
   private SortedMap<String, V> copy() {
     return Collections.unmodifiableSortedMap(new TreeMap<>(this));
   }
 
-  private void collect(@Nullable Node<V> top, List<V> all) {
-    for (Node<V> node = top; node != null; node = node.right) {
-      collect(node.left, all);
-      all.add(node.value);
-    }
-  }
+  private static final class Ascending<V> implements Iterator<Map.Entry<String, V>> {
+    /** The nodes that are still to come, each together with its right side. */
+    private final Deque<Node<V>> path = new ArrayDeque<>();
 
-  private static int weight(@Nullable Node<?> node) {
-    return node == null ? 1 : node.size + 1;
-  }
+    Ascending(@Nullable Node<V> root, String start) {
+      Node<V> node = root;
+      while (node != null) {
+        if (node.key.compareTo(start) >= 0) {
+          path.push(node);
+          node = node.left;
+        } else {
+          node = node.right;
+        }
+      }
+    }
 
-  private @Nullable Node<V> changeEach(@Nullable Node<V> node, BiFunction<String, V, V> change) {
-    return node == null
-        ? null
-        : new Node<>(
-            node.name,
-            change.apply(node.name, node.value),
-            changeEach(node.left, change),
-            changeEach(node.right, change));
-  }
+    @Override
+    public boolean hasNext() {
+      return !path.isEmpty();
+    }
 
-  private @Nullable Node<V> change(@Nullable Node<V> node, String name, @Nullable V value) {
-    if (node == null) {
-      return value == null ? null : new Node<>(name, value, null, null);
+    @Override
+    public Map.Entry<String, V> next() {
+      Node<V> next = path.poll();
+      if (next == null) {
+        throw new NoSuchElementException();
+      }
+      for (Node<V> node = next.right; node != null; node = node.left) {
+        path.push(node);
+      }
+      return Map.entry(next.key, next.value);
     }
-    int order = name.compareTo(node.name);
-    if (order < 0) {
-      return balanced(node, change(node.left, name, value), node.right);
-    } else if (order > 0) {
-      return balanced(node, node.left, change(node.right, name, value));
-    } else if (value != null) {
-      return new Node<>(name, value, node.left, node.right);
-    }
-    Node<V> next = node.right;
-    if (next == null) {
-      return node.left;
-    }
-    while (next.left != null) {
-      next = next.left;
-    }
-    return balanced(next, node.left, change(node.right, next.name, null));
-  }
-
-  /** Joins two trees that were in balance before one of them gained or lost a name. */
-  private Node<V> balanced(Node<V> top, @Nullable Node<V> left, @Nullable Node<V> right) {
-    if (right != null && weight(right) > 3 * weight(left)) {
-      Node<V> inner = right.left;
-      return inner == null || weight(inner) < 2 * weight(right.right)
-          ? right.above(top.above(left, inner), right.right)
-          : inner.above(top.above(left, inner.left), right.above(inner.right, right.right));
-    } else if (left != null && weight(left) > 3 * weight(right)) {
-      Node<V> inner = left.right;
-      return inner == null || weight(inner) < 2 * weight(left.left)
-          ? left.above(left.left, top.above(inner, right))
-          : inner.above(left.above(left.left, inner.left), top.above(inner.right, right));
-    }
-    return top.above(left, right);
   }
 }

@@ -3,6 +3,7 @@ package dev.starling.core.outbox;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.starling.core.grant.Glob;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,11 +24,11 @@ class NamePatternTest {
     "b**@*, b1, true"
   })
   void aStarStandsForCharactersOfOnePart(String pattern, String node, boolean matches) {
-    assertEquals(matches, NamePattern.matches(pattern, node));
+    assertEquals(matches, Glob.ofNodes(pattern).matchesNode(node));
   }
 
   @Test
   void manyStarsEnd() {
-    assertFalse(NamePattern.matches("*a".repeat(100) + "b@h", "a".repeat(250) + "@h"));
+    assertFalse(Glob.ofNodes("*a".repeat(100) + "b@h").matchesNode("a".repeat(250) + "@h"));
   }
 }

@@ -26,7 +26,7 @@ class SlicesTest {
   @Test
   void aNameMapEqualsATreeMapAndKeepsItsEarlierVersions() {
     Random random = new Random(1);
-    NameMap<Integer> map = new NameMap<>();
+    NameMap<Integer> map = NameMap.empty();
     SortedMap<String, Integer> model = new TreeMap<>();
     for (int i = 0; i < 3_000; i++) {
       String name = "n" + random.nextInt(200);
@@ -49,7 +49,7 @@ class SlicesTest {
   void sortedNamesDoNotMakeANameMapTooDeepForTheStack() {
     NavigableSet<String> names = names(30_000);
     for (Set<String> order : List.of(names, names.descendingSet())) {
-      NameMap<String> map = new NameMap<>();
+      NameMap<String> map = NameMap.empty();
       for (String name : order) {
         map = map.with(name, name);
       }

@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.loop;
 
+import dev.starling.core.slice.NameMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -7,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * {@link SharedIndex} guards the changes; any thread may read {@link #value}.
  */
 final class CounterTotal {
-  private TextTree<Long> shares = TextTree.empty();
+  private NameMap<Long> shares = NameMap.empty();
   private long stored;
 
   private int drafts;

@@ -5,6 +5,7 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.Value;
+import dev.starling.core.slice.NameMap;
 import dev.starling.crdt.Write;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -20,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 final class OverlayIndex {
   private record Published(
       OverlaySnapshot stored,
-      Map<OverlayKind, TextTree<Value.Dictionary>> kinds,
+      Map<OverlayKind, NameMap<Value.Dictionary>> kinds,
       OverlaySnapshot visible) {}
 
-  private final Map<OverlayKind, TextTree<Value.Dictionary>> kinds =
+  private final Map<OverlayKind, NameMap<Value.Dictionary>> kinds =
       new EnumMap<>(OverlayKind.class);
 
   /** The number of entities, waypoints and annotations in the store. */
@@ -43,7 +44,7 @@ final class OverlayIndex {
     }
     all.forEach(
         (kind, entries) -> {
-          kinds.put(kind, TextTree.copyOf(entries, value -> value));
+          kinds.put(kind, NameMap.copyOf(entries, value -> value));
           storedEntries += entries.size();
           changed = true;
         });
@@ -52,7 +53,7 @@ final class OverlayIndex {
 
   /** Sets or removes an entry, and returns its previous value. */
   Value.@Nullable Dictionary set(OverlayKey key, Value.@Nullable Dictionary value) {
-    TextTree<Value.Dictionary> entries = in(kinds, key.kind());
+    NameMap<Value.Dictionary> entries = in(kinds, key.kind());
     kinds.put(key.kind(), entries.with(key.id(), value));
     changed = true;
     return entries.get(key.id());
@@ -67,11 +68,11 @@ final class OverlayIndex {
     if (!changed && stored == published.stored) {
       return;
     }
-    Map<OverlayKind, TextTree<Value.Dictionary>> frozen =
+    Map<OverlayKind, NameMap<Value.Dictionary>> frozen =
         changed ? new EnumMap<>(kinds) : published.kinds;
     changed = false;
     int size = stored.size() - storedEntries;
-    for (TextTree<Value.Dictionary> entries : frozen.values()) {
+    for (NameMap<Value.Dictionary> entries : frozen.values()) {
       size += entries.size();
     }
     OverlaySnapshot visible = new OverlaySnapshot(stored.store(), kind -> in(frozen, kind), size);
@@ -95,12 +96,12 @@ final class OverlayIndex {
         last.stored.store(), kind -> view.apply(kind, in(last.kinds, kind)), last.visible.size());
   }
 
-  TextTree<Value.Dictionary> entries(OverlayKind kind) {
+  NameMap<Value.Dictionary> entries(OverlayKind kind) {
     return in(published.kinds, kind);
   }
 
-  private static TextTree<Value.Dictionary> in(
-      Map<OverlayKind, TextTree<Value.Dictionary>> kinds, OverlayKind kind) {
-    return kinds.getOrDefault(kind, TextTree.empty());
+  private static NameMap<Value.Dictionary> in(
+      Map<OverlayKind, NameMap<Value.Dictionary>> kinds, OverlayKind kind) {
+    return kinds.getOrDefault(kind, NameMap.empty());
   }
 }

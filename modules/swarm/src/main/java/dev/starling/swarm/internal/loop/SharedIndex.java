@@ -14,6 +14,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.port.Now;
+import dev.starling.core.slice.NameMap;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import dev.starling.swarm.internal.host.FirstData;
@@ -72,7 +73,7 @@ public final class SharedIndex {
 
   private final CollectionIndex collections = new CollectionIndex();
   private final Map<String, CounterTotal> counters = new ConcurrentHashMap<>();
-  private volatile TextTree<Boolean> counterNames = TextTree.empty();
+  private volatile NameMap<Boolean> counterNames = NameMap.empty();
   private volatile boolean restricted;
   private final OverlayIndex overlay = new OverlayIndex();
   private final DataFaults faults = new DataFaults();
@@ -390,16 +391,16 @@ public final class SharedIndex {
   }
 
   /** Returns the keys of a map or the elements of a set. */
-  public TextTree<Boolean> keys(SharedKind kind, String collection) {
+  public NameMap<Boolean> keys(SharedKind kind, String collection) {
     return keys(kind, collection, "");
   }
 
   /** The same for a reader that looks only at the keys with a prefix. */
-  public TextTree<Boolean> keys(SharedKind kind, String collection, String prefix) {
+  public NameMap<Boolean> keys(SharedKind kind, String collection, String prefix) {
     noteRange(kind, collection, prefix);
     early.note(kind, collection);
     TextTable<Value.Dictionary> table = collections.tables(kind).get(collection);
-    return table == null ? TextTree.empty() : table.keys();
+    return table == null ? NameMap.empty() : table.keys();
   }
 
   private void noteRange(SharedKind kind, String collection, String prefix) {
@@ -441,13 +442,13 @@ public final class SharedIndex {
   }
 
   /** Returns the names of all collections of a kind that have an entry. */
-  public TextTree<Boolean> names(SharedKind kind) {
+  public NameMap<Boolean> names(SharedKind kind) {
     use.noteRead();
     return kind == SharedKind.COUNTER ? counterNames : collections.tables(kind).keys();
   }
 
   /** Returns all entries of a kind, for a reader that looks at those with a prefix. */
-  public TextTree<Value.Dictionary> entries(OverlayKind kind, String prefix) {
+  public NameMap<Value.Dictionary> entries(OverlayKind kind, String prefix) {
     if (use.noteRead()) {
       use.noteRange(kind, prefix);
     }

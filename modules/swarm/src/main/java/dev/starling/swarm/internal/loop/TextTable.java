@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.loop;
 
+import dev.starling.core.slice.NameMap;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ final class TextTable<V> {
   private final DenseTable<V> values = new DenseTable<>();
   private final Object sorting = new Object();
   private volatile int size;
-  private volatile TextTree<Boolean> keys = TextTree.empty();
+  private volatile NameMap<Boolean> keys = NameMap.empty();
   private volatile boolean sorted = true;
 
   /**
@@ -79,7 +80,7 @@ final class TextTable<V> {
   }
 
   /** Returns the current keys. The value of one may be gone by the time it is read. */
-  TextTree<Boolean> keys() {
+  NameMap<Boolean> keys() {
     if (!sorted) {
       sort();
     }
@@ -89,9 +90,9 @@ final class TextTable<V> {
   private void sort() {
     synchronized (sorting) {
       List<String> due = takeChanged();
-      TextTree<Boolean> next =
+      NameMap<Boolean> next =
           due == null
-              ? TextTree.<V, Boolean>copyOf(values::forEach, this::keyOf, value -> true)
+              ? NameMap.<V, Boolean>copyOf(values::forEach, this::keyOf, value -> true)
               : keys;
       for (String id : due == null ? List.<String>of() : due) {
         next = next.with(keyOf(id), values.get(id) != null ? true : null);
@@ -106,7 +107,7 @@ final class TextTable<V> {
     return due;
   }
 
-  private synchronized void setKeys(TextTree<Boolean> next) {
+  private synchronized void setKeys(NameMap<Boolean> next) {
     keys = next;
     sorted = changed != null && changed.isEmpty();
   }

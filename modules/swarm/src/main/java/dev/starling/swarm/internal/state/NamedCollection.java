@@ -9,13 +9,13 @@ import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueException;
+import dev.starling.core.slice.NameMap;
 import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.SharedIndex;
-import dev.starling.swarm.internal.loop.TextTree;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -69,7 +69,7 @@ record NamedCollection(
     return index.size(kind, name);
   }
 
-  TextTree<Boolean> keys() {
+  NameMap<Boolean> keys() {
     return index.keys(kind, name);
   }
 

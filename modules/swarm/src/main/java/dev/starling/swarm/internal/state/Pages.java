@@ -1,8 +1,8 @@
 package dev.starling.swarm.internal.state;
 
+import dev.starling.core.slice.NameMap;
 import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
-import dev.starling.swarm.internal.loop.TextTree;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class Pages {
    * @param item makes the item for an entry; returns null to leave the entry out
    */
   public static <V, T> Page<T> of(
-      TextTree<V> tree, PageQuery query, BiFunction<String, V, @Nullable T> item) {
+      NameMap<V> tree, PageQuery query, BiFunction<String, V, @Nullable T> item) {
     return cut(tree.from(start(query)), query, item);
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.slice.NameMap;
 import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.internal.state.Pages;
@@ -17,14 +18,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-class TextTreeTest {
+class SortedKeysTest {
   @Test
   void behavesAsATreeMapAndKeepsEarlierVersions() {
     Random random = new Random(1);
     TreeMap<String, Integer> model = new TreeMap<>();
-    TextTree<Integer> tree = TextTree.empty();
+    NameMap<Integer> tree = NameMap.empty();
     for (int round = 0; round < 50; round++) {
-      TextTree<Integer> earlier = round % 2 == 0 ? tree : TextTree.copyOf(model, value -> value);
+      NameMap<Integer> earlier = round % 2 == 0 ? tree : NameMap.copyOf(model, value -> value);
       Map<String, Integer> earlierModel = Map.copyOf(model);
       tree = earlier;
       for (int i = 0; i < 200; i++) {
@@ -82,7 +83,7 @@ class TextTreeTest {
   /** A tree that is not balanced would overflow the stack. */
   @Test
   void takesKeysInAscendingAndDescendingOrder() {
-    TextTree<Integer> tree = TextTree.empty();
+    NameMap<Integer> tree = NameMap.empty();
     for (int i = 0; i < 50_000; i++) {
       tree = tree.with("a" + (999_999 - i), i).with("b" + (100_000 + i), i);
     }
@@ -96,7 +97,7 @@ class TextTreeTest {
       entries.put("k" + (100_000 + i), i);
     }
     entries.put("z-needle", -1);
-    TextTree<Integer> tree = TextTree.copyOf(entries, value -> value);
+    NameMap<Integer> tree = NameMap.copyOf(entries, value -> value);
 
     List<List<String>> pages = new ArrayList<>();
     Optional<PageQuery> next = Optional.of(PageQuery.first(5).containing("needle"));
