@@ -45,7 +45,10 @@ module dev.starling.core {
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.mapping to
-      dev.starling.swarm;
+      dev.starling.server,
+      dev.starling.spring,
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.core.message to
       dev.starling.swarm,
       dev.starling.testkit;

@@ -1,5 +1,6 @@
 package dev.starling.swarm;
 
+import dev.starling.core.mapping.PlainText;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,5 +15,10 @@ import java.util.Optional;
 public record Page<T>(List<T> items, Optional<PageQuery> next) {
   public Page {
     items = List.copyOf(items);
+  }
+
+  @Override
+  public String toString() {
+    return "Page[items=%s, next=%s]".formatted(PlainText.of(items), PlainText.of(next));
   }
 }

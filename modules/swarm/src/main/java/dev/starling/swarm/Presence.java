@@ -1,6 +1,7 @@
 package dev.starling.swarm;
 
 import dev.starling.core.api.Value;
+import dev.starling.core.mapping.PlainText;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -32,5 +33,11 @@ public interface Presence {
   record Change(
       Map<String, List<Value>> joins,
       Map<String, List<Value>> leaves,
-      Map<String, List<Value>> present) {}
+      Map<String, List<Value>> present) {
+    @Override
+    public String toString() {
+      return "Change[joins=%s, leaves=%s, present=%s]"
+          .formatted(PlainText.of(joins), PlainText.of(leaves), PlainText.of(present));
+    }
+  }
 }

@@ -2,6 +2,7 @@ package dev.starling.swarm;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.mapping.PlainText;
 import dev.starling.journal.DirectoryStorage;
 import dev.starling.journal.JournalException;
 import dev.starling.swarm.internal.disk.JournalRecords;
@@ -63,5 +64,11 @@ public record SetAside(
     } catch (JournalException e) {
       throw new SwarmException("cannot write to the data directory: " + e.getMessage(), e);
     }
+  }
+
+  @Override
+  public String toString() {
+    return "SetAside[files=%s, isComplete=%s, values=%s]"
+        .formatted(files, isComplete, PlainText.of(values));
   }
 }

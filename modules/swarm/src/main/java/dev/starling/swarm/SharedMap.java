@@ -3,6 +3,7 @@ package dev.starling.swarm;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
+import dev.starling.core.mapping.PlainText;
 import dev.starling.swarm.internal.state.JavaViews;
 import dev.starling.swarm.internal.state.Pages;
 import dev.starling.swarm.internal.state.SharedData;
@@ -149,5 +150,11 @@ public interface SharedMap<K, V> {
    * @param before the previous value; null if there was none, or it did not fit the type
    * @param after the new value; null if the entry was removed or has expired
    */
-  record Change<K, V>(K key, @Nullable V before, @Nullable V after) {}
+  record Change<K, V>(K key, @Nullable V before, @Nullable V after) {
+    @Override
+    public String toString() {
+      return "Change[key=%s, before=%s, after=%s]"
+          .formatted(PlainText.of(key), PlainText.of(before), PlainText.of(after));
+    }
+  }
 }

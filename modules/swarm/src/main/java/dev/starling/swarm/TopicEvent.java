@@ -1,6 +1,7 @@
 package dev.starling.swarm;
 
 import dev.starling.core.api.Priority;
+import dev.starling.core.mapping.PlainText;
 import dev.starling.swarm.internal.notes.RecordNotes;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,12 @@ public sealed interface TopicEvent<T> {
     /** Returns the neighbor that has relayed this message, or null, as {@link Comms#via} does. */
     public @Nullable String via() {
       return RecordNotes.VIA.get(this);
+    }
+
+    @Override
+    public String toString() {
+      return "Message[from=%s, priority=%s, value=%s]"
+          .formatted(from, priority, PlainText.of(value));
     }
   }
 

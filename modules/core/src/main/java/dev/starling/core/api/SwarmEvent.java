@@ -1,5 +1,6 @@
 package dev.starling.core.api;
 
+import dev.starling.core.mapping.PlainText;
 import org.jspecify.annotations.Nullable;
 
 /** An event in the swarm, as seen by this node. Immutable. */
@@ -59,6 +60,12 @@ public sealed interface SwarmEvent {
     public boolean isRemoval() {
       return after == null;
     }
+
+    @Override
+    public String toString() {
+      return "OverlayChanged[atMillis=%s, kind=%s, id=%s, before=%s, after=%s]"
+          .formatted(atMillis, kind, PlainText.of(id), before, after);
+    }
   }
 
   /**
@@ -78,7 +85,13 @@ public sealed interface SwarmEvent {
       String key,
       @Nullable Value before,
       @Nullable Value after)
-      implements SwarmEvent {}
+      implements SwarmEvent {
+    @Override
+    public String toString() {
+      return "SharedChanged[atMillis=%s, kind=%s, collection=%s, key=%s, before=%s, after=%s]"
+          .formatted(atMillis, kind, PlainText.of(collection), PlainText.of(key), before, after);
+    }
+  }
 
   /** The quality of a link changed. {@code from} is null for a node that has just joined. */
   record LinkChanged(long atMillis, String node, @Nullable LinkQuality from, LinkQuality to)

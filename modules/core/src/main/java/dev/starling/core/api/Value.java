@@ -22,8 +22,13 @@ import org.jspecify.annotations.Nullable;
  * Value.Dictionary value = Value.from(new Price("ACME", 1250));
  * value.integer("cents"); // 1250
  * value.as(Price.class); // Price[symbol=ACME, cents=1250]
- * value.as(Object.class); // {symbol=ACME, cents=1250}, for printing
+ * value.toString(); // {"symbol": "ACME", "cents": 1250}
  * }</pre>
+ *
+ * <p>A value prints in one line, much as JSON does. An atom prints as {@code :ok}, a tuple as
+ * {@code (:ok, 1)}, and bytes as {@code Bytes[00ff]}. Control characters are escaped, and what lies
+ * beyond 100 levels or a million characters is left out. The text is for people: compare the values
+ * themselves.
  *
  * <table>
  * <caption>Java types and their values</caption>
@@ -188,12 +193,27 @@ public sealed interface Value extends ValueReader {
   }
 
   /** The absence of a value; the atom {@code nil} in Erlang, null in JSON. */
-  record Null() implements Value {}
+  record Null() implements Value {
+    @Override
+    public String toString() {
+      return ValueText.ofValue(this);
+    }
+  }
 
-  record Bool(boolean value) implements Value {}
+  record Bool(boolean value) implements Value {
+    @Override
+    public String toString() {
+      return ValueText.ofValue(this);
+    }
+  }
 
   /** An integer of any size. */
-  record Int(BigInteger value) implements Value {}
+  record Int(BigInteger value) implements Value {
+    @Override
+    public String toString() {
+      return ValueText.ofValue(this);
+    }
+  }
 
   /** A finite float. Neither JSON nor Erlang has infinity or NaN. */
   record Real(double value) implements Value {
@@ -202,10 +222,20 @@ public sealed interface Value extends ValueReader {
         throw new IllegalArgumentException("a float is finite, got " + value);
       }
     }
+
+    @Override
+    public String toString() {
+      return ValueText.ofValue(this);
+    }
   }
 
   /** Unicode text; a UTF-8 binary in Erlang. */
-  record Text(String value) implements Value {}
+  record Text(String value) implements Value {
+    @Override
+    public String toString() {
+      return ValueText.ofValue(this);
+    }
+  }
 
   /** A binary that is not UTF-8 text. */
   final class Bytes implements Value {
@@ -260,6 +290,11 @@ public sealed interface Value extends ValueReader {
         throw new IllegalArgumentException(name + " is no symbol, use Value.atom");
       }
     }
+
+    @Override
+    public String toString() {
+      return ValueText.ofValue(this);
+    }
   }
 
   /** A list. */
@@ -267,12 +302,22 @@ public sealed interface Value extends ValueReader {
     public Sequence {
       elements = List.copyOf(elements);
     }
+
+    @Override
+    public String toString() {
+      return ValueText.ofValue(this);
+    }
   }
 
   /** An Erlang tuple. */
   record Tuple(List<Value> elements) implements Value {
     public Tuple {
       elements = List.copyOf(elements);
+    }
+
+    @Override
+    public String toString() {
+      return ValueText.ofValue(this);
     }
   }
 
@@ -303,6 +348,11 @@ public sealed interface Value extends ValueReader {
 
     SortedEntries sorted() {
       return (SortedEntries) entries;
+    }
+
+    @Override
+    public String toString() {
+      return ValueText.ofValue(this);
     }
   }
 }

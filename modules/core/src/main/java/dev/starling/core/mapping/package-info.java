@@ -1,6 +1,4 @@
-/**
- * What a node needs of the conversion between objects and values, and what is no API for programs.
- */
+/** What a node needs to convert and print objects and values, and what is no API for programs. */
 @NullMarked
 package dev.starling.core.mapping;
 

@@ -11,6 +11,7 @@ import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.mapping.RecordForm;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.Message;
@@ -245,7 +246,8 @@ public final class TacticalOverlay implements Protocol {
       return atom.name();
     }
     throw new OverlayException(
-        OverlayException.Reason.BAD_ID, "the id of a waypoint is text or an atom, got " + given);
+        OverlayException.Reason.BAD_ID,
+        "the id of a waypoint is text or an atom, got " + RecordForm.of(given));
   }
 
   /** Same as {@link #remove(Now, OverlayKind, String, WriteCallback)}, without a callback. */

@@ -3,6 +3,7 @@ package dev.starling.testkit.check;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Value;
+import dev.starling.core.mapping.RecordForm;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.testkit.world.Observer;
@@ -185,7 +186,7 @@ public final class WriteLog {
       return number.value().longValueExact();
     }
     if (value.entries().get(Value.of("awaited")) instanceof Value.Sequence gaps) {
-      return (long) gaps.toString().hashCode();
+      return (long) RecordForm.of(gaps).hashCode();
     }
     throw new AssertionError("no node wrote " + value);
   }

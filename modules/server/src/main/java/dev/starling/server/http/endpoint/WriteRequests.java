@@ -3,6 +3,7 @@ package dev.starling.server.http.endpoint;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
+import dev.starling.core.mapping.RecordForm;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.HttpStatus;
@@ -70,7 +71,7 @@ final class WriteRequests {
     Value.Dictionary body = read(exchange, reader, reader::readMap);
     List<String> accepted = List.of(names);
     for (Value key : body.entries().keySet()) {
-      String name = key instanceof Value.Text text ? text.value() : key.toString();
+      String name = key instanceof Value.Text text ? text.value() : RecordForm.of(key);
       if (!accepted.contains(name)) {
         exchange.ignore("field", name, accepted);
       }

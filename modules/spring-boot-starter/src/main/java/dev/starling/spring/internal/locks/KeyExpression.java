@@ -119,6 +119,11 @@ public final class KeyExpression {
 
   /** Returns the name of the lock for a call; see {@link KeyNames#ofLock}. */
   public String name(@Nullable Object[] arguments) {
+    // The expression itself may turn a value into text, as in 'order-' + #value.
+    return KeyNames.naming(() -> evaluate(arguments));
+  }
+
+  private String evaluate(@Nullable Object[] arguments) {
     var context = new MethodBasedEvaluationContext(null, method, arguments, NAMES);
     context.setBeanResolver(new BeanFactoryResolver(beans));
     if (expression instanceof SpelExpression parsed && parsed.getAST() instanceof OpPlus joined) {

@@ -2,10 +2,12 @@ package dev.starling.spring.internal.support;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.starling.core.mapping.RecordForm;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,29 @@ public final class KeyNames {
   private static final Pattern IDENTITY =
       Pattern.compile("(\\.\\p{Lu}[\\w$]*+;?|\\[[A-Z])@[0-9a-f]{1,8}(?![\\w.-])");
 
+  private static final ThreadLocal<Boolean> IS_NAMING = new ThreadLocal<>();
+
+  static {
+    RecordForm.useWhile(() -> IS_NAMING.get() != null);
+  }
+
   private KeyNames() {}
+
+  /**
+   * Makes a name, in which each {@code Value} has the text that it has in all releases. Two
+   * instances that named one lock differently would both hold it.
+   */
+  public static String naming(Supplier<String> name) {
+    if (IS_NAMING.get() != null) {
+      return name.get();
+    }
+    IS_NAMING.set(true);
+    try {
+      return name.get();
+    } finally {
+      IS_NAMING.remove();
+    }
+  }
 
   /**
    * Returns the name of the lock for a key.
@@ -42,7 +66,7 @@ public final class KeyNames {
     if (key == null) {
       throw new IllegalArgumentException("the key of the lock, or a part of it, is null");
     }
-    String text = key.toString();
+    String text = naming(key::toString);
     if (!(key instanceof CharSequence) && IDENTITY.matcher(text).find()) {
       throw new IllegalArgumentException(
           "the key of the lock has the text %s, which differs between instances; use an id"

@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.beam;
 
 import dev.starling.core.api.Value;
+import dev.starling.core.mapping.RecordForm;
 import dev.starling.erldist.internal.LogLimiter;
 import dev.starling.swarm.Presence;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ final class Presences {
             (key, all) -> {
               for (Value meta : all.get("metas").asList(Value.class)) {
                 // The callback fetch/2 of the application can remove the reference.
-                String ref = meta.find("phx_ref").orElse(meta).toString();
+                String ref = RecordForm.of(meta.find("phx_ref").orElse(meta));
                 entries.add(new Entry(key, ref, meta));
               }
             });
