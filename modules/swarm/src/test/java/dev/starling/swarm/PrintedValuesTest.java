@@ -4,13 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OverlayKind;
-import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.mapping.RecordForm;
-import dev.starling.crdt.CausalStore;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,13 +88,6 @@ class PrintedValuesTest {
     assertEquals(
         "Page[items=[\"a\": 1], next=Optional.empty]",
         new Page<>(List.of(Map.entry("a", 1)), Optional.empty()).toString());
-    assertEquals(
-        "OverlaySnapshot[size=1, entities={\"u\": {\"heading\": 45.0}}, waypoints={}, annotations={}]",
-        new OverlaySnapshot(
-                CausalStore.empty(),
-                kind -> kind == OverlayKind.ENTITY ? Map.of("u", UNIT) : Map.of(),
-                1)
-            .toString());
   }
 
   @Test

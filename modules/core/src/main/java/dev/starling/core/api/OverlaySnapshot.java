@@ -1,6 +1,5 @@
 package dev.starling.core.api;
 
-import dev.starling.core.mapping.PlainText;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
@@ -134,8 +133,6 @@ public final class OverlaySnapshot {
 
   @Override
   public String toString() {
-    return "OverlaySnapshot[size=%s, entities=%s, waypoints=%s, annotations=%s]"
-        .formatted(
-            size, PlainText.of(entities()), PlainText.of(waypoints()), PlainText.of(annotations()));
+    return "OverlaySnapshot[size=" + size() + "]";
   }
 }
