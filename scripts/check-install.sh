@@ -29,7 +29,9 @@ version=$(scripts/install.sh --deploy "file://$work/repository" | sed -n 's/.*<v
 [ -z "$(git status --porcelain --ignored)" ] || fail "install.sh has changed the clone"
 ! grep -rl --include='*.pom' SNAPSHOT "$work/repository" >&2 || fail "these files refer to a snapshot"
 while read -r artifact; do
-  [ -s "$work/repository/dev/starling/$artifact/$version/$artifact-$version.pom" ] || fail "missing: $artifact"
+  base=$work/repository/dev/starling/$artifact/$version/$artifact-$version
+  [ -s "$base.pom" ] || fail "missing: $artifact"
+  [ ! -e "$base.jar" ] || [ -s "$base-sources.jar" ] || fail "missing: the sources of $artifact"
 done < <(sed -n 's/.*<artifactId>\(starling.*\)<.*/\1/p' modules/bom/pom.xml)
 
 set_version "$version"

@@ -51,7 +51,9 @@ install() {
   version=${snapshot%-SNAPSHOT}-g${commit:0:8}
   set_version "$version"
   say "building $version; this takes a few minutes"
-  mvn -B -q -P-errorprone -pl "$unpublished" -DskipTests -Dspotless.check.skip "${goal[@]}" >&2 ||
+  # The sources let an IDE show the Javadoc. Their plugin is named here, so that earlier releases get them, too.
+  mvn -B -q -P-errorprone -pl "$unpublished" -DskipTests -Dspotless.check.skip \
+    org.apache.maven.plugins:maven-source-plugin:3.4.0:jar-no-fork "${goal[@]}" >&2 ||
     fail "Maven could not put $version into $place; see above"
   say "$version is in $place. Depend on it with:"
   cat <<XML

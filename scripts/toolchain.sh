@@ -43,6 +43,12 @@ need_java() {
   if [ "${major:-0}" -ge 17 ] && has_compiler; then
     return 0
   fi
+  if [ -z "$major" ]; then
+    say "Java does not start:"
+    "${JAVA_HOME:+$JAVA_HOME/bin/}java" -version >&2
+    # macOS has a command java even without a JDK.
+    [[ $OSTYPE == darwin* ]] || return 1
+  fi
   if [ -n "${JAVA_HOME:-}" ]; then
     say "JAVA_HOME=$JAVA_HOME is not a JDK of version 17 or later"
     return 1
@@ -62,6 +68,9 @@ need_java() {
 
 # Makes the command mvn work. The wrapper needs unzip, because it knows only the checksum of Maven's ZIP file.
 need_maven() {
+  # The serial collector builds fastest. It cannot stand in .mvn/jvm.config, because Java does not start if the user names another.
+  [[ "${MAVEN_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-} $(cat ~/.mavenrc /etc/mavenrc 2>/dev/null)" == *Use*GC* ]] ||
+    export MAVEN_OPTS="-XX:+UseSerialGC ${MAVEN_OPTS:-}"
   if command -v mvn >/dev/null 2>&1; then
     return 0
   elif can_install; then
@@ -70,6 +79,20 @@ need_maven() {
     command -v unzip >/dev/null 2>&1 || install_packages unzip || return 1
     PATH=$(cd "${BASH_SOURCE[0]%/*}/maven" && pwd):$PATH
   fi
+}
+
+# filtered_mvn LOG FILTER OPTION...: runs Maven, and passes its output through a filter that keeps the lines with ERROR.
+# The cause of a failure may lack that word, as when Java does not start or a warning counts as an error. So a failure also shows the
+# last of the other messages.
+filtered_mvn() {
+  local code
+  mvn -B "${@:3}" 2>&1 </dev/null | tee "$1" | "$2"
+  code=${PIPESTATUS[0]}
+  if [ "$code" -ne 0 ]; then
+    grep -vE '^\[INFO\]|ERROR|^[[:space:]]+at |^$' "$1" | tail -n 20 >&2
+    say "the build failed with exit code $code; its whole output is in $1"
+  fi
+  return "$code"
 }
 
 # Succeeds if Erlang and the named OTP application are installed.
