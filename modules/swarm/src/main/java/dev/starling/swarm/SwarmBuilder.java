@@ -638,7 +638,8 @@ public final class SwarmBuilder {
   /**
    * How long a node that finds no swarm waits after its start before it is ready, commands by
    * itself, or helps to found a swarm. If it is shorter than the interval of the discovery
-   * strategy, new nodes may overlook a swarm that exists. Default: 6 s.
+   * strategy, new nodes may overlook a swarm that exists. The node waits up to 10 s longer while
+   * discovery fails, or lists a node that does not answer. Default: 6 s.
    */
   public SwarmBuilder discoveryGrace(Duration grace) {
     this.discoveryGrace = positive("discovery-grace", grace);

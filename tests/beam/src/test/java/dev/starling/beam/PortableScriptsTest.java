@@ -44,7 +44,7 @@ class PortableScriptsTest {
           "scripts/release-list.sh",
           "scripts/toolchain.sh");
   private static final String TOOLS =
-      "awk cat date dirname find grep id mkdir mv readlink rm sed sleep sort touch";
+      "awk cat date dirname find grep id mkdir mv readlink rm sed sleep sort tail tee touch";
 
   /** What BusyBox or a new bash accepts, but POSIX or bash 3.2 does not. */
   private static final Pattern NOT_PORTABLE =
@@ -147,6 +147,51 @@ class PortableScriptsTest {
     String output = run("'a clone/starling'");
 
     assertEquals(List.of("build", "warm-up"), log(), output);
+  }
+
+  @Test
+  void aFailedBuildShowsACauseThatMavenDoesNotMarkAsAnError() throws IOException {
+    for (String cause :
+        List.of("Too small maximum heap", "[WARNING] A.java:[1,1] found raw type")) {
+      program(folder.resolve("bin/mvn"), "echo '[INFO] Scanning'; echo '" + cause + "'; exit 137");
+      for (String script : List.of("'a clone/starling'", "'a clone/test' --quick")) {
+        String output = run(script + "; echo exit $?");
+
+        assertTrue(output.contains(cause) && output.contains("exit code 137"), output);
+        assertFalse(output.contains("Scanning"), output);
+        assertTrue(output.endsWith("exit 1\n"), output);
+      }
+    }
+  }
+
+  @Test
+  void aJavaThatDoesNotStartShowsWhy() throws IOException {
+    program(folder.resolve("bin/java"), "echo 'Too small maximum heap'; exit 1");
+
+    String output = run("'a clone/starling'; echo exit $?");
+
+    assertEquals("Java does not start:\nToo small maximum heap\nexit 1\n", output);
+  }
+
+  @Test
+  void theJavaOfMavenStartsWithTheHeapAndCollectorOfTheUser() throws IOException {
+    Path java = Path.of(System.getProperty("java.home"), "bin", "java");
+    copy(".mvn/jvm.config", clone.resolve(".mvn/jvm.config"));
+    // Maven's launcher passes the options in this order.
+    program(
+        folder.resolve("bin/mvn"),
+        java + " $(cat \"$CLONE/.mvn/jvm.config\") $MAVEN_OPTS -Xlog:gc -version; exit 1");
+
+    Map.of(
+            "MAVEN_OPTS=-Xmx512m", "Using Serial",
+            "MAVEN_OPTS=-XX:MaxRAM=512m", "Using Serial",
+            "MAVEN_OPTS='-Xmx768m -XX:+UseG1GC'", "Using G1",
+            "JAVA_TOOL_OPTIONS='-Xmx512m -XX:+UseParallelGC'", "Using Parallel")
+        .forEach(
+            (options, collector) -> {
+              String output = run(options + " 'a clone/starling'; true");
+              assertTrue(output.contains(collector) && output.contains(" version \""), output);
+            });
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.starling.beam;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -18,28 +18,67 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles and runs the first program of the README. */
+/** Compiles and runs the Java code of the README. */
 class ReadmeTest {
   private static final Pattern JAVA = Pattern.compile("```java\n(import .*?)```", Pattern.DOTALL);
   private static final Pattern LEADER = Pattern.compile("(?m)^Leader: (.+)$");
   private static final Duration SOON = Duration.ofSeconds(60);
 
+  /** Runs the calls beside a base that commands, and prints what they return and cause. */
+  private static final String SIX_PARTS =
+      """
+      import dev.starling.core.api.*;
+      import dev.starling.crdt.*;
+      import dev.starling.discovery.gossip.Gossip;
+      import dev.starling.swarm.*;
+      import java.util.Map;
+      import java.util.function.BooleanSupplier;
+
+      public class SixParts {
+        public static void main(String[] args) throws InterruptedException {
+          Swarm base = Swarm.builder().strict().name("base@hq").cookie("secret").discovery(Gossip.defaults()).start();
+          base.comms().onMessage(it -> System.out.println("message: " + it.body().as(String.class)));
+          await(() -> base.topology().role() == Role.COMMANDER);
+          %s
+          System.out.println("health: " + health);
+          System.out.println("commander: " + commander.orElseThrow());
+          System.out.println("merged: " + value + " " + elements);
+          System.out.println("quality: " + quality);
+          await(() -> base.topology().role() == Role.WINGMATE && swarm.topology().role() == Role.COMMANDER);
+          System.out.println("promoted");
+          await(() -> base.overlay().snapshot().entities().containsKey("unit_1"));
+          await(() -> base.overlay().snapshot().waypoints().containsKey("wp_alpha"));
+          System.out.println("shared");
+        }
+
+        static void await(BooleanSupplier condition) throws InterruptedException {
+          while (!condition.getAsBoolean()) {
+            Thread.sleep(10);
+          }
+        }
+      }
+      """;
+
   @TempDir Path folder;
 
   @Test
-  void theOpeningLinesCompile() throws Exception {
+  void theSixPartsDoWhatTheirCommentsSay() throws Exception {
     String readme = Files.readString(Path.of("..", "..", "README.md"));
-    String source =
-        """
-    import dev.starling.core.api.*;
-    import dev.starling.discovery.gossip.Gossip;
-    import dev.starling.swarm.*;
-    import java.util.Map;
-    class Opening { void run() throws InterruptedException { %s } }
-    """
-            .formatted(readme.split("```(java)?\n", 3)[1]);
+    String calls = readme.split("```java\n", 3)[1].split("```", 2)[0];
+    String source = SIX_PARTS.formatted(calls).replaceAll("@(hq|field)", "@127.0.0.1");
+    DocumentedProgram parts = DocumentedProgram.compile("SixParts", source, folder);
 
-    assertDoesNotThrow(() -> DocumentedProgram.compile("Opening", source, folder));
+    try (Program program = new Program(parts, "the six parts", Ports.free())) {
+      List.of(
+              "^health: HEALTHY$",
+              "^commander: base@",
+              "^merged: new \\[a]$",
+              "^quality: (EXCELLENT|GOOD|DEGRADED|POOR)$",
+              "^promoted$",
+              "^shared$",
+              "^message: landing$")
+          .forEach(program::awaitLine);
+    }
   }
 
   @Test

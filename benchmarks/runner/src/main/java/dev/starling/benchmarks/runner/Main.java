@@ -100,7 +100,7 @@ final class Main implements Callable<Integer> {
       description =
           "Measures what "
               + Page.FILE
-              + " shows, and replaces its lines and those of the README."
+              + " shows, and replaces its lines."
               + " Needs at least five samples of each library.")
   private boolean write;
 
@@ -194,11 +194,7 @@ final class Main implements Callable<Integer> {
     Path page = root.resolve(Page.FILE);
     List<String> lines = metrics.stream().map(report::pageLine).toList();
     Files.writeString(page, Page.update(Files.readString(page), lines, commit, setup));
-    Path readme = root.resolve(Page.README);
-    List<String> headlines = metrics.stream().map(report::readmeLine).toList();
-    Files.writeString(readme, Page.updateReadme(Files.readString(readme), headlines));
-
-    System.out.println("written: " + Page.FILE + ", " + Page.README);
+    System.out.println("written: " + Page.FILE);
   }
 
   Effort effort() {

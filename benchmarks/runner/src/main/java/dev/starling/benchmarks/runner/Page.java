@@ -8,19 +8,12 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Updates the published tables. Each decides which metrics it shows, and in which order. */
+/** Updates the published table, which decides which metrics it shows, and in which order. */
 final class Page {
   static final String FILE = "docs/reference/performance.md";
 
-  static final String README = "README.md";
-
   /** Times vary so much that fewer samples have shown a lead where there was none. */
   static final int MIN_SAMPLES = 5;
-
-  /** Follows the name of a peer that was better in all samples. */
-  private static final Pattern AHEAD = Pattern.compile(" (is faster|needs less|is better): ");
-
-  private static final String README_HEAD = "| work | Starling | others |\n| --- | --- | --- |\n";
 
   /** A paragraph below the table: commits, and the machine and libraries that measured them. */
   private static final Pattern SETUP = Pattern.compile("(?m)^Setup for (.*?): (.*)\n\n");
@@ -54,27 +47,6 @@ final class Page {
     List<String> shown =
         commits.stream().distinct().filter(each -> table.contains("| " + each + " |\n")).toList();
     return shown.isEmpty() ? "" : "Setup for " + String.join(", ", shown) + ": " + setup + "\n\n";
-  }
-
-  /**
-   * Replaces lines like {@link #update}. If no line shows a peer that is ahead afterwards, adds the
-   * first of {@code lines} that does.
-   */
-  static String updateReadme(String readme, List<String> lines) {
-    String text = replace(readme, lines);
-    int start = text.indexOf(README_HEAD);
-    if (start < 0) {
-      throw new IllegalArgumentException(README + " has no table that begins with " + README_HEAD);
-    }
-    int end = text.indexOf("\n\n", start);
-    if (AHEAD.matcher(text.substring(start, end)).find()) {
-      return text;
-    }
-    return lines.stream()
-        .filter(AHEAD.asPredicate())
-        .findFirst()
-        .map(line -> text.substring(0, end) + "\n" + line + text.substring(end))
-        .orElse(text);
   }
 
   /** Returns whether the page has a line for one of the metrics of a row. */

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -50,29 +49,16 @@ final class Report {
   String pageLine(Metric metric) {
     int samples = measurements.all(metric, Contender.STARLING).size();
     return "%s %s | %s | %d |"
-        .formatted(
-            firstCell(metric),
-            cell(metric, Contender.STARLING),
-            others(metric, peer -> cell(metric, peer)),
-            samples);
-  }
-
-  /** Returns the line of a metric for the README, which shows no ranges. */
-  String readmeLine(Metric metric) {
-    return "%s %s | %s |"
-        .formatted(
-            firstCell(metric),
-            median(metric, Contender.STARLING),
-            others(metric, peer -> median(metric, peer)));
+        .formatted(firstCell(metric), cell(metric, Contender.STARLING), others(metric), samples);
   }
 
   private Stream<Contender> peers(Metric metric) {
     return measurements.medians(metric).keySet().stream().filter(Contender::isPeer);
   }
 
-  private String others(Metric metric, Function<Contender, String> figure) {
+  private String others(Metric metric) {
     return peers(metric)
-        .map(peer -> peer.title() + " " + standing(metric, peer) + ": " + figure.apply(peer))
+        .map(peer -> peer.title() + " " + standing(metric, peer) + ": " + cell(metric, peer))
         .collect(Collectors.joining("; "));
   }
 

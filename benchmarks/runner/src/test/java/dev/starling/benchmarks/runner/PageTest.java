@@ -66,18 +66,6 @@ class PageTest {
   }
 
   @Test
-  void theReadmeKeepsALineInWhichAPeerIsAhead() {
-    String head = "| work | Starling | others |\n| --- | --- | --- |\n";
-    String readme = head + "| a | 1 | P is faster: 2 |\n\nText is faster: 1\n";
-    String behind = "| b | 1 | Q needs less: 2 |";
-
-    assertEquals(readme, Page.updateReadme(readme, List.of(behind)));
-    assertEquals(
-        head + "| a | 3 | P 2 |\n" + behind + "\n\nText is faster: 1\n",
-        Page.updateReadme(readme, List.of("| a | 3 | P 2 |", behind)));
-  }
-
-  @Test
   void eachPublishedLineBelongsToAMetric() throws IOException {
     List<String> lines =
         Files.readAllLines(Path.of("..", "..", Page.FILE)).stream()

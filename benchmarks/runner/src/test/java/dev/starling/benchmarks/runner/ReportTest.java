@@ -60,9 +60,6 @@ class ReportTest {
             + " 60 (50–70) | Pekko is slower: 80 (71–90); JGroups is about equal: 80 (70–90);"
             + " Hazelcast is faster: 20 (10–49) | 3 |",
         report.pageLine(Metric.FAILOVER));
-    assertEquals(
-        work + " 60 | Pekko is slower: 80; JGroups is about equal: 80; Hazelcast is faster: 20 |",
-        report.readmeLine(Metric.FAILOVER));
   }
 
   @Test
