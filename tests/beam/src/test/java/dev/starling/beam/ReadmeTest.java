@@ -41,7 +41,6 @@ class ReadmeTest {
           await(() -> base.topology().role() == Role.COMMANDER);
           %s
           System.out.println("health: " + health);
-          System.out.println("commander: " + commander.orElseThrow());
           System.out.println("merged: " + value + " " + elements);
           System.out.println("quality: " + quality);
           await(() -> base.topology().role() == Role.WINGMATE && swarm.topology().role() == Role.COMMANDER);
@@ -71,7 +70,7 @@ class ReadmeTest {
     try (Program program = new Program(parts, "the six parts", Ports.free())) {
       List.of(
               "^health: HEALTHY$",
-              "^commander: base@",
+              "Commander.*scout@",
               "^merged: new \\[a]$",
               "^quality: (EXCELLENT|GOOD|DEGRADED|POOR)$",
               "^promoted$",
