@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * SwarmBuilder#criticalDeadline} has passed. A Starling node receives them in order, and once
  * unless it restarts; after a restart, messages that it may have received before are marked as
  * {@linkplain MessageReceived#redelivered redelivered}. All other messages are delivered at most
- * once. A message of any priority to a node that was never seen is rejected at once.
+ * once. A message of any priority to a node that this one has never heard of is rejected at once.
  *
  * <p>A BEAM node without Starling receives {@code {swarm_msg, Message}} at the registered name
  * {@code swarm_comms}, and can send the same to this node. Reads never block.
