@@ -3,13 +3,13 @@ package dev.starling.testkit;
 import static java.time.Duration.ofSeconds;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
+import dev.starling.testkit.support.Await;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,15 +96,20 @@ class RestrictedCostsTest extends RestrictedFleet {
   }
 
   @Test
-  void leafKeepsNoReplacedValues() {
+  void leafKeepsNoReplacedValues() throws Exception {
     start(A, TRUCK);
     OverlayKey key = new SharedKey(SharedKind.MAP, "own", "truck1").toOverlayKey();
     put(TRUCK, "own", "truck1", "old");
     var old = new WeakReference<>(requireNonNull(core(TRUCK).overlay().staged().get(key)));
     put(TRUCK, "own", "truck1", "new");
     settle();
-    System.gc();
-    assertNull(old.get());
+    // The JVM skips a collection while another test compresses data or loads a class.
+    Await.until(
+        "the old value is collected",
+        () -> {
+          System.gc();
+          return old.refersTo(null);
+        });
   }
 
   /** Takes the same time for any number of leaves. */
