@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.security.cert.X509Certificate;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -75,9 +76,11 @@ public class Renewal {
       Files.writeString(next, offered);
       var present = PemFiles.certificates(certificate).get(0);
       var renewed = PemFiles.certificates(next).get(0);
-      // An old entry of the map must not undo a renewal in the workshop.
-      if (renewed.equals(present) || renewed.getNotBefore().before(present.getNotBefore())) {
+      if (renewed.equals(present)) {
         return false;
+      } else if (isOlder(renewed, present)) {
+        // An old entry of the map must not undo a renewal in the workshop.
+        throw new IOException("the offered one is older");
       }
       // Throws unless it fits the key, the name, the authority and the date, and is not revoked.
       new TlsFiles(name, next, key, authority);
@@ -88,6 +91,14 @@ public class Renewal {
     } finally {
       Files.deleteIfExists(next);
     }
+  }
+
+  /** Certificates are backdated by different times, so a later one may start earlier. */
+  private static boolean isOlder(X509Certificate offered, X509Certificate present) {
+    boolean prolongs =
+        offered.getIssuerX500Principal().equals(present.getIssuerX500Principal())
+            && offered.getNotAfter().after(present.getNotAfter());
+    return !prolongs && offered.getNotBefore().before(present.getNotBefore());
   }
 
   private static void sync(Path file, StandardOpenOption mode) throws IOException {

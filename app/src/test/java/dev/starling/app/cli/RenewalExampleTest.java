@@ -63,6 +63,36 @@ class RenewalExampleTest {
     }
   }
 
+  /** A certificate that follows a revocation is backdated less than others. */
+  @Test
+  void installsARenewalThatStartsEarlierIfItEndsLater() throws Exception {
+    Path office = folder.resolve("certs");
+    Path vehicle = Files.createDirectory(folder.resolve("truck1"));
+    certs(office, "127.0.0.1", TRUCK);
+    try (Stream<Path> files = Files.list(office)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Files.copy(file, vehicle.resolve(file.getFileName()));
+      }
+    }
+    certs(vehicle, "--revoke", TRUCK);
+    certs(vehicle, "--days=30", TRUCK);
+    Files.writeString(vehicle.resolve("ca.pem"), read(office.resolve("ca.pem")));
+    Files.writeString(office.resolve(TRUCK + ".pem"), read(vehicle.resolve(TRUCK + ".pem")));
+    int port = Ports.free();
+    try (Swarm base = startBase(office, port)) {
+      SharedMap<String, String> map = base.map("certs", String.class, String.class);
+      Process truck = startTruck(vehicle, port);
+      try {
+        certs(office, "--keep-key", "--days=20", TRUCK);
+        offer(map, read(office.resolve(TRUCK + ".pem")), "is older");
+        certs(office, "--keep-key", "--days=40", TRUCK);
+        offer(map, read(office.resolve(TRUCK + ".pem")), "installed");
+      } finally {
+        truck.destroyForcibly().waitFor();
+      }
+    }
+  }
+
   private static String ofAnotherName(Path office) throws IOException {
     Path file = office.resolve("truck2@fleet.pem");
     Files.writeString(file, read(office.resolve(TRUCK + ".pem")));
