@@ -165,6 +165,16 @@ class PortableScriptsTest {
   }
 
   @Test
+  void aLaterBuildKeepsTheLogOfOneThatFailed() throws IOException {
+    program(folder.resolve("bin/mvn"), "[ -e \"$LOG\" ] || { : >\"$LOG\"; echo cause; exit 1; }");
+
+    String output = run("'a clone/test'; true");
+
+    String file = output.replaceFirst("(?s).*its whole output is in ([^\n]*).*", "$1");
+    assertEquals("cause\n", Files.readString(Path.of(file)), output);
+  }
+
+  @Test
   void aJavaThatDoesNotStartShowsWhy() throws IOException {
     program(folder.resolve("bin/java"), "echo 'Too small maximum heap'; exit 1");
 
