@@ -26,6 +26,11 @@ class ValuesInLockNamesTest {
   }
 
   @Test
+  void aTextThatIsNullHasAName() {
+    assertEquals("Order[id=Text[value=null]]", KeyNames.ofLock(new Order(Value.of((String) null))));
+  }
+
+  @Test
   void aValuePrintsPlainlyAfterItWasAKey() {
     assertEquals("Int[value=1]", KeyNames.ofLock(Value.of(1)));
     assertEquals("1", Value.of(1).toString());

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The text that Java gives any record, such as {@code Text[value=a]}. Unlike the {@code toString}
@@ -16,7 +17,7 @@ public final class RecordForm {
   private RecordForm() {}
 
   /** Returns a value, or a component of one, in this form. */
-  public static String of(Object value) {
+  public static String of(@Nullable Object value) {
     if (value instanceof Record) {
       StringJoiner text = new StringJoiner(", ", value.getClass().getSimpleName() + "[", "]");
       for (RecordComponent component : value.getClass().getRecordComponents()) {
@@ -30,10 +31,10 @@ public final class RecordForm {
       map.forEach((key, each) -> text.add(of(key) + "=" + of(each)));
       return text.toString();
     }
-    return value.toString();
+    return String.valueOf(value);
   }
 
-  private static Object read(RecordComponent component, Object value) {
+  private static @Nullable Object read(RecordComponent component, Object value) {
     try {
       return component.getAccessor().invoke(value);
     } catch (ReflectiveOperationException e) {
