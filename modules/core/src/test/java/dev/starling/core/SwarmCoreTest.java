@@ -15,6 +15,7 @@ import dev.starling.core.api.SwarmEvent.NodeForgotten;
 import dev.starling.core.api.SwarmEvent.NodeUp;
 import dev.starling.core.api.SwarmEvent.StatusChange;
 import dev.starling.core.message.JoinState;
+import dev.starling.core.message.RosterEntry;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.VoteMemory;
@@ -254,6 +255,33 @@ class SwarmCoreTest {
     bench.dialFailed(B, DialFailure.NAME_GONE);
 
     assertTrue(bench.events.contains(new NodeDown(1_000, B, DownReason.NAME_GONE)));
+  }
+
+  @Test
+  void aLateRefusalDoesNotEndAProcessThatHasJoinedThroughARelayMeanwhile() {
+    bench.join("relay@127.0.0.1", 1);
+    bench.join(B, 1);
+    bench.disconnected(B);
+    assertEquals(List.of(B), bench.dials);
+    bench.advance(Duration.ofMillis(1));
+    RosterEntry restarted =
+        new RosterEntry(B, 2, 2_000, false, "", null, RosterEntry.State.HEALTHY, null);
+    bench.input(
+        (core, now) ->
+            assertTrue(
+                core.monitor()
+                    .indirect()
+                    .listed()
+                    .handleEntry(now, restarted, "relay@127.0.0.1", now.nanos(), now.nanos())));
+
+    bench.dialFailed(B, DialFailure.REFUSED);
+
+    assertEquals(2, bench.member(B).creation());
+    assertEquals(NodeStatus.HEALTHY, bench.member(B).status());
+    // A refusal that was held against it would count as soon as nobody hears it.
+    bench.input((core, now) -> core.monitor().indirect().handlePathLost(now, B));
+    bench.advanceWithAnswers(Duration.ofSeconds(10), "relay@127.0.0.1");
+    assertEquals(NodeStatus.SUSPECT, bench.member(B).status());
   }
 
   @Test

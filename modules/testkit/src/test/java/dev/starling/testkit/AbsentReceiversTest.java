@@ -5,8 +5,10 @@ import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.SendOutcome;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -179,6 +182,30 @@ class AbsentReceiversTest {
     var unused = publish(3);
     heal();
     assertEquals(List.of(3), received);
+  }
+
+  @Test
+  void aForgottenSubscriberThatReturnsThroughARelayIsAwaitedUntilItsLabelsAreBack() {
+    Consumer<SwarmBuilder> patient = node -> node.waitForAbsent(true).forgetAfter(ofSeconds(40));
+    configure(false, patient);
+    swarm.add("drone");
+    swarm.configure(
+        "drone", patient.andThen(node -> node.discovery("epmd", Map.of("hosts", "base"))));
+    swarm.cut("truck", "drone");
+    swarm.link("base", "drone").roundTrip(Duration.ofMillis(600));
+    start("base", "truck", "drone");
+    SwarmCore drone = swarm.world().requireProcess("drone").core();
+    BooleanSupplier isListed = () -> swarm.node("drone").monitor().health("truck").isPresent();
+    swarm.cut("base", "truck");
+    assertTrue(swarm.advanceUntil(() -> !isListed.getAsBoolean(), ofMinutes(3)));
+
+    swarm.heal("base", "truck");
+    assertTrue(swarm.advanceUntil(isListed, ofMinutes(2)));
+    assertNull(drone.labels().snapshot().of("truck"), "its labels are still under way");
+    var unused = swarm.node("drone").topic("truck", Integer.class).publish(1, Priority.CRITICAL);
+    swarm.advance(ofSeconds(30));
+
+    assertEquals(List.of(1), received);
   }
 
   @ParameterizedTest

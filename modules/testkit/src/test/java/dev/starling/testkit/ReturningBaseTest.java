@@ -1,5 +1,6 @@
 package dev.starling.testkit;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -52,6 +53,18 @@ class ReturningBaseTest {
     swarm.start("drone");
     swarm.node("truck").connect("drone");
     swarm.advance(Duration.ofMinutes(2));
+    assertFindsMain(swarm);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void aNodeWithANeighborSoonFindsABaseThatItHasNeverMet(long seed) {
+    VirtualSwarm swarm = waitingTruck(seed, "truck");
+    swarm.add("drone");
+    swarm.start("drone");
+    swarm.node("truck").connect("drone");
+    swarm.advance(Duration.ofMinutes(3));
+    assertEquals(Set.of("drone"), swarm.world().requireProcess("truck").connectedTo());
     assertFindsMain(swarm);
   }
 }

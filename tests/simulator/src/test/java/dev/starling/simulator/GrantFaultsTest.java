@@ -9,8 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Through deployments and faults, each holder reads what earlier holders have written. */
 @Tag("full")
@@ -51,15 +49,6 @@ class GrantFaultsTest {
         SEEDS, reads, excused, forgiven, needless);
     assertEquals("", String.join("\n", failures));
     assertTrue(reads > SEEDS);
-  }
-
-  /** New processes take the names of voters that are cut off, and confirm a holder's write. */
-  @ParameterizedTest
-  @ValueSource(longs = {718, 849})
-  void twinsOfVotersAreNoMajorityForAHolder(long seed) {
-    GrantScenario scenario = new GrantScenario(seed, false, true);
-    scenario.run();
-    assertTrue(scenario.checker().reads() > 0);
   }
 
   @Test

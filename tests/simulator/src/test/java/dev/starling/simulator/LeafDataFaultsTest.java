@@ -2,7 +2,6 @@ package dev.starling.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.slice.Slices;
 import dev.starling.testkit.Simulation;
 import dev.starling.testkit.scenario.OverlayScenario;
 import dev.starling.testkit.world.FleetMode;
@@ -17,12 +16,8 @@ class LeafDataFaultsTest {
   private static final int SEEDS =
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 9);
 
-  /** A base revives an ended process of a leaf, while its successor has no path. */
-  private static final long REVIVED_PROCESS = 356;
-
   static LongStream seeds() {
-    LongStream seeds = LongStream.range(Seeds.FIRST, Seeds.FIRST + SEEDS);
-    return SEEDS == 1 ? seeds : LongStream.concat(seeds, LongStream.of(REVIVED_PROCESS));
+    return LongStream.range(Seeds.FIRST, Seeds.FIRST + SEEDS);
   }
 
   @ParameterizedTest
@@ -32,7 +27,7 @@ class LeafDataFaultsTest {
     int leaves = plan.nodes() - 1 - (int) (seed % 3);
     OverlayScenario scenario =
         new OverlayScenario(seed, plan.nodes(), leaves, plan.faults(), plan.length(), SEEDS == 1);
-    scenario.world().setSlices(seed == REVIVED_PROCESS ? Slices.DEFAULT : FleetMode.of(seed));
+    scenario.world().setSlices(FleetMode.of(seed));
 
     scenario.run(progress -> {});
 

@@ -62,12 +62,4 @@ class OldReplicasTest {
     scenario.run();
     return scenario.world().trace().fingerprint();
   }
-
-  /** In this history, a start below earlier ones follows within each retention time. */
-  @Test
-  void aClockThatKeepsGoingBackDoesNotPreventRetirement() {
-    RestartScenario scenario = new RestartScenario(48, 60, true, false);
-    scenario.run();
-    assertTrue(scenario.mostEntries() <= 30, scenario.mostEntries() + " entries");
-  }
 }

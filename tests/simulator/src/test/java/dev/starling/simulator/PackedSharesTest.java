@@ -38,12 +38,6 @@ class PackedSharesTest {
     assertTrue(rowBytes > 0);
   }
 
-  /** In this history, the monotonic clock of the sender is negative. */
-  @Test
-  void changesFollowARequestToSyncThatWasTheFirstMessage() {
-    assertTrue(new History(1_798_741_940).run() > 0);
-  }
-
   private static final class History {
     private final long seed;
     private final SplittableRandom random;

@@ -40,12 +40,6 @@ class RandomFaultsTest {
     }
   }
 
-  /** In this history, a refusal arrives after the restarted node has joined through a relay. */
-  @Test
-  void lateRefusalOfAnEarlierProcessIsIgnored() {
-    run(124, false);
-  }
-
   @Test
   void sameSeedGivesSameRun() {
     for (long seed = 0; seed < 5; seed++) {

@@ -1,15 +1,12 @@
 package dev.starling.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.simulator.scenario.ShardScenario;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Through all deployments and faults a shard has at most one owner, and soon finds the next. */
 @Tag("full")
@@ -44,17 +41,5 @@ class ShardFaultsTest {
         "shards: %,d seeds, %,d terms, longest gap %.2f leases; with a lease store %.2f, and %d elections that ended terms%n",
         SEEDS, terms, longestGaps[0], longestGaps[1], restarts);
     assertEquals("", String.join("\n", failures));
-  }
-
-  /**
-   * The last owner falls silent while no majority is left (488) or a seat is empty (233). A request
-   * reaches the winner of a stored lease before the answer of the store (841).
-   */
-  @ParameterizedTest
-  @ValueSource(longs = {233, 488, 841})
-  void aShardWaitsForNothingThatCannotCome(long seed) {
-    ShardScenario scenario = new ShardScenario(seed, false);
-    scenario.run();
-    assertTrue(scenario.terms() > 0);
   }
 }

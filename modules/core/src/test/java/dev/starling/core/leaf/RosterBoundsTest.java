@@ -30,6 +30,17 @@ class RosterBoundsTest {
     assertEquals(most - 1, rosters.takeReports(List.copyOf(rosters.nodes())).size());
   }
 
+  /** By this time, the monitor tells a revived process from a new one. */
+  @Test
+  void aRepeatedEntryKeepsTheTimeAtWhichItsProcessWasFirstListed() {
+    ReceivedRosters rosters = new ReceivedRosters("self", node -> true, node -> null);
+    rosters.handleChanges(NOW, "base", List.of(leaf(0)));
+    rosters.handleChanges(new Now(7, 0), "base", List.of(leaf(0)));
+
+    rosters.updatePaths();
+    assertEquals(List.of(new Report(leaf(0), "base", 2, 7, 0)), rosters.takeReports(List.of("t0")));
+  }
+
   @Test
   void theLeafThatWasHeardOfLongestAgoIsForgotten() {
     KnownLeaves leaves = new KnownLeaves("self");

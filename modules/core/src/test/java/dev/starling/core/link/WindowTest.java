@@ -7,6 +7,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The controller alone, fed with tables of delays. */
 class WindowTest {
@@ -94,6 +95,23 @@ class WindowTest {
 
     confirm(80, 0, 0, Window.Use.NONE);
     assertEquals(before, window.bytes());
+  }
+
+  /** With floods in both directions, the rate of a narrow link swings. */
+  @ParameterizedTest(name = "alone: {0}")
+  @ValueSource(booleans = {true, false})
+  void besideOtherFullLinksAPeakOfTheRateIsSoonForgotten(boolean alone) {
+    capacity.set(18_000);
+    for (int mark = -60; mark < 20; mark++) {
+      nowNanos += 50 * MILLI;
+      long bytes = mark == 0 ? 18_000 : 9_000;
+      window.handleConfirmed(
+          nowNanos,
+          new Window.Sample(
+              bytes, 500 * MILLI, 500 * MILLI, 496 * MILLI, 0, alone, Window.Use.FULL));
+    }
+
+    assertEquals(alone, window.bytesPerSecond() > 1.5 * 18_000, window.bytesPerSecond() + " B/s");
   }
 
   @Test

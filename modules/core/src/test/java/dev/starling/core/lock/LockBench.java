@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The locks of the node {@code m}, which has just become commander. The test plays the others. */
@@ -55,6 +56,11 @@ public final class LockBench implements ProtocolEffects {
    * @param kept the table on its disk
    */
   public LockBench(String voters, String others, LockChanges kept) {
+    this(voters, others, kept, bench -> {});
+  }
+
+  /** Also runs an action before the locks have learned of the term. */
+  LockBench(String voters, String others, LockChanges kept, Consumer<LockBench> beforeTerm) {
     this.others = others;
     this.locks =
         new LockManager(
@@ -80,6 +86,7 @@ public final class LockBench implements ProtocolEffects {
     this.election = SeatsBench.commander(SeatsBench.voters(voters), others, keeper);
     this.term = election.mandate().ownTerm(now());
     this.started = true;
+    beforeTerm.accept(this);
     others.chars().forEach(name -> connect(Character.toString(name)));
   }
 
@@ -99,6 +106,12 @@ public final class LockBench implements ProtocolEffects {
   }
 
   void connect(String node) {
+    greet(node);
+    locks.settle(now());
+  }
+
+  /** Connects a member, without the end of the input at which the locks learn of a new term. */
+  void greet(String node) {
     Set<Feature> features =
         earlier.contains(node)
             ? Set.of(Feature.LOCKS)
@@ -108,7 +121,6 @@ public final class LockBench implements ProtocolEffects {
     ConnectedPeer peer = new ConnectedPeer(node, 1, true, true, 0);
     locks.handleGreeted(
         now(), new Greeting(peer, hello, Set.of(Right.WRITE), false, features, Set.of()));
-    locks.settle(now());
   }
 
   public void receive(String from, LockMessage message) {

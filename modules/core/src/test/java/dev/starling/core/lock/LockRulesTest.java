@@ -42,6 +42,23 @@ class LockRulesTest {
     assertEquals(DONE, results("x"));
   }
 
+  /** A member can read the new holder in a lease store before that node has its own answer. */
+  @Test
+  void aRequestThatArrivesJustBeforeTheTermIsAnswered() {
+    bench =
+        new LockBench(
+            "mab",
+            "abxy",
+            EMPTY,
+            early -> {
+              early.greet("x");
+              early.locks.handleMessage(early.now(), "x", request(early.term, 1, 1, Action.LIST));
+            });
+    bench.copy("a", EMPTY);
+
+    assertEquals(DONE, results("x"));
+  }
+
   @Test
   void aNewCommanderTakesTheTableOfTheLatestTerm() {
     bench = new LockBench("mabcd", "abxy", new LockChanges(3, 9, true, List.of()));

@@ -3,6 +3,7 @@ package dev.starling.core.overlay;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
@@ -16,6 +17,7 @@ import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +41,28 @@ class AwaitedAcksTest implements AckCallback {
     overlay.stamped().awaitAck(bench.now("a"), ack, ofSeconds(60), List.of(others), this);
     overlay.settle(bench.now("a"));
     bench.poll();
+  }
+
+  /** The pause between deltas must not count from a time that was never set. */
+  @Test
+  void changesFollowAFirstMessageWithoutAnyWhileTheMonotonicClockIsNegative() {
+    bench.setUpFor("a", Duration.ofDays(-1));
+    bench.setIncarnation("c", 100);
+    bench.startConnected("a", "b", "c");
+    bench.put("c", "x", "of c");
+    assertTrue(bench.converges(ofSeconds(1)));
+    bench.sent.clear();
+    bench.voters.addAll(List.of("a", "b"));
+    await(Ack.MAJORITY, new Dot(Replica.of("c", 100), 1));
+    bench.advance(ofSeconds(1));
+    assertEquals(1, acknowledged);
+    List<OverlayMessage.Changes> first = bench.sent(OverlayMessage.Changes.class);
+    assertFalse(first.isEmpty());
+    first.forEach(changes -> assertEquals(List.of(), changes.delta().entries()));
+
+    bench.put("a", "y", "of a");
+
+    assertTrue(bench.converges(ofSeconds(1)));
   }
 
   @Test

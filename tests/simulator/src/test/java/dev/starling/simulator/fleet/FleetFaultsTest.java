@@ -39,11 +39,6 @@ class FleetFaultsTest {
   }
 
   @Test
-  void aNodeWithOtherNeighborsSoonFindsAHostThatStartsLate() {
-    assertTrue(passes(437, Slices.DEFAULT, false));
-  }
-
-  @Test
   void theCheckerNoticesALinkThatFailsWithoutItsKnowledge() {
     RandomFleet chain = new RandomFleet(5, Slices.DEFAULT, false);
     String base = chain.fleet.names().get(0);

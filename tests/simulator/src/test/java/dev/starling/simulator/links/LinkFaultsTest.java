@@ -11,6 +11,8 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of {@link LinkChecker} and {@link LinkScenario} hold on random links. */
 @Tag("full")
@@ -36,22 +38,10 @@ class LinkFaultsTest {
         seedsByRule.isEmpty(), () -> "to print the steps: -Dstarling.seed=N; " + seedsByRule);
   }
 
-  /**
-   * Five nodes fill one channel, mostly with positions on links that are not full by themselves.
-   */
-  @Test
-  void theQueueOfASharedChannelDoesNotCreep() {
-    assertEquals(Map.of(), run(415, false));
-  }
-
-  @Test
-  void floodsInBothDirectionsKeepTheQueueShort() {
-    assertEquals(Map.of(), run(769, false));
-  }
-
-  @Test
-  void jitterDoesNotLowerTheCapacityOfALinkWithRoom() {
-    assertEquals(Map.of(), run(880, false));
+  @ParameterizedTest
+  @ValueSource(longs = {415, 880})
+  void furtherHistoriesKeepTheRules(long seed) {
+    assertEquals(Map.of(), run(seed, false));
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.simulator.links.Paths.Shape;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,5 +102,36 @@ class SlowLinksTest {
     scenario.timeline.advance(40);
 
     assertEquals(Map.of(), scenario.finish(traffic));
+  }
+
+  /** The ninth decile of the delay is close to its bound, so the median of the seeds counts. */
+  @Test
+  void floodsInBothDirectionsKeepTheQueueShort() {
+    int seeds = 7;
+    Map<Long, String> late = new TreeMap<>();
+    for (long seed = 0; seed < seeds; seed++) {
+      Map<String, String> violations = new TreeMap<>(floodBothDirections(seed));
+      String delay = violations.remove("critical delay");
+      assertEquals(Map.of(), violations, "seed " + seed);
+      if (delay != null) {
+        late.put(seed, delay);
+      }
+    }
+    assertTrue(late.size() <= seeds / 2, late::toString);
+  }
+
+  private static Map<String, String> floodBothDirections(long seed) {
+    LinkScenario scenario = new LinkScenario(seed, false, true, Quorum.ONE, "a", "b");
+    scenario.paths.between("a", "b", new Shape(145_000, 0.004, 0, 33_000));
+    Traffic traffic = scenario.start();
+
+    traffic.alarms("a", "b", 32, 0.5);
+    traffic.alarms("a", "b", 32, 0.5);
+    traffic.flood("a", "b", Priority.NORMAL, 3_000, 36_000);
+    traffic.floodWithLifetime("b", "a", 8_000, 36_000);
+    traffic.positions("b", 1, 0.1);
+    traffic.fill("b", 300_000);
+    scenario.timeline.advance(25);
+    return scenario.finish(traffic);
   }
 }

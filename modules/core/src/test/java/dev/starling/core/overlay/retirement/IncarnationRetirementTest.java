@@ -117,6 +117,33 @@ class IncarnationRetirementTest {
     assertEquals(0, bench.overlays.get("a").divergences() + bench.overlays.get("b").divergences());
   }
 
+  /** Within each retention time, a start adds an entry between those of the earlier ones. */
+  @Test
+  void aClockThatKeepsGoingBackDoesNotPreventRetirement() {
+    cutOff("c");
+    for (long incarnation : List.of(9_000L, 10_000L)) {
+      bench.put("c", "x", "before " + incarnation);
+      bench.setIncarnation("c", incarnation);
+      bench.start("c", store("c"));
+    }
+    bench.put("c", "x", "of 10000");
+    bench.connectAll();
+    assertTrue(bench.converges(SOON));
+
+    for (long incarnation = 8_000; incarnation > 4_000; incarnation -= 1_000) {
+      bench.advance(SLACK);
+      cutOff("c");
+      bench.setIncarnation("c", incarnation);
+      bench.start("c");
+      bench.put("c", "y", "of " + incarnation);
+      bench.connectAll();
+      bench.advance(SOON);
+      assertEquals(1, vector("a").get(Replica.of("c", incarnation)), "the entry of " + incarnation);
+    }
+
+    assertTrue(isRetired("a", "c", 100));
+  }
+
   @Test
   void anEarlierReleaseGetsTheStartsOfANodeInOrder() {
     bench.setAlone("a");
