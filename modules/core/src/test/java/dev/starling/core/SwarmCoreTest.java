@@ -15,6 +15,8 @@ import dev.starling.core.api.SwarmEvent.NodeForgotten;
 import dev.starling.core.api.SwarmEvent.NodeUp;
 import dev.starling.core.api.SwarmEvent.StatusChange;
 import dev.starling.core.message.JoinState;
+import dev.starling.core.message.LongList;
+import dev.starling.core.message.MemberRecord;
 import dev.starling.core.message.RosterEntry;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.message.TopologyMessage;
@@ -278,9 +280,26 @@ class SwarmCoreTest {
 
     assertEquals(2, bench.member(B).creation());
     assertEquals(NodeStatus.HEALTHY, bench.member(B).status());
-    // A refusal that was held against it would count as soon as nobody hears it.
+  }
+
+  /** A refusal that was held against the process would count as soon as nobody hears it. */
+  @Test
+  void aLateRefusalIsNotHeldAgainstAProcessThatHasJoinedThroughThePartialViewMeanwhile() {
+    String relay = "relay@127.0.0.1";
+    bench.join(relay, 1);
+    bench.input((core, now) -> core.connector().handleRequested(now, B));
+    bench.advance(Duration.ofMillis(100));
+    assertEquals(List.of(B), bench.dials);
+    MemberRecord record =
+        new MemberRecord(B, 2_000, 2, 1, null, LongList.EMPTY, LongList.EMPTY, false);
+    bench.input(
+        (core, now) ->
+            assertTrue(core.monitor().indirect().handlePath(now, record, relay, now.nanos())));
+
+    bench.dialFailed(B, DialFailure.REFUSED);
     bench.input((core, now) -> core.monitor().indirect().handlePathLost(now, B));
-    bench.advanceWithAnswers(Duration.ofSeconds(10), "relay@127.0.0.1");
+    bench.advanceWithAnswers(Duration.ofSeconds(10), relay);
+
     assertEquals(NodeStatus.SUSPECT, bench.member(B).status());
   }
 

@@ -8,6 +8,7 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
 import dev.starling.testkit.LifetimeRig.Note;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** A stream of 2.5 Mbit/s on Wi-Fi that becomes busy or slow. */
 @Tag("full")
 class ChangingWifiTest {
-  private final VirtualSwarm swarm = new VirtualSwarm(3, true);
+  private VirtualSwarm swarm = new VirtualSwarm(3, true);
   private final Random random = new Random(3);
   private final List<Long> streamMillis = new ArrayList<>();
   private final List<Long> alarmMillis = new ArrayList<>();
@@ -94,6 +95,17 @@ class ChangingWifiTest {
 
   @Test
   void aFallDuringJitterFindsLittleUnderWay() {
+    SeveralSeeds seeds = SeveralSeeds.medianOfNine();
+    seeds.judge(
+        seed -> {
+          long millis = longestAlarmMillisAfterAFall(seed);
+          seeds.expect(millis <= 2_000, millis + " ms");
+        });
+  }
+
+  private long longestAlarmMillisAfterAFall(long seed) {
+    swarm = new VirtualSwarm(seed, true);
+    alarmMillis.clear();
     VirtualLink link = link(10_000_000, "b", "c");
     start();
     link.jitter(ofMillis(5), ofMillis(100));
@@ -101,8 +113,7 @@ class ChangingWifiTest {
     link.rate(256_000);
     stream(3_000);
     swarm.advance(ofSeconds(10));
-
-    assertWithin(2_000, 100, alarmMillis);
+    return Collections.max(alarmMillis);
   }
 
   @Test

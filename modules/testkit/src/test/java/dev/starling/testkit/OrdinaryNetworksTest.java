@@ -33,7 +33,7 @@ class OrdinaryNetworksTest {
   private static final int BLOCK_BYTES = 8_000;
   private static final long UNTIMED = -1;
 
-  private final SeveralSeeds seeds = new SeveralSeeds();
+  private final SeveralSeeds seeds = SeveralSeeds.allButOneOfFour();
   private VirtualSwarm swarm;
   private Random random;
   private VirtualLink link;

@@ -6,36 +6,49 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
-/**
- * Judges bounds that a few seeds of a hundred miss: all but one of four seeds must keep them.
- *
- * <p>If one seed of a hundred misses, the test fails once in 1,700 shifts of its runs. If half of
- * them do, it fails in two of three. Ordinary assertions of the story hold for each seed.
- */
+/** Judges bounds that some seeds miss. The ordinary assertions of a story hold for each seed. */
 final class SeveralSeeds {
-  private static final long FIRST = Long.getLong("starling.seed", 7);
-  private static final int COUNT = 4;
-
+  private final long first = Long.getLong("starling.seed", 7);
+  private final int count;
+  private final int mostMisses;
   private final Map<Long, String> misses = new TreeMap<>();
   private long seed;
+
+  private SeveralSeeds(int count, int mostMisses) {
+    this.count = count;
+    this.mostMisses = mostMisses;
+  }
+
+  /**
+   * For bounds that one seed of a hundred misses. A harmless change of the code then fails the test
+   * once in 1,700 times, and one after which half of the seeds miss fails it in two of three.
+   */
+  static SeveralSeeds allButOneOfFour() {
+    return new SeveralSeeds(4, 1);
+  }
+
+  /** For bounds that one seed of ten misses. A harmless change then fails once in 1,100 times. */
+  static SeveralSeeds medianOfNine() {
+    return new SeveralSeeds(9, 4);
+  }
 
   /** Runs a story with each seed. */
   void judge(LongConsumer story) {
     misses.clear();
-    for (seed = FIRST; seed < FIRST + COUNT; seed++) {
+    for (seed = first; seed < first + count; seed++) {
       try {
         story.accept(seed);
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError("seed " + seed + ": " + e, e);
       }
     }
-    assertTrue(misses.size() <= 1, () -> "these seeds miss a bound: " + misses);
+    assertTrue(misses.size() <= mostMisses, () -> "these seeds miss a bound: " + misses);
   }
 
   /** Notes whether the present seed keeps a bound. */
   void expect(boolean isKept, String figure) {
     if (!isKept) {
-      misses.merge(seed, figure, (first, next) -> first + "; " + next);
+      misses.merge(seed, figure, (earlier, next) -> earlier + "; " + next);
     }
   }
 

@@ -25,7 +25,7 @@ class ProberTest {
     capacity.set(BYTES_PER_SECOND);
     sample(0);
     for (int i = 1; i <= 3; i++) {
-      long nowNanos = i * 5_000 * MILLI;
+      long nowNanos = i * 5_000L * MILLI;
       sample(800);
       prober.beginOutOfTurn(nowNanos);
       assertTrue(prober.advance(nowNanos));

@@ -104,12 +104,11 @@ class SlowLinksTest {
     assertEquals(Map.of(), scenario.finish(traffic));
   }
 
-  /** The ninth decile of the delay is close to its bound, so the median of the seeds counts. */
+  /** One seed of thirty misses the bound for the ninth decile of the delay, so two of seven may. */
   @Test
   void floodsInBothDirectionsKeepTheQueueShort() {
-    int seeds = 7;
     Map<Long, String> late = new TreeMap<>();
-    for (long seed = 0; seed < seeds; seed++) {
+    for (long seed = 0; seed < 7; seed++) {
       Map<String, String> violations = new TreeMap<>(floodBothDirections(seed));
       String delay = violations.remove("critical delay");
       assertEquals(Map.of(), violations, "seed " + seed);
@@ -117,7 +116,7 @@ class SlowLinksTest {
         late.put(seed, delay);
       }
     }
-    assertTrue(late.size() <= seeds / 2, late::toString);
+    assertTrue(late.size() <= 2, late::toString);
   }
 
   private static Map<String, String> floodBothDirections(long seed) {
