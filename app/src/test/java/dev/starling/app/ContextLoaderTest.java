@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Strategies are found on threads whose context class loader is not that of the library. */
+@Tag("full")
 class ContextLoaderTest {
   /** The strategy of an application. */
   public static final class Own implements DiscoveryProvider {
@@ -50,7 +51,6 @@ class ContextLoaderTest {
   }
 
   @Test
-  @Tag("slow")
   void aNodeFindsItsStrategyOnAThreadThatSeesNoJar() throws Exception {
     Callable<Swarm> start =
         Swarm.builder()

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * Keeps the language of the machine out of the sources. Error Prone adds the checks for default
  * character sets and for conversions of case.
  */
-@Tag("slow")
+@Tag("full")
 class LanguageRulesTest {
   private static final Pattern COMMENT = Pattern.compile("(?m)^\\s*(/\\*|\\*|//).*");
   private static final String COMPARISON =

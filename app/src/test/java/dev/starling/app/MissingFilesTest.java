@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Somebody tidies the data directory of a real node while it is stopped. */
-@Tag("slow")
+@Tag("full")
 class MissingFilesTest {
   private static final Value.Dictionary VALUE = Value.map(Map.of("state", Value.of("paid")));
 
@@ -80,7 +80,6 @@ class MissingFilesTest {
   }
 
   @ParameterizedTest
-  @Tag("full")
   @CsvSource({
     "log, true",
     "snapshot, true",

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the parts of the large packages do not depend on each other in a circle. */
-@Tag("slow")
+@Tag("full")
 class PackageCyclesTest {
   @ParameterizedTest
   @ValueSource(

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
+@Tag("full")
 class ReadyWithDataTest {
   private static final Duration BOUND = Duration.ofMinutes(1);
   private static final int ENTITIES = 5_000;

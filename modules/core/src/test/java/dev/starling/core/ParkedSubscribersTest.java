@@ -18,13 +18,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A base keeps the subscriptions of vehicles that have been off until it forgot them. */
-@Tag("slow")
+@Tag("full")
 class ParkedSubscribersTest {
   private final LargeFleet fleet =
       new LargeFleet(LargeFleet.rights("truck*@fleet restricted subscribe:*"));
 
   @Test
-  @Tag("full")
   void theLargestFleetIsKeptAndTheOldestVehiclesMakeRoom() {
     park(0, 1, 0);
     park(1, 10_000, 0);

@@ -26,6 +26,7 @@ import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
 /** Evictions of other instances beside loads, subclasses and warm-ups. */
+@Tag("full")
 class BusyCachesTest {
   @RegisterExtension final Warnings warnings = new Warnings();
 
@@ -117,7 +118,6 @@ class BusyCachesTest {
   }
 
   @Test
-  @Tag("slow")
   void aWarmUpIsNamedUnlessItsCacheIsExempt() {
     try (var context = new AnnotationConfigApplicationContext()) {
       context.addBeanFactoryPostProcessor(

@@ -26,7 +26,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** What the other instances do with their caches when one leaves. */
-@Tag("slow")
+@Tag("full")
 class LeavingCachesTest {
   @RegisterExtension final Contexts contexts = new Contexts();
   @RegisterExtension final Warnings warnings = new Warnings();
@@ -76,7 +76,6 @@ class LeavingCachesTest {
   }
 
   @Test
-  @Tag("full")
   void anEvictionAfterTheNodeHasLeftMakesTheOthersClear() {
     var stays = start("a");
     var leaves = start("b");
@@ -90,13 +89,11 @@ class LeavingCachesTest {
   }
 
   @Test
-  @Tag("full")
   void anIdleInstanceSaysThatItHasFinished() {
     assertFinishes("", AnnotationConfigApplicationContext::close);
   }
 
   @Test
-  @Tag("full")
   void soDoesOneThatLeavesBeforeItsTasks() {
     assertFinishes("before-tasks", AnnotationConfigApplicationContext::close);
   }
@@ -107,7 +104,6 @@ class LeavingCachesTest {
   }
 
   @Test
-  @Tag("full")
   void anEvictionThatWaitsForItsCommitMakesTheOthersClear() {
     var stays = start("a");
     var leaves = start("b");

@@ -27,7 +27,7 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 
 /** Tags, {@link TopicListener} and {@link ShardOwner} in applications. */
-@Tag("slow")
+@Tag("full")
 class SpreadWorkTest {
   @RegisterExtension final Contexts contexts = new Contexts();
 

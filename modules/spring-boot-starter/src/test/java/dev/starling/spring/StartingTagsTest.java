@@ -36,7 +36,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.support.GenericApplicationContext;
 
 /** When a starting instance becomes known by its tags. */
-@Tag("slow")
+@Tag("full")
 class StartingTagsTest {
   private static final String WORKER = "worker@127.0.0.1";
   private static final String TAG = "starling.tags.role=worker";

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a node confirms while it stops is what its program has done. */
+@Tag("full")
 class StoppingTest {
   private static final String TRUCK = "truck@127.0.0.1";
 
@@ -157,7 +158,6 @@ class StoppingTest {
   }
 
   @Test
-  @Tag("full")
   void aSubscriberThatIsBehindTakesNoMore() {
     truck
         .topic("orders", Integer.class)
@@ -221,7 +221,6 @@ class StoppingTest {
   }
 
   @Test
-  @Tag("slow")
   void aStuckHandlerDoesNotKeepTheDataFromBeingHandedOver() {
     truck.close();
     truck = startTruck(Duration.ofSeconds(8));
@@ -241,7 +240,6 @@ class StoppingTest {
 
   /** If the wait began after the drain, the lease would run out first. */
   @Test
-  @Tag("full")
   void theWaitsForABacklogAndForALeaseDoNotAddUp() {
     truck.close();
     truck = startTruck(Duration.ofSeconds(24));

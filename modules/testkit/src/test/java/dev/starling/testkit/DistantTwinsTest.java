@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leaves of one name at different bases. */
-@Tag("slow")
+@Tag("full")
 class DistantTwinsTest extends RestrictedFleet {
   private static final String CLONE = "truck-clone";
 

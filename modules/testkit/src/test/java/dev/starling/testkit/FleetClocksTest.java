@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Wrong clocks on vehicles, on the base, and everywhere. */
-@Tag("slow")
+@Tag("full")
 class FleetClocksTest {
   private final ClockFleet fleet =
       new ClockFleet(1, List.of("base", "b2", "b3"), List.of("t1", "t2"));

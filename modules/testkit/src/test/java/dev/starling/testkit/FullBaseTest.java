@@ -7,9 +7,11 @@ import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Rights;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("full")
 class FullBaseTest extends RestrictedFleet {
   private static final String LATE = "truck2@fleet";
 

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stale write hides no later value, and a writer whose update may be lost is told. */
 @SuppressWarnings("LockNotBeforeTry") // The outcome of unlock is what is tested.
+@Tag("full")
 class GuardedWritesTest extends ThreeVoters {
   private void assertRefused(CompletionStage<?> write) {
     Throwable why = assertThrows(CompletionException.class, () -> await(write)).getCause();

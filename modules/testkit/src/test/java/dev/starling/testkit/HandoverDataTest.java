@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each kind of handover carries the data, and whoever lacks them holds up nobody. */
+@Tag("full")
 class HandoverDataTest extends ThreeVoters {
   private final List<String> begun = new CopyOnWriteArrayList<>();
 
@@ -109,7 +110,6 @@ class HandoverDataTest extends ThreeVoters {
 
   @ParameterizedTest
   @ValueSource(strings = {"COMMANDER", "WINGMATE", "OBSERVER"})
-  @Tag("slow")
   void aPromotionCarriesTheLastWriteOfTheJob(Role role) {
     swarm
         .node("a")
@@ -144,7 +144,6 @@ class HandoverDataTest extends ThreeVoters {
   }
 
   @Test
-  @Tag("full")
   void waitersForOneNameLeaveRoomAndKeepTheirOrder() throws InterruptedException {
     Lease first = lock("b").acquire(WAIT);
     List<Integer> order = new ArrayList<>();

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A job runs on some node, or a problem says why it does not. */
-@Tag("slow")
+@Tag("full")
 class JobsTest {
   private static final List<String> NODES = List.of("a", "b", "c");
 
@@ -157,7 +157,6 @@ class JobsTest {
   }
 
   @Test
-  @Tag("full")
   void aNodeWhoseShardsKeepFailingGivesThemUpUntilItWorksAgain() {
     start(3, NODES);
     broken.add("b");
@@ -172,7 +171,6 @@ class JobsTest {
   }
 
   @Test
-  @Tag("full")
   void shardsThatFailEverywhereAreTriedSlowlyAndSpreadAgainAfterwards() {
     start(3, NODES);
     broken.addAll(NODES);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /**
  * A node with many labels changes a few. The node {@code d} hears of them only through two relays.
  */
-@Tag("slow")
+@Tag("full")
 class LabelChangesTest {
   private final VirtualSwarm swarm = new VirtualSwarm(1, true);
 

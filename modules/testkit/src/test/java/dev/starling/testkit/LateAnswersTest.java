@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Renewals and releases to which the commander answers late, or not at all. */
+@Tag("full")
 class LateAnswersTest extends ThreeVoters {
   private void setRoundTrip(int millis) {
     swarm.link("c").roundTrip(ofMillis(millis));
@@ -48,7 +49,6 @@ class LateAnswersTest extends ThreeVoters {
 
   @ParameterizedTest
   @ValueSource(ints = {5_500, 8_000})
-  @Tag("full")
   void locksOutlastARoundTripBeyondTheRepetition(int millis) {
     setRoundTrip(10);
     Lease other = take(swarm.node("c").lock("other"));
@@ -111,7 +111,6 @@ class LateAnswersTest extends ThreeVoters {
   /** In the last row, the write comes when the renewal is overdue. */
   @ParameterizedTest
   @CsvSource({"2000, 0, 100", "5000, 0, 100", "6500, 2400, 2800"})
-  @Tag("slow")
   void aTimelyReleaseSucceedsAlthoughTheElectionOutlastsItsLease(
       int atMost, int beforeCrash, int afterCrash) {
     for (int round = 1; round <= 2; round++) {

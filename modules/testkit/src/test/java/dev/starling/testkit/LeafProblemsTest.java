@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a base learns of the problems of its leaves, and what that costs. */
+@Tag("full")
 class LeafProblemsTest {
   private static final Problems.Cause JAM = new Problems.Cause(Problem.Kind.PROCESS, "jam");
 
@@ -222,7 +223,6 @@ class LeafProblemsTest {
   }
 
   @Test
-  @Tag("slow")
   void aTextThatKeepsChangingIsToldLessAndLessOften() {
     for (int round = 0; round < 2; round++) {
       sent.clear();

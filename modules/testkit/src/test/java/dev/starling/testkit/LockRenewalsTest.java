@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The node {@code b} holds or awaits many locks or shards, and {@code a} commands. */
-@Tag("slow")
+@Tag("full")
 class LockRenewalsTest {
   private final VirtualSwarm swarm = new VirtualSwarm(1, true, Quorum.majorityOf(3));
   private final List<Lease> leases = new ArrayList<>();
@@ -151,7 +151,6 @@ class LockRenewalsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 5})
-  @Tag("full")
   void aLeaseBesideOthersGetsNearlyAllOfItsMaximumAndNoMore(int takenBefore) {
     hold(takenBefore);
     Lease limited =
@@ -236,7 +235,6 @@ class LockRenewalsTest {
   }
 
   @Test
-  @Tag("full")
   void tenTimesTheGroupsOfShardsCostTheSameBytes() {
     join(0, 5, "a", "b", "c");
     long few = bytesWhileAllLast(ofSeconds(30));

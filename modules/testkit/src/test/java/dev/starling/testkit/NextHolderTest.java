@@ -12,12 +12,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The next holder sees what the last one saw, and a release tells the truth about that. */
 @SuppressWarnings("LockNotBeforeTry") // The outcome of unlock is what is tested.
+@Tag("full")
 class NextHolderTest extends ThreeVoters {
   private int readUnderLock(String node) {
     Lock lock = lock(node).asLock();

@@ -17,11 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A truck's reports expire after they have left, and it does not know what became of them. */
+@Tag("full")
 class OutboxInquiryTest {
   private static final String TRUCK = "truck@road";
   private static final String EAST = "base@east";

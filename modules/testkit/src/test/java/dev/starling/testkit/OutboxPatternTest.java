@@ -34,7 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leaf sends stored reports to any base. */
-@Tag("slow")
+@Tag("full")
 class OutboxPatternTest {
   private static final String VAN = "van@road";
   private static final String ANY = "depot@*";
@@ -156,7 +156,6 @@ class OutboxPatternTest {
   }
 
   @Test
-  @Tag("full")
   void aPatternFindsItsBaseAtTheLimitOfReceivers() {
     swarm.kill(VAN);
     swarm.configure(

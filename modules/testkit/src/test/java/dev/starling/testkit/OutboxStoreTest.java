@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The outbox at its limits, and on disks that are full, damaged or restored. */
+@Tag("full")
 class OutboxStoreTest {
   private static final Value GO = Value.of("go");
   private static final String LONG = "x".repeat(1_000);
@@ -67,7 +68,6 @@ class OutboxStoreTest {
   }
 
   @ParameterizedTest
-  @Tag("slow")
   @CsvSource({"32, 4096", "512, 21504"})
   void receiversAreLimitedOnlyWhileMessagesWaitForThem(long bufferMebibytes, int receivers) {
     fleet.swarm.configure(

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A stream of messages shares its syncs, and keeps the promises of a single message. */
-@Tag("slow")
+@Tag("full")
 class OutboxWearTest {
   private final OutboxFleet fleet = new OutboxFleet();
   private final VirtualDisk sender = fleet.world.disks().outboxFolder(BASE);

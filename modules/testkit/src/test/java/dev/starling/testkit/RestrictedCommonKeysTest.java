@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys that many restricted leaves read. */
-@Tag("slow")
+@Tag("full")
 class RestrictedCommonKeysTest extends RestrictedFleet {
   private static final List<String> MAPS = List.of("jobs", "jobs2", "stops", "truck1");
 
@@ -78,7 +78,6 @@ class RestrictedCommonKeysTest extends RestrictedFleet {
   }
 
   @ParameterizedTest
-  @Tag("full")
   @ValueSource(
       strings = {
         "read:maps/jobs/* write:maps/jobs/{name}/*",
@@ -145,7 +144,6 @@ class RestrictedCommonKeysTest extends RestrictedFleet {
   }
 
   @Test
-  @Tag("full")
   void theSlicesOfALargeStoreAreNoBusyLoop() {
     rights = restricted("write:maps/limit*/*");
     start(A);
@@ -217,7 +215,6 @@ class RestrictedCommonKeysTest extends RestrictedFleet {
   }
 
   @Test
-  @Tag("full")
   void aKeyThatChangesAllTheTimeReachesALeafThatNeverCatchesUp() {
     start(A);
     startTrucks(1, truck -> swarm.link(truck).rate(64_000));

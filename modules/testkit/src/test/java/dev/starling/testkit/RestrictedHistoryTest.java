@@ -10,11 +10,13 @@ import dev.starling.core.api.Rights;
 import dev.starling.journal.JournalException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restricted leaf meets bases that lack its history, and changes its kind or its swarm. */
+@Tag("full")
 class RestrictedHistoryTest extends RestrictedFleet {
   @Test
   void aBaseThatLagsErasesAndRevivesNothing() {

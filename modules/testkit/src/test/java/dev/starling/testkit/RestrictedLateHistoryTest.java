@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The history of a restricted leaf reaches its base late, or in parts. */
-@Tag("slow")
+@Tag("full")
 class RestrictedLateHistoryTest extends RestrictedFleet {
   private static final String FULL = "truck0@fleet";
   private static final String AWAITED = "history-awaited";

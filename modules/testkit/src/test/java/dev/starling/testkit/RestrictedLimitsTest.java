@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restricted leaf with short lives, a wrong clock, a narrow link, a full store or no disk. */
-@Tag("slow")
+@Tag("full")
 class RestrictedLimitsTest extends RestrictedFleet {
   private static Map<String, String> entries(String prefix, int count, int characters) {
     SplittableRandom random = new SplittableRandom(1);
@@ -145,7 +145,6 @@ class RestrictedLimitsTest extends RestrictedFleet {
   }
 
   @Test
-  @Tag("full")
   void shortContactsOnANarrowLinkAddUp() {
     start(A, TRUCK);
     swarm.cutPower(TRUCK);

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The bases of a restricted leaf begin empty, or die with rounds that nobody else has. */
-@Tag("slow")
+@Tag("full")
 class RestrictedLossTest extends RestrictedFleet {
   private static final String AWAITED = "history-awaited";
 

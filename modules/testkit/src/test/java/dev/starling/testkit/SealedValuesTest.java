@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The record that is sent or stored is the one that another node reads. */
+@Tag("full")
 class SealedValuesTest {
   private static final Pattern ONLY_NEW =
       Pattern.compile("OFF|Park|Halt|Honk|Tow|Race|Choice|Note");
@@ -56,7 +57,6 @@ class SealedValuesTest {
     return LongStream.range(first, first + count);
   }
 
-  @Tag("slow")
   @ParameterizedTest
   @MethodSource("seeds")
   void eachWayGivesAnEqualValueOrRefuses(long seed) {

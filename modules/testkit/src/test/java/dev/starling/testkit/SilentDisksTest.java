@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Disks that neither fail nor answer, among three voters and a spare. */
-@Tag("slow")
+@Tag("full")
 class SilentDisksTest {
   private int writes;
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The subscriber on c learns of each message, or that it may have missed one. */
+@Tag("full")
 class TopicGapsTest {
   private final VirtualSwarm swarm = new VirtualSwarm(1, true);
   private final List<String> values = new ArrayList<>();
@@ -47,7 +48,6 @@ class TopicGapsTest {
 
   @ParameterizedTest
   @CsvSource({"1, true", "1, false", "8, true", "35, true", "35, false"})
-  @Tag("slow")
   void publisherIsReplacedDuringACut(int seconds, boolean cleanly) {
     isolateSubscriber();
     swarm.advance(ofSeconds(seconds));
@@ -82,7 +82,6 @@ class TopicGapsTest {
   }
 
   @Test
-  @Tag("slow")
   void publisherHasForgottenTheSubscriber() {
     isolateSubscriber();
     while (swarm.node("a").monitor().health("c").isPresent()) {

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Tests that real processes agree on a commander, and on another one when it dies or is suspended.
  */
+@Tag("full")
 class TopologyProcessesTest {
   private static final boolean LONG = Boolean.getBoolean("starling.long");
   private static final int RUNS = Integer.getInteger("starling.runs", LONG ? 2 : 1);
@@ -104,7 +105,6 @@ class TopologyProcessesTest {
   }
 
   @Test
-  @Tag("full")
   void resumedCommanderSeesAtOnceThatItWasReplacedWithAQuorum() throws Exception {
     start(3, true, 2);
     assertOneCommander();

@@ -12,9 +12,11 @@ import dev.starling.swarm.SwarmBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("full")
 class ProblemListTest {
   @Test
   void countsTheProblemsThatItDoesNotShow(@TempDir Path directory) throws Exception {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A program goes on before its release is stored. No single failure may bring the lease back. */
+@Tag("full")
 class EarlyReleaseTest implements Claim.Holder, Claim.Caller {
   private final Service service =
       new Service(1, Quorum.majorityOf(3), true).start("a", "b", "c", "d");
@@ -100,7 +101,6 @@ class EarlyReleaseTest implements Claim.Holder, Claim.Caller {
   }
 
   @Test
-  @Tag("slow")
   void aClosedLeaseMakesRoomAtOnce() {
     assertEquals("DONE", acquire("d", "job"));
     call(

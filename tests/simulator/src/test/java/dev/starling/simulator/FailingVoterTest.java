@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Voters that run, but whose disks take no votes. */
-@Tag("slow")
+@Tag("full")
 class FailingVoterTest {
   private final Service service = new Service(1, Quorum.majorityOf(3), false, true);
 

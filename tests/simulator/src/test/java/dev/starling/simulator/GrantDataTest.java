@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a program sees of the data that a lock, a shard or the command carries. */
-@Tag("slow")
+@Tag("full")
 class GrantDataTest {
   private static final Duration WAIT = ofSeconds(30);
 
@@ -151,7 +151,6 @@ class GrantDataTest {
   }
 
   @Test
-  @Tag("full")
   void holderAfterACrashReadsWhatAMajorityHadAcknowledged() throws InterruptedException {
     swarm.link(far).rate(64_000);
     lock(far).acquire(WAIT).close();
@@ -218,7 +217,6 @@ class GrantDataTest {
   }
 
   @Test
-  @Tag("full")
   void aNodeThatCannotCatchUpLeavesItsShardsToTheOthersUntilItCan() {
     swarm.add("d");
     swarm.start("d");

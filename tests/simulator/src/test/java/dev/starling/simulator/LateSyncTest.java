@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Which changes of another node survive a power cut. The writer does not return. */
-@Tag("slow")
+@Tag("full")
 class LateSyncTest {
   /** A power cut keeps a random part of the unsynced data. */
   private static final int SEEDS = 8;
@@ -45,7 +45,6 @@ class LateSyncTest {
   }
 
   @Test
-  @Tag("full")
   void changeThatNobodyWaitsForIsSyncedAfterFiveSeconds() {
     assertTrue(survivals(data -> {}) < SEEDS);
     assertEquals(SEEDS, survivals(data -> data.world.advance(ofSeconds(5))));

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What programs see of the shared data of leaves, and who waits for whom. */
-@Tag("slow")
+@Tag("full")
 class LeafDataTest {
   private static final Duration SYNC = ofSeconds(30);
   private static final Duration AT_ONCE = ofSeconds(2);
@@ -109,7 +109,6 @@ class LeafDataTest {
   }
 
   @Test
-  @Tag("full")
   void lockCarriesItsDataBetweenLeavesAtOnce() throws InterruptedException {
     Star onlyCommander = star(2, "a", "b", "c");
     for (String base : List.of("a", "b", "c")) {
@@ -131,7 +130,6 @@ class LeafDataTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "b"})
-  @Tag("full")
   void dataFlowOnAfterTheLossOfEitherBase(String lost) {
     Star star = star(2, "a", "b");
     star.swarm.stop(lost);
@@ -213,7 +211,6 @@ class LeafDataTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("full")
   void standbyLinkRepeatsNothingForALockOrAStop(boolean stops) throws InterruptedException {
     Star star = star(1, "a", "b");
     new Random(1).longs(1_000).forEach(key -> star.put("a", Long.toHexString(key)));

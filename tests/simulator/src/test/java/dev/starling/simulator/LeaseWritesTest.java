@@ -14,9 +14,11 @@ import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.LeaseServer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What locks cost a lease store, which keeps each version for a while. */
+@Tag("full")
 class LeaseWritesTest implements Claim.Holder, Claim.Caller {
   private final Service service = new Service(7, Quorum.ONE, false);
   private int granted;

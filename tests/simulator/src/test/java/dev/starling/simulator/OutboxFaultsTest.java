@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs random histories of the outbox, and shows that their checks find planted bugs. */
-@Tag("slow")
+@Tag("full")
 class OutboxFaultsTest {
   private static final int SEEDS =
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 1_000 : 3);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Ordinary events of a deployment. The checker of the service fails if two nodes command. */
-@Tag("slow")
+@Tag("full")
 class ReplacedInstancesTest {
   private static final int SEEDS = 3;
 
@@ -22,7 +22,6 @@ class ReplacedInstancesTest {
   }
 
   @Test
-  @Tag("full")
   void theJobRunsThroughARolloutUnderNewNames() {
     for (long seed = 0; seed < SEEDS; seed++) {
       Service service = threeVoters(seed);
@@ -46,7 +45,6 @@ class ReplacedInstancesTest {
   }
 
   @Test
-  @Tag("full")
   void replacementsBesideTheThirdVoterDoNotElectASecondCommander() {
     for (long seed = 0; seed < SEEDS; seed++) {
       Service service = threeVoters(seed);

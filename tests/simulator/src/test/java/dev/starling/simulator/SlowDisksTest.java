@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two writes in a row take longer than the configured election timeout. */
-@Tag("slow")
+@Tag("full")
 class SlowDisksTest {
   private static final Duration LONGEST_WRITE = Duration.ofMillis(1_400);
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that cannot keep its timers says so, and leaves work to nodes that can. */
-@Tag("slow")
+@Tag("full")
 class SlowNodesTest {
   private static final int SHARDS = 12;
 
@@ -169,7 +169,6 @@ class SlowNodesTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 5})
-  @Tag("full")
   void slowVotersStartAndRollOverWithoutANeedlessTerm(long seed) {
     service = new Service(seed, Quorum.majorityOf(3), true);
     startSlowly("a", "b", "c");

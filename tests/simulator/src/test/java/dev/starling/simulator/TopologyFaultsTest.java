@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  * Under all faults, every node follows the rules of elections. Afterwards all nodes agree on one
  * commander.
  */
-@Tag("slow")
+@Tag("full")
 class TopologyFaultsTest {
   private static final int SEEDS =
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 3_000 : 15);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Voters that stop and return with their data directories. */
-@Tag("slow")
+@Tag("full")
 class VoterRestartsTest {
   private static final List<Quorum> QUORUMS = List.of(Quorum.majorityOf(3), Quorum.ofSize(2));
 

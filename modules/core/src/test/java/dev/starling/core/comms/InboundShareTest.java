@@ -8,8 +8,10 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.port.Now;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class InboundShareTest {
   private static final Value LARGE = Value.of("x".repeat(500_000));
 

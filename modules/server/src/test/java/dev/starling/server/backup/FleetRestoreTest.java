@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Restores the only base of a restricted leaf, which has gone on since the backup. */
-@Tag("slow")
+@Tag("full")
 class FleetRestoreTest {
   private static final List<String> BASES = List.of("base@a", "base@b", "base@c");
   private static final String TRUCK = "truck1@fleet";

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which nodes refuse a backup, and which look similar but must not. */
-@Tag("slow")
+@Tag("full")
 class IncompleteBackupTest {
   private static final String A = "base@a";
   private static final String B = "base@b";

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes each byte of a small journal once, and truncates its files at each byte. */
+@Tag("full")
 class JournalDamageTest {
   private static final List<String> SNAPSHOT = List.of("one", "", "three, which is longer");
   private static final List<String> LOG = List.of("four", "five: some more bytes", "", "7", "8");
@@ -104,7 +105,6 @@ class JournalDamageTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("slow")
   void recordsAfterDamagedBytesAreLostAndReported(boolean closed) throws Exception {
     Map<String, byte[]> files = store(closed);
     for (String name : FILES) {
