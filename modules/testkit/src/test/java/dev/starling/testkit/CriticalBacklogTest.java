@@ -5,6 +5,7 @@ import static dev.starling.core.api.Priority.HIGH;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What else a link carries while a ship uploads a file as critical messages. */
 @Tag("full")
 class CriticalBacklogTest {
-  private final VirtualSwarm swarm = new VirtualSwarm(3, true);
+  private VirtualSwarm swarm = new VirtualSwarm(3, true);
   private final Random random = new Random(1);
   private final List<Arrival> arrivals = new ArrayList<>();
   private boolean topical;
@@ -111,19 +112,32 @@ class CriticalBacklogTest {
     }
   }
 
+  /** A burst is short if it has less than 256 KiB, and waits for less than 5 s. */
   @ParameterizedTest
-  @CsvSource({"64000, 1500", "1000000, 12000"})
-  void aNoteThatFollowsAShortBurstArrivesAfterIt(int rate, int pieceBytes) {
-    start("ship", "base", rate);
-    for (int round = 0; round < 2; round++) {
-      arrivals.clear();
-      for (int i = 0; i < 20; i++) {
-        var unused = send("piece", pieceBytes, CRITICAL);
-      }
-      var unused = send("done", 20, HIGH);
-      swarm.advance(ofSeconds(20));
-      assertEquals(20, arrivals.stream().map(Arrival::kind).toList().indexOf("done"));
+  @CsvSource({"64000, 12, 1500", "1000000, 20, 12000"})
+  void aNoteThatFollowsAShortBurstArrivesAfterIt(int rate, int pieces, int pieceBytes) {
+    SeveralSeeds.allButOneOfFour()
+        .judge(
+            seed -> {
+              swarm = new VirtualSwarm(seed, true);
+              start("ship", "base", rate);
+              for (int round = 0; round < 2; round++) {
+                assertNoteFollowsBurst(pieces, pieceBytes);
+              }
+            });
+  }
+
+  private void assertNoteFollowsBurst(int pieces, int pieceBytes) {
+    arrivals.clear();
+    for (int i = 0; i < pieces; i++) {
+      var unused = send("piece", pieceBytes, CRITICAL);
     }
+    var unused = send("done", 20, HIGH);
+    swarm.advance(ofSeconds(20));
+
+    assertEquals(
+        pieces, arrivals.stream().map(Arrival::kind).toList().indexOf("done"), arrivals::toString);
+    assertTrue(count("piece", 2_000) < pieces, "the burst was too brief to be taken for a backlog");
   }
 
   @ParameterizedTest

@@ -8,10 +8,12 @@ import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.SwarmCore;
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.Lane;
 import dev.starling.testkit.LifetimeRig.Way;
 import java.util.List;
 import java.util.Random;
@@ -22,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Receivers drop what an outage has held up beyond its lifetime, and nothing else. */
+/** Receivers drop what an outage has held up beyond its lifetime, but not what is merely slow. */
 @Tag("full")
 class LateMessagesTest {
   private final LifetimeRig rig = new LifetimeRig();
@@ -101,36 +103,101 @@ class LateMessagesTest {
     assertTrue(rig.oldestMillis() > 2_500, rig.oldestMillis() + " ms");
   }
 
+  /**
+   * A message that exceeds its window meets the queue of the burst three times: with its first
+   * part, with the receipt, and with its rest. Other seeds can lose it; the next test covers those.
+   */
   @ParameterizedTest
   @ValueSource(ints = {100, 120})
   void vehiclesThatShareARadioMayAllSendAtOnce(int idleSeconds) {
-    VirtualSwarm swarm = rig.swarm;
-    List<String> vehicles = IntStream.range(0, 12).mapToObj(i -> "v" + i).toList();
-    swarm.add("base");
-    vehicles.forEach(swarm::add);
-    vehicles.forEach(
-        name -> swarm.world().setLeaf(name, HealthConfig.DEFAULT, OverlayConfig.DEFAULT, "base"));
-    String[] all = swarm.nodes().toArray(String[]::new);
-    swarm.channel(all).rate(64_000).roundTrip(ofMillis(200));
-    swarm.start(all);
-    int[] arrived = {0};
-    swarm.nodes().forEach(name -> swarm.node(name).comms().onMessage(message -> arrived[0]++));
-    swarm.advance(ofSeconds(idleSeconds));
-    Random random = new Random(1);
+    Radio radio = new Radio(1, idleSeconds);
     for (int round = 0; round < 6; round++) {
+      radio.burst(round % 2 == 0);
+    }
+
+    assertEquals(6 * Radio.VEHICLES, radio.arrived);
+    assertTrue(radio.oldestMillis > 10_000, "no message took twice as long as the bytes of all");
+  }
+
+  @Test
+  void aBurstOnARadioLosesNoMoreThanTheMessagesThatLeaveInParts() {
+    SeveralSeeds.allButOneOfFour()
+        .judge(
+            seed -> {
+              Radio radio = new Radio(seed, 120);
+              for (int round = 0; round < 6; round++) {
+                radio.burst(round % 2 == 0);
+              }
+              assertTrue(radio.unfinished < 3 * Radio.VEHICLES, "most messages must leave whole");
+            });
+  }
+
+  /** A base and its vehicles on a channel that needs 5 s for one message of each. */
+  private static final class Radio {
+    static final int VEHICLES = 12;
+
+    private final List<String> vehicles =
+        IntStream.range(0, VEHICLES).mapToObj(i -> "v" + i).toList();
+    private final Random random = new Random(1);
+    private final VirtualSwarm swarm;
+    private long burstMillis;
+    private int sent;
+    int arrived;
+    int unfinished;
+    long oldestMillis;
+
+    Radio(long seed, int idleSeconds) {
+      swarm = new VirtualSwarm(seed, true);
+      swarm.add("base");
+      vehicles.forEach(swarm::add);
+      vehicles.forEach(
+          name -> swarm.world().setLeaf(name, HealthConfig.DEFAULT, OverlayConfig.DEFAULT, "base"));
+      String[] all = swarm.nodes().toArray(String[]::new);
+      swarm.channel(all).rate(64_000).roundTrip(ofMillis(200));
+      swarm.start(all);
+      swarm.nodes().forEach(name -> swarm.node(name).comms().onMessage(message -> noteArrival()));
+      swarm.advance(ofSeconds(idleSeconds));
+    }
+
+    private void noteArrival() {
+      arrived++;
+      oldestMillis = Math.max(oldestMillis, swarm.elapsed().toMillis() - burstMillis);
+    }
+
+    /** Sends a message from or to each vehicle, and checks what holds with any seed. */
+    void burst(boolean up) {
+      burstMillis = swarm.elapsed().toMillis();
       for (String name : vehicles) {
         byte[] noise = new byte[2_800];
         random.nextBytes(noise);
-        boolean up = round % 2 == 0;
         swarm
             .node(up ? name : "base")
             .comms()
             .send(up ? "base" : name, Value.from(noise), Priority.HIGH, ofMillis(200));
+        sent++;
       }
-      swarm.advance(ofSeconds(60));
+      swarm.advance(ofMillis(50));
+      long inParts =
+          vehicles.stream()
+              .filter(name -> up ? isWriting(name, "base") : isWriting("base", name))
+              .count();
+      unfinished += (int) inParts;
+      int before = arrived;
+      swarm.advance(ofSeconds(60).minusMillis(50));
+
+      assertTrue(arrived - before >= VEHICLES - inParts, "a message that left whole was lost");
+      long expired =
+          swarm.nodes().stream().mapToLong(name -> core(name).comms().expiredMessages()).sum();
+      assertEquals(sent, arrived + expired, "each loss is counted");
     }
 
-    assertEquals(6 * vehicles.size(), arrived[0]);
+    private boolean isWriting(String from, String to) {
+      return core(from).links().isWriting(to, Lane.HIGH);
+    }
+
+    private SwarmCore core(String name) {
+      return swarm.world().requireProcess(name).core();
+    }
   }
 
   @Test

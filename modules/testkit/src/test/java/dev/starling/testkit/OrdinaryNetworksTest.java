@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
+import dev.starling.core.link.LinkScheduler;
 import dev.starling.testkit.world.BareSocket;
 import dev.starling.testkit.world.Bottlenecks;
 import java.util.ArrayList;
@@ -44,6 +45,9 @@ class OrdinaryNetworksTest {
   private long floodBytes;
   private int waitingBlocks;
 
+  /** The numbers of the messages of a stream at which the node was still holding something back. */
+  private final List<Integer> heldBack = new ArrayList<>();
+
   @SuppressWarnings("ArrayRecordComponent") // Notes are not compared.
   record Note(long sentMillis, byte[] noise) {}
 
@@ -60,6 +64,7 @@ class OrdinaryNetworksTest {
     random = new Random(seed);
     tookMillis.clear();
     bareMillis.clear();
+    heldBack.clear();
     floodBytes = 0;
     waitingBlocks = 0;
     swarm.add("a", "b");
@@ -126,12 +131,24 @@ class OrdinaryNetworksTest {
   }
 
   private void expectAsFastAsTcp(Priority priority, int count, int bytes, int apartMillis) {
-    expectNearTcp(1.25, priority, count, bytes, apartMillis);
+    stream(priority, count, bytes, apartMillis);
+    expectNearTcp(1.25, tookMillis, bareMillis);
   }
 
-  private void expectNearTcp(
-      double factor, Priority priority, int count, int bytes, int apartMillis) {
+  private void expectNearTcp(double factor, List<Long> ours, List<Long> ofTcp) {
+    seeds.expect(p90(ours) <= factor * p90(ofTcp), p90(ours) + " ms, and on TCP " + p90(ofTcp));
+  }
+
+  private LinkScheduler linksOfA() {
+    return swarm.world().requireProcess("a").core().links();
+  }
+
+  /** Sends the same over both links, and checks that all messages arrive. */
+  private void stream(Priority priority, int count, int bytes, int apartMillis) {
     for (int i = 0; i < count; i++) {
+      if (!linksOfA().isIdle("b")) {
+        heldBack.add(i);
+      }
       long sent = millis();
       send(priority, bytes);
       bare.send(bytes, () -> bareMillis.add(millis() - sent));
@@ -141,9 +158,6 @@ class OrdinaryNetworksTest {
     swarm.advance(ofSeconds(10));
 
     assertEquals(count, tookMillis.size());
-    seeds.expect(
-        p90(tookMillis) <= factor * p90(bareMillis),
-        p90(tookMillis) + " ms, and on TCP " + p90(bareMillis));
   }
 
   /** Floods the link, with two critical messages a second. Returns the bytes that have arrived. */
@@ -193,21 +207,45 @@ class OrdinaryNetworksTest {
 
   private void downloadOnALinkThatSeemedNarrow(Priority priority) {
     start(48, 80, 125_000);
+    double bytesPerSecond = linksOfA().lineBytesPerSecond("b");
+    assertTrue(bytesPerSecond > 0 && bytesPerSecond < 10_000, bytesPerSecond + " bytes a second");
     shape(each -> each.rate(1_000_000).otherTraffic(1));
-    expectNearTcp(1.5, priority, 300, 1_000, 200);
+    stream(priority, 300, 1_000, 200);
   }
 
   @Test
   void aDownloadDoesNotStarveHighMessagesOnALinkThatSeemedNarrow() {
-    withSeveralSeeds(() -> downloadOnALinkThatSeemedNarrow(Priority.HIGH));
+    withSeveralSeeds(
+        () -> {
+          downloadOnALinkThatSeemedNarrow(Priority.HIGH);
+          expectNearTcp(1.5, tookMillis, bareMillis);
+        });
   }
 
-  /** Shows only that the bound can be kept: about two seeds of five miss it. */
+  /**
+   * The stream keeps its allowance, and so passes the small window. With most seeds, its first
+   * messages use the allowance up; the next test covers those.
+   */
   @Test
   void aDownloadDoesNotStarveCriticalMessagesOnALinkThatSeemedNarrow() {
     create(7);
     downloadOnALinkThatSeemedNarrow(Priority.CRITICAL);
+
+    assertTrue(
+        heldBack.stream().allMatch(number -> number >= 50),
+        "the stream has lost its allowance in the first 10 s: " + heldBack);
+    expectNearTcp(1.5, tookMillis, bareMillis);
     assertEquals(Map.of(), seeds.misses());
+  }
+
+  /** Without its allowance, the stream lags until probes show that the delay is foreign. */
+  @Test
+  void criticalMessagesCatchUpWithinHalfAMinuteOnALinkThatSeemedNarrow() {
+    withSeveralSeeds(
+        () -> {
+          downloadOnALinkThatSeemedNarrow(Priority.CRITICAL);
+          expectNearTcp(1.5, tookMillis.subList(150, 300), bareMillis.subList(150, 300));
+        });
   }
 
   @Test
