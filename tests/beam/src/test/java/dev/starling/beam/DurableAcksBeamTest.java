@@ -48,6 +48,7 @@ class DurableAcksBeamTest {
   private Epmd epmd;
   private SmallDisk disk;
   private StarlingProcess first;
+  private int fillers;
 
   @BeforeEach
   void startVoters() throws Exception {
@@ -93,11 +94,20 @@ class DurableAcksBeamTest {
     processes.clear();
   }
 
-  /** The last page of a log has room for some more writes. */
+  /**
+   * The last page of a log has room for some more writes. And a voter that has just recovered may
+   * still delete its older files, so that the filler fits: it must then be on that disk.
+   */
   private void fill(StarlingProcess writer) throws IOException {
-    disk.fill();
-    String filler = '"' + "x".repeat(10_000) + '"';
-    assertEquals(504, writer.put(MAP + "filler" + BRIEFLY, filler).statusCode());
+    int status = 204;
+    for (int attempt = 0; attempt < 3 && status == 204; attempt++) {
+      disk.fill();
+      String mark = "filler " + ++fillers + ";";
+      String filler = '"' + "x".repeat(10_000) + mark + '"';
+      status = writer.put(MAP + "filler" + BRIEFLY, filler).statusCode();
+      assertTrue(status != 204 || disk.contains(mark), "a confirmed write is on one disk only");
+    }
+    assertEquals(504, status);
   }
 
   private HttpResponse<String> call(StarlingProcess node, String method, String path)

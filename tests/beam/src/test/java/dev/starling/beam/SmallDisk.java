@@ -1,5 +1,7 @@
 package dev.starling.beam;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -45,20 +47,27 @@ final class SmallDisk implements AutoCloseable {
     return Path.of("/proc/" + holder.pid() + "/root" + mountPoint);
   }
 
-  /** Fills the file system. */
+  /** Fills the file system, also what a node frees meanwhile. */
   void fill() throws IOException {
+    Await.until("no space is left", Duration.ofSeconds(10), this::appendUntilFull);
+  }
+
+  private boolean appendUntilFull() throws IOException {
     byte[] page = new byte[4_096];
-    try (OutputStream filler = Files.newOutputStream(path().resolve(FILLER))) {
+    try (OutputStream filler = Files.newOutputStream(path().resolve(FILLER), CREATE, APPEND)) {
       for (long written = 0; written < 1L << 30; written += page.length) {
         filler.write(page);
       }
       throw new AssertionError("the file system is too large to fill");
     } catch (IOException e) {
-      Await.until(
-          "no space is left",
-          Duration.ofSeconds(10),
-          () -> Files.getFileStore(path()).getUsableSpace() < page.length);
+      return Files.getFileStore(path()).getUsableSpace() < page.length;
     }
+  }
+
+  /** Returns whether any file has that ASCII text. */
+  boolean contains(String text) throws IOException {
+    Process grep = new ProcessBuilder("grep", "-rqF", text, path() + "/").start();
+    return grep.onExit().join().exitValue() == 0;
   }
 
   void free() throws IOException {
