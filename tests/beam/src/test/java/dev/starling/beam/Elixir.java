@@ -66,6 +66,24 @@ final class Elixir implements AutoCloseable {
         Base64.getEncoder().encodeToString(code.getBytes(StandardCharsets.UTF_8)));
   }
 
+  /** Disconnects a node, and keeps it away with a wrong cookie until {@link #reconnect}. */
+  void refuse(String node) {
+    eval("Node.set_cookie(:\"%1$s\", :wrong); Node.disconnect(:\"%1$s\")".formatted(node));
+  }
+
+  /**
+   * Connects a refused node again. Each message for it starts a dial, and {@code Node.connect}
+   * shares the result of one that is under way. So the first call may still use the wrong cookie.
+   */
+  void reconnect(String node) {
+    eval(
+        """
+        Node.set_cookie(:"%1$s", Node.get_cookie())
+        true = Node.connect(:"%1$s") or Node.connect(:"%1$s")
+        """
+            .formatted(node));
+  }
+
   /** Returns the last 1,000 lines of output other than results, mostly log lines. */
   String output() {
     return evaluator.output();

@@ -447,14 +447,15 @@ class RaxolPeerBeamTest {
 
   /** Runs an action while a wrong cookie keeps both Raxol nodes from reconnecting to node a. */
   private void whileDisconnected(Runnable action) {
-    evalOnBoth("Node.set_cookie(:\"a@127.0.0.1\", :wrong); Node.disconnect(:\"a@127.0.0.1\")");
+    x.refuse("a@127.0.0.1");
+    y.refuse("a@127.0.0.1");
     Await.until(
         "a has no Raxol node",
         SOON,
         () -> a.monitor().all().stream().filter(NodeHealth::connected).count() == 1);
     action.run();
-    evalOnBoth(
-        "Node.set_cookie(:\"a@127.0.0.1\", Node.get_cookie()); Node.connect(:\"a@127.0.0.1\")");
+    x.reconnect("a@127.0.0.1");
+    y.reconnect("a@127.0.0.1");
   }
 
   @Test

@@ -96,11 +96,6 @@ class RaxolSharerBeamTest {
     return raxol;
   }
 
-  private static void refuse(Elixir raxol, String name) {
-    raxol.eval(
-        "Node.set_cookie(:\"%1$s\", :wrong); Node.disconnect(:\"%1$s\")".formatted(name + HOST));
-  }
-
   /** Waits until only one node passes a write to the overlay, and a write of it comes back. */
   private void awaitSharer(String name, Elixir raxol, Swarm writer) {
     Await.until(name + " alone shares", SOON, () -> senders(raxol, writer).equals(name + HOST));
@@ -140,7 +135,7 @@ class RaxolSharerBeamTest {
     node("drone", it -> it.leaf(true), "hq");
     node("console", it -> it.hidden(true), "hq");
     node("branch", "hq");
-    refuse(raxol, "annex");
+    raxol.refuse("annex" + HOST);
     node("annex", it -> it.mesh(Mesh.FULL), "hq");
 
     awaitSharer("hq", raxol, hq);
@@ -184,10 +179,9 @@ class RaxolSharerBeamTest {
     Swarm b = node("b", "a", "raxol");
     for (int round = 0; round < 2; round++) {
       awaitSharer("a", raxol, b);
-      refuse(raxol, "a");
+      raxol.refuse("a" + HOST);
       awaitSharer("b", raxol, a);
-      raxol.eval("Node.set_cookie(:\"a@127.0.0.1\", Node.get_cookie())");
-      raxol.eval("true = Node.connect(:\"a@127.0.0.1\")");
+      raxol.reconnect("a" + HOST);
     }
   }
 
