@@ -7,6 +7,7 @@ import dev.starling.core.api.MessageCounts;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.port.Now;
+import dev.starling.swarm.internal.host.FirstData;
 import dev.starling.swarm.internal.loop.Backlog;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.SharedIndex;
@@ -48,6 +49,12 @@ record ProcessAccess(SimulatedProcess process, EventHubs hubs) implements CoreAc
   @Override
   public SharedIndex shared() {
     return hubs.sharedOf(process);
+  }
+
+  /** A listener holds up its own node, so it cannot wait for anything, and saves what is there. */
+  @Override
+  public FirstData firstData() {
+    return process.isHandling() ? FirstData.PRESENT : shared().firstData();
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.starling.server.backup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -17,6 +18,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
@@ -172,6 +175,23 @@ class IncompleteBackupTest {
     put(A, "order");
     assertFalse(swarm.node(A).readiness().isReady());
     assertTrue(backup(A).contains("order"));
+  }
+
+  @Test
+  void aListenerOfANewNodeSavesEachChange() {
+    start(A, it -> it);
+    List<String> saved = new ArrayList<>();
+    swarm
+        .node(A)
+        .map("jobs", String.class, String.class)
+        .subscribe(change -> saved.add(assertDoesNotThrow(() -> backup(A))));
+    Duration before = swarm.elapsed();
+    put(A, "first");
+    put(A, "second");
+
+    assertEquals(before, swarm.elapsed());
+    assertEquals(2, saved.size());
+    assertTrue(saved.get(0).contains("first") && saved.get(1).contains("second"));
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.port.Now;
 import dev.starling.erldist.callback.Advice;
+import dev.starling.swarm.internal.host.FirstData;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -49,6 +50,11 @@ public interface CoreAccess {
 
   /** Returns the shared data as the program reads it. */
   SharedIndex shared();
+
+  /** Tells a backup whether to wait for the data of the swarm. */
+  default FirstData firstData() {
+    return shared().firstData();
+  }
 
   /** Returns a random number for an id. */
   default long randomId() {

@@ -147,7 +147,7 @@ public final class OverlayView implements Overlay {
 
   @Override
   public RawStore raw() {
-    return new RawStoreView(writes, index);
+    return new RawStoreView(writes, loop);
   }
 
   @Override

@@ -11,17 +11,17 @@ import dev.starling.crdt.CausalStore;
 import dev.starling.swarm.RawStore;
 import dev.starling.swarm.internal.host.FirstData;
 import dev.starling.swarm.internal.host.RestoredStore;
-import dev.starling.swarm.internal.loop.SharedIndex;
+import dev.starling.swarm.internal.loop.CoreAccess;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
 /** Implements {@link RawStore}. */
-record RawStoreView(OverlayWrites writes, SharedIndex index) implements RestoredStore {
+record RawStoreView(OverlayWrites writes, CoreAccess loop) implements RestoredStore {
 
   @Override
   public FirstData firstData() {
-    return index.firstData();
+    return loop.firstData();
   }
 
   @Override
