@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>TLS hides a name for most of a handshake, so partners are known by their addresses. They have
  * a line of their own, and the two lines take turns. But a partner's dial may be stuck behind the
  * crowd in the kernel's queue, which a node that has just started empties too slowly while it also
- * shakes hands. Both sides dial, so a long line rests while this node's own dial awaits an answer.
- * An older node never rests: it dials a frozen partner just when that one's vehicles come to it.
+ * shakes hands. Both sides dial, so a long line rests while this node's own dial awaits an answer
+ * and that queue is long. An older node never rests: it dials a frozen partner just when that one's
+ * vehicles come to it.
  *
  * <p>Without a long line, the oldest handshake makes room for a new one. But if thousands of peers
  * keep dialing, each would be closed before its last round trip. So a node that expects {@link
@@ -87,6 +88,11 @@ final class Admission {
 
   /** Each check of a resting line takes {@link #CHECKS_FOR_A_REST}, and each other one adds 1. */
   private int restCredit;
+
+  private int acceptedInTurn;
+
+  /** Whether a turn since the last check has accepted all that it may, so more sockets may wait. */
+  private boolean isOverrun;
 
   /** True from the first caller in a line until a check has found both lines empty. */
   private volatile boolean watchesLines;
@@ -159,6 +165,9 @@ final class Admission {
               ? ACCEPTS_INTO_LINE
               : isCrowded ? CROWDED_ACCEPTS : SocketTransport.ACCEPTS_PER_TURN);
     }
+    if (hasLongLine) {
+      countAccepted();
+    }
     InboundHandshake closed = null;
     if (isFull(connections) && hasLongLine) {
       turnAway(longest.oldestLike(caller));
@@ -168,6 +177,13 @@ final class Admission {
     }
     incoming.add(caller);
     return closed;
+  }
+
+  private void countAccepted() {
+    if (++acceptedInTurn == 1) {
+      settings.eventLoop().execute(() -> acceptedInTurn = 0);
+    }
+    isOverrun |= acceptedInTurn >= ACCEPTS_INTO_LINE;
   }
 
   /** Returns false if the handshake was closed to make room. */
@@ -267,7 +283,8 @@ final class Admission {
 
   private boolean rests() {
     Callers crowd = callers();
-    return others.size() > LONG_LINE
+    return isOverrun
+        && others.size() > LONG_LINE
         && crowd != null
         && crowd.hasJustStarted()
         && restCredit >= CHECKS_FOR_A_REST
@@ -292,6 +309,7 @@ final class Admission {
         rests()
             ? restCredit - CHECKS_FOR_A_REST
             : Math.min(restCredit + 1, MAX_RESTS * CHECKS_FOR_A_REST);
+    isOverrun = false;
     serveLines();
     turnAwayLate(partners);
     turnAwayLate(others);

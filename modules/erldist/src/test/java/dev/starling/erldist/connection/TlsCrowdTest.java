@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLEngine;
@@ -34,6 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node whose thread for TLS is busy, and callers that send only a first message. */
 @Tag("full")
@@ -137,12 +140,36 @@ class TlsCrowdTest {
     Socket caller = new Socket(HOST, base.endpoint.port(), from, 0);
     callers.add(caller);
     caller.getOutputStream().write(hello);
+    awaitTurns(base);
+    return caller;
+  }
+
+  private static void awaitTurns(TestNode base) {
     for (int turn = 0; turn < 3; turn++) {
       CompletableFuture<Void> next = new CompletableFuture<>();
       var unused = base.eventLoop.schedule(() -> next.complete(null), 1, TimeUnit.MILLISECONDS);
       Await.result(next);
     }
-    return caller;
+  }
+
+  /** So many call while the event loop is held that it cannot accept them in one turn. */
+  private void rush(TestNode base) throws IOException {
+    Semaphore held = new Semaphore(0);
+    Semaphore released = new Semaphore(0);
+    base.eventLoop.execute(
+        () -> {
+          held.release();
+          released.acquireUninterruptibly();
+        });
+    held.acquireUninterruptibly();
+    try {
+      for (int i = 0; i < 40; i++) {
+        callers.add(new Socket(HOST, base.endpoint.port(), InetAddress.getByName("127.1.1.1"), 0));
+      }
+    } finally {
+      released.release();
+    }
+    awaitTurns(base);
   }
 
   private void occupyThread(TestNode base) throws IOException {
@@ -248,7 +275,7 @@ class TlsCrowdTest {
 
   @Test
   void aLongLineRestsUntilAPartnerHasAnswered() throws IOException {
-    try (TestNode base = startBase(LONG, 256);
+    try (TestNode base = startBase(Duration.ofHours(1), 256);
         ServerSocket frozen = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       base.ports.put(PARTNER, frozen.getLocalPort());
       for (int round = 1; round <= 2; round++) {
@@ -260,6 +287,7 @@ class TlsCrowdTest {
         var unused = base.endpoint.connect(PARTNER);
         try (Socket dial = frozen.accept()) {
           assertTrue(dial.getInputStream().read() > 0);
+          rush(base);
           identity.release();
           for (Socket begun : callers.subList(0, BEGUN)) {
             assertBegins(begun);
@@ -274,9 +302,10 @@ class TlsCrowdTest {
     }
   }
 
-  @Test
-  void theVehiclesOfAFrozenPartnerFindARunningBaseAtWork() throws IOException {
-    handler.hasJustStarted = false;
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFrozenPartnerDelaysNobodyUnlessAYoungBaseIsOverrun(boolean isYoung) throws IOException {
+    handler.hasJustStarted = isYoung;
     try (TestNode base = startBase(Duration.ofHours(1), 256);
         ServerSocket frozen = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       base.ports.put(PARTNER, frozen.getLocalPort());
@@ -288,6 +317,9 @@ class TlsCrowdTest {
       var unused = base.endpoint.connect(PARTNER);
       try (Socket dial = frozen.accept()) {
         assertTrue(dial.getInputStream().read() > 0);
+        if (!isYoung) {
+          rush(base);
+        }
         identity.release();
         Await.until("all have begun", () -> identity.engines.get() == engines + 30);
       }
@@ -319,6 +351,7 @@ class TlsCrowdTest {
             for (int i = 0; i < 5; i++) {
               call(base, i);
             }
+            rush(base);
             return identity.engines.get() > engines + 30;
           });
     }
