@@ -7,7 +7,6 @@ import dev.starling.core.api.MessageCounts;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.port.Now;
-import dev.starling.swarm.internal.host.FirstData;
 import dev.starling.swarm.internal.loop.Backlog;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.SharedIndex;
@@ -51,10 +50,9 @@ record ProcessAccess(SimulatedProcess process, EventHubs hubs) implements CoreAc
     return hubs.sharedOf(process);
   }
 
-  /** A listener holds up its own node, so it cannot wait for anything, and saves what is there. */
   @Override
-  public FirstData firstData() {
-    return process.isHandling() ? FirstData.PRESENT : shared().firstData();
+  public boolean canWait() {
+    return !process.isHandling() && !process.world().eventQueue().isRunning();
   }
 
   @Override

@@ -29,13 +29,14 @@ public final class BackupGuard {
   private BackupGuard() {}
 
   /**
-   * Returns what a node lacks, as the rest of a sentence about it; null if its backup is complete.
+   * Returns what a node lacks, as the rest of a sentence about it; null if its backup is complete,
+   * or if the caller cannot wait to find that out.
    *
    * @param patience how long to wait for the end of its search. Until then, the first node of a new
    *     swarm looks like one that has lost its disk
    */
   public static @Nullable String lack(Swarm swarm, Duration patience) {
-    if (!(swarm.overlay().raw() instanceof RestoredStore store)) {
+    if (!(swarm.overlay().raw() instanceof RestoredStore store) || !store.canWait()) {
       return null;
     } else if (!getsFirstData(swarm, store, patience)) {
       return "has begun empty, and still waits for the data of its swarm";

@@ -195,6 +195,54 @@ class IncompleteBackupTest {
   }
 
   @Test
+  void aTaskSavesAnotherNodeWithoutAdvancingTheTime() {
+    start(A, it -> it.dataDirectory(DATA));
+    swarm.advance(ofSeconds(20));
+    start(B, it -> it.joinOnly(true));
+    swarm.cut(A, B);
+    List<Duration> took = new ArrayList<>();
+    swarm
+        .node(A)
+        .singleton(
+            "backups",
+            term -> {
+              for (int round = 0; round < 2; round++) {
+                term.sleep(ofSeconds(1));
+                Duration before = swarm.elapsed();
+                backup(B);
+                took.add(swarm.elapsed().minus(before));
+              }
+              term.sleep(ofMinutes(5));
+            });
+    swarm.advance(ofMinutes(1));
+
+    assertEquals(List.of(Duration.ZERO, Duration.ZERO), took);
+  }
+
+  @Test
+  void aListenerOfABaseSavesWhatARestoreBrings() throws Exception {
+    start(A, it -> it.rights(FLEET).dataDirectory(DATA));
+    start(TRUCK, it -> it.rights(FLEET).dataDirectory(DATA).leaf(true));
+    put(A, "order");
+    swarm.advance(ofSeconds(40));
+    byte[] old = backup(A).getBytes(UTF_8);
+    swarm.kill(A);
+    start(B, it -> it.rights(FLEET).dataDirectory(DATA));
+    swarm.advance(ofMinutes(12));
+    List<String> saved = new ArrayList<>();
+    swarm
+        .node(B)
+        .map("jobs", String.class, String.class)
+        .subscribe(change -> saved.add(assertDoesNotThrow(() -> backup(B))));
+
+    Restore.read(swarm.node(B), new ByteArrayInputStream(old))
+        .apply(Restore.Mode.FILL, (done, total) -> {});
+
+    assertEquals(1, saved.size());
+    assertTrue(saved.get(0).contains("order"));
+  }
+
+  @Test
   void aNodeWithStoredDataSavesThemAtOnceAlsoWithoutItsPartners() throws Exception {
     start(A, it -> it);
     put(A, "order");

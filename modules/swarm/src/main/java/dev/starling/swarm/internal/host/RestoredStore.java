@@ -10,6 +10,9 @@ public interface RestoredStore extends RawStore {
   /** Tells whether the node still lacks the data of its swarm. Does not block. */
   FirstData firstData();
 
+  /** Tells whether the node goes on while the caller waits for it. */
+  boolean canWait();
+
   /** Tells whether the node has begun empty so recently that it waits for older data. */
   CompletionStage<Boolean> mayAwaitHistory();
 

@@ -8,7 +8,6 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.port.Now;
 import dev.starling.erldist.callback.Advice;
-import dev.starling.swarm.internal.host.FirstData;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -51,9 +50,9 @@ public interface CoreAccess {
   /** Returns the shared data as the program reads it. */
   SharedIndex shared();
 
-  /** Tells a backup whether to wait for the data of the swarm. */
-  default FirstData firstData() {
-    return shared().firstData();
+  /** Tells whether the node goes on while the caller waits. Callbacks in the test kit stop it. */
+  default boolean canWait() {
+    return true;
   }
 
   /** Returns a random number for an id. */

@@ -21,7 +21,12 @@ record RawStoreView(OverlayWrites writes, CoreAccess loop) implements RestoredSt
 
   @Override
   public FirstData firstData() {
-    return loop.firstData();
+    return loop.shared().firstData();
+  }
+
+  @Override
+  public boolean canWait() {
+    return loop.canWait();
   }
 
   @Override
