@@ -326,6 +326,31 @@ class TlsCrowdTest {
     }
   }
 
+  /** The line is checked every 2.5 s. The dial lasts longer than the test waits. */
+  @Test
+  void aRestEndsSoonAfterARush() throws IOException {
+    try (TestNode base = startBase(Duration.ofSeconds(70), 256);
+        ServerSocket frozen = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+      base.ports.put(PARTNER, frozen.getLocalPort());
+      for (int round = 1; round <= 2; round++) {
+        occupyThread(base);
+        int engines = identity.engines.get();
+        for (int i = 0; i < 30; i++) {
+          call(base, i);
+        }
+        var dialed = base.endpoint.connect(PARTNER);
+        try (Socket dial = frozen.accept()) {
+          assertTrue(dial.getInputStream().read() > 0);
+          rush(base);
+          identity.release();
+          Await.until("all have begun", () -> identity.engines.get() == engines + 30);
+        }
+        Await.result(dialed.handle((none, failure) -> failure));
+        endCallers();
+      }
+    }
+  }
+
   @Test
   void aFrozenPartnerDoesNotStopTheLineForGood() throws IOException {
     try (TestNode base = startBase(Duration.ofMillis(700), 256);
@@ -342,6 +367,7 @@ class TlsCrowdTest {
       for (int i = 0; i < 30; i++) {
         call(base, i);
       }
+      rush(base);
       identity.release();
       int engines = identity.engines.get();
 
