@@ -27,3 +27,6 @@ s/^class ElixirProcessesBeamTest {/& static { System.setProperty("dev.starling.e
 
 # Shards have two leases to move after a crash. The next fault must not begin within them, or it adds to that gap.
 s/^ *step\.run(new Stage(.*/& if (options.devices \&\& step == Step.CRASH) Thread.sleep(options.leaseMillis);/
+
+# The setting that docs/operations/upgrades.md names for programs that print values as records.
+/^record DocumentedProgram/,$s/command\.add(name);/command.add("-Ddev.starling.values.recordText=true"); &/

@@ -6,3 +6,6 @@ s/^\( *\):ok = put\.(51)$/\1{:error, _} = put.(51); {:ok, :ok} = Starling.Lock.r
 
 # A method of an internal class, which has another name now.
 s/\.tenure()/.writeGuard()/
+
+# The setting that docs/operations/upgrades.md names for programs that print values as records.
+/^record DocumentedProgram/,$s/command\.add(name);/command.add("-Ddev.starling.values.recordText=true"); &/

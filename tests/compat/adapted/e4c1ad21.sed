@@ -9,3 +9,6 @@
   s/\b\(BundleKeys\|DiscoverySettings\|PodSettings\|PropertyAdvice\|Settings\|TagSettings\|TypedProperties\)\b/dev.starling.spring.internal.settings.&/g
   s/\b\(LocalTerm\|Transaction\|TransactionWatch\)\b/dev.starling.spring.internal.support.&/g
 }
+
+# The setting that docs/operations/upgrades.md names for programs that print values as records.
+/^record DocumentedProgram/,$s/command\.add(name);/command.add("-Ddev.starling.values.recordText=true"); &/

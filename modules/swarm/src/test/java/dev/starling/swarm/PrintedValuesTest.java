@@ -91,6 +91,19 @@ class PrintedValuesTest {
   }
 
   @Test
+  void aPropertyBringsBackTheFormOfARecord() {
+    System.setProperty("dev.starling.values.recordText", "true");
+    try {
+      assertEquals("order-Text[value=a]", "order-" + Value.of("a"));
+      assertEquals(
+          "Change[key=a, before=null, after=Int[value=1]]",
+          new SharedMap.Change<String, Value>("a", null, Value.of(1)).toString());
+    } finally {
+      System.clearProperty("dev.starling.values.recordText");
+    }
+  }
+
+  @Test
   void keysKeepTheFormOfARecord() {
     assertEquals(
         "Sequence[elements=[Null[], Bool[value=true], Int[value=1], Text[value=1],"

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * of a value, it never changes and is never cut, so it is the one to use for a key.
  */
 public final class RecordForm {
+  /** A system property for programs that rely on this form wherever they print a value. */
+  private static final String ALWAYS = "dev.starling.values.recordText";
+
   private static volatile BooleanSupplier inUse = () -> false;
 
   private RecordForm() {}
@@ -51,8 +54,8 @@ public final class RecordForm {
     inUse = condition;
   }
 
-  /** Returns whether the condition of {@link #useWhile} holds. */
+  /** Returns whether the system property is set, or the condition of {@link #useWhile} holds. */
   public static boolean isInUse() {
-    return inUse.getAsBoolean();
+    return Boolean.getBoolean(ALWAYS) || inUse.getAsBoolean();
   }
 }
