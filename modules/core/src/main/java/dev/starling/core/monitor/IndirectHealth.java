@@ -216,9 +216,7 @@ public final class IndirectHealth {
       monitor.subtractOwnDelay(now);
       member.silence.beginAt(
           member.silence.alert(now.nanos() - member.deadlines().probeAfterNanos));
-      if (member.isConnected()) {
-        member.silence.beginNoEarlierThanTraffic();
-      }
+      member.silence.beginNoEarlierThanTraffic();
     }
     if (member.hasPath()) {
       member.address.handleHearsay(now, member.deadlines().suspectAfterNanos);

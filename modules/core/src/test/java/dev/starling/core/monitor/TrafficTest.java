@@ -3,6 +3,8 @@ package dev.starling.core.monitor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.core.api.NodeStatus;
+import dev.starling.core.message.RosterEntry;
+import dev.starling.core.port.Ending;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -56,6 +58,26 @@ class TrafficTest {
     trafficEach(Duration.ofSeconds(1), 4);
 
     assertEquals(List.of(), bench.changes);
+  }
+
+  /** Two bases lose a leaf at once, and each has still listed it for the other. */
+  @Test
+  void trafficStillCountsWhenTheConnectionEndsAndThenThePath() {
+    bench.join("base", Duration.ofMillis(1));
+    bench.changes.clear();
+    trafficEach(Duration.ofMillis(100), 100);
+    long seenMillis = bench.health(B).lastSeenMillis();
+    RosterEntry entry =
+        new RosterEntry(B, 1, 1, true, "base", null, RosterEntry.State.HEALTHY, null);
+    long nanos = bench.now().nanos();
+    bench.monitor.handleEnded(bench.now(), B, Ending.BROKEN);
+    bench.monitor.indirect().listed().handleEntry(bench.now(), entry, "base", nanos, nanos);
+    bench.monitor.indirect().handlePathLost(bench.now(), B);
+
+    bench.advance(Duration.ofMillis(seenMillis + 4_990 - bench.now().epochMillis()));
+    assertEquals(List.of(), changes());
+    bench.advance(Duration.ofMillis(20));
+    assertEquals(List.of(NodeStatus.SUSPECT), changes());
   }
 
   private void trafficEach(Duration interval, int times) {
