@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * a line of their own, and the two lines take turns. But a partner's dial may be stuck behind the
  * crowd in the kernel's queue, which a node that has just started empties too slowly while it also
  * shakes hands. Both sides dial, so a long line rests while this node's own dial awaits an answer
- * and that queue is long. An older node never rests: it dials a frozen partner just when that one's
- * vehicles come to it.
+ * and that queue was long a moment ago. An older node never rests: it dials a frozen partner just
+ * when that one's vehicles come to it.
  *
  * <p>Without a long line, the oldest handshake makes room for a new one. But if thousands of peers
  * keep dialing, each would be closed before its last round trip. So a node that expects {@link
@@ -64,6 +64,12 @@ final class Admission {
 
   /** Joining a line is cheap, and a partner must not wait behind a crowd in the kernel's queue. */
   private static final int ACCEPTS_INTO_LINE = 32;
+
+  /**
+   * A turn that accepts all it may shows a long queue in the kernel. The line may then rest for so
+   * many checks: enough to meet a partner, and too few for a caller to be turned away.
+   */
+  private static final int CHECKS_AFTER_A_RUSH = 12;
 
   /** The line rests for at most so many checks in a row, which take two handshake timeouts. */
   private static final int MAX_RESTS = 56;
@@ -91,8 +97,8 @@ final class Admission {
 
   private int acceptedInTurn;
 
-  /** Whether a turn since the last check has accepted all that it may, so more sockets may wait. */
-  private boolean isOverrun;
+  /** For how many more checks the line may rest. */
+  private int restChecks;
 
   /** True from the first caller in a line until a check has found both lines empty. */
   private volatile boolean watchesLines;
@@ -183,7 +189,9 @@ final class Admission {
     if (++acceptedInTurn == 1) {
       settings.eventLoop().execute(() -> acceptedInTurn = 0);
     }
-    isOverrun |= acceptedInTurn >= ACCEPTS_INTO_LINE;
+    if (acceptedInTurn >= ACCEPTS_INTO_LINE) {
+      restChecks = CHECKS_AFTER_A_RUSH;
+    }
   }
 
   /** Returns false if the handshake was closed to make room. */
@@ -238,6 +246,7 @@ final class Admission {
       (hosts.contains(caller.host()) ? partners : others).add(caller, begin);
       if (!watchesLines) {
         watchesLines = true;
+        restChecks = 0;
         restCredit = MAX_RESTS * CHECKS_FOR_A_REST;
         checkLinesLater();
       }
@@ -283,7 +292,7 @@ final class Admission {
 
   private boolean rests() {
     Callers crowd = callers();
-    return isOverrun
+    return restChecks > 0
         && others.size() > LONG_LINE
         && crowd != null
         && crowd.hasJustStarted()
@@ -309,7 +318,7 @@ final class Admission {
         rests()
             ? restCredit - CHECKS_FOR_A_REST
             : Math.min(restCredit + 1, MAX_RESTS * CHECKS_FOR_A_REST);
-    isOverrun = false;
+    restChecks = Math.max(0, restChecks - 1);
     serveLines();
     turnAwayLate(partners);
     turnAwayLate(others);

@@ -164,7 +164,7 @@ class TlsCrowdTest {
     held.acquireUninterruptibly();
     try {
       for (int i = 0; i < 40; i++) {
-        callers.add(new Socket(HOST, base.endpoint.port(), InetAddress.getByName("127.1.1.1"), 0));
+        new Socket(HOST, base.endpoint.port(), InetAddress.getByName("127.1.1.1"), 0).close();
       }
     } finally {
       released.release();
@@ -326,10 +326,12 @@ class TlsCrowdTest {
     }
   }
 
-  /** The line is checked every 2.5 s. The dial lasts longer than the test waits. */
+  /**
+   * The rest takes 6 s, and the dial 14 s. On a slow machine, the line may be cut short meanwhile.
+   */
   @Test
   void aRestEndsSoonAfterARush() throws IOException {
-    try (TestNode base = startBase(Duration.ofSeconds(70), 256);
+    try (TestNode base = startBase(Duration.ofSeconds(14), 256);
         ServerSocket frozen = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       base.ports.put(PARTNER, frozen.getLocalPort());
       for (int round = 1; round <= 2; round++) {
@@ -343,7 +345,8 @@ class TlsCrowdTest {
           assertTrue(dial.getInputStream().read() > 0);
           rush(base);
           identity.release();
-          Await.until("all have begun", () -> identity.engines.get() == engines + 30);
+          Await.until("the line is served", () -> identity.engines.get() >= engines + 16);
+          assertFalse(dialed.toCompletableFuture().isDone());
         }
         Await.result(dialed.handle((none, failure) -> failure));
         endCallers();
