@@ -326,9 +326,7 @@ class TlsCrowdTest {
     }
   }
 
-  /**
-   * The rest takes 6 s, and the dial 14 s. On a slow machine, the line may be cut short meanwhile.
-   */
+  /** The rest takes 6 s, and the dial 14 s. Single callers keep the line long meanwhile. */
   @Test
   void aRestEndsSoonAfterARush() throws IOException {
     try (TestNode base = startBase(Duration.ofSeconds(14), 256);
@@ -345,7 +343,12 @@ class TlsCrowdTest {
           assertTrue(dial.getInputStream().read() > 0);
           rush(base);
           identity.release();
-          Await.until("the line is served", () -> identity.engines.get() >= engines + 16);
+          Await.until(
+              "the line is served",
+              () -> {
+                call(base, 31);
+                return identity.engines.get() >= engines + 16;
+              });
           assertFalse(dialed.toCompletableFuture().isDone());
         }
         Await.result(dialed.handle((none, failure) -> failure));
@@ -377,7 +380,7 @@ class TlsCrowdTest {
       Await.until(
           "a long line is served",
           () -> {
-            for (int i = 0; i < 5; i++) {
+            for (int i = 0; i < 20; i++) {
               call(base, i);
             }
             rush(base);
