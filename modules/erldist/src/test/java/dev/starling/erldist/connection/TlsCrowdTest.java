@@ -67,11 +67,19 @@ class TlsCrowdTest {
     authority.issue(HOST, List.of(), Duration.ofDays(1));
   }
 
+  /** Returns when the base has closed them, so that none begins its handshake in the next round. */
   @AfterEach
   void endCallers() throws IOException {
     identity.release();
     for (Socket caller : callers) {
-      caller.close();
+      if (!caller.isOutputShutdown()) {
+        caller.shutdownOutput();
+      }
+    }
+    for (Socket caller : callers) {
+      try (caller) {
+        Await.until("the base has closed a caller", () -> isClosed(caller));
+      }
     }
     callers.clear();
   }
@@ -173,6 +181,7 @@ class TlsCrowdTest {
   }
 
   private void occupyThread(TestNode base) throws IOException {
+    awaitTurns(base);
     identity.hold();
     call(base, 250);
     identity.entered.acquireUninterruptibly();
