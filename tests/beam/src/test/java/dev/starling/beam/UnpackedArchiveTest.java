@@ -120,10 +120,14 @@ class UnpackedArchiveTest {
   @Test
   void theWorkEndsWithAKilledNodeWhichIsNoFailure() throws Exception {
     write("hold", "");
-    Path setsid = installed("setsid").orElseThrow();
+    // Under nohup, the node would inherit that SIGHUP is ignored.
+    String launcher =
+        installed("env").orElseThrow()
+            + " --default-signal=HUP "
+            + installed("setsid").orElseThrow();
     int starts = 0;
     for (String kill : List.of("-KILL ", "-KILL -- -", "-TERM ", "-HUP -- -")) {
-      Process node = node("exec " + setsid + " starling node");
+      Process node = node("exec " + launcher + " starling node");
       awaitWarmUps(++starts);
       run("bash -c 'kill " + kill + node.pid() + "'");
       awaitNoHelper();
