@@ -32,9 +32,9 @@ class SharedStatePageTest {
       List.of(
           "CollectionsExample",
           "AckExample",
+          "TwoNodesExample",
           "TypesExample",
           "OverlayExample",
-          "TwoNodesExample",
           "RegisterExample",
           "SetExample",
           "AloneExample");
@@ -44,6 +44,7 @@ class SharedStatePageTest {
   private static List<String> sources() throws IOException {
     String pages =
         Files.readString(DOCS.resolve("guides/shared-state.md"))
+            + Files.readString(DOCS.resolve("guides/overlay.md"))
             + Files.readString(DOCS.resolve("reference/data-types.md"));
     return PROGRAM.matcher(pages).results().map(each -> each.group(1)).toList();
   }
