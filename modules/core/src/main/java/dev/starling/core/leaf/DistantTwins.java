@@ -15,13 +15,14 @@ import java.util.Objects;
  * replace the other, but the rosters list two processes as healthy.
  *
  * <p>They also do that after a leaf has restarted at another base, until its former base misses it.
- * So only a pair that outlasts the {@code suspect-after} of both counts.
+ * So only a pair that outlasts the {@code suspect-after} of both counts. A crowded channel
+ * stretches that time, so a base lists a leaf that {@link #hasPair} with the pace in use.
  */
 final class DistantTwins {
   /** The time in which a roster tells that a leaf is suspect. */
   private static final long MARGIN_NANOS = 5_000_000_000L;
 
-  private record Pair(long lowCreation, long highCreation, long sinceNanos) {}
+  private record Pair(long lowCreation, long highCreation, long sinceNanos, long waitNanos) {}
 
   private final Problems problems;
   private final Map<String, Pair> pairs = new HashMap<>();
@@ -47,14 +48,20 @@ final class DistantTwins {
     if (low == null || high == null || low.creation() == high.creation()) {
       return false;
     }
-    if (pair == null
-        || pair.lowCreation != low.creation()
-        || pair.highCreation != high.creation()) {
-      pair = new Pair(low.creation(), high.creation(), now.nanos());
+    long sinceNanos = now.nanos();
+    long waitNanos = 0;
+    if (pair != null
+        && pair.lowCreation == low.creation()
+        && pair.highCreation == high.creation()) {
+      sinceNanos = pair.sinceNanos;
+      waitNanos = pair.waitNanos;
     }
-    pairs.put(node, pair);
-    if (now.nanos() - pair.sinceNanos
-        >= Math.max(suspectNanos(low), suspectNanos(high)) + MARGIN_NANOS) {
+    // Each base of the earlier process has a pace of its own, and the slowest lists it longest.
+    for (RosterEntry entry : healthy) {
+      waitNanos = Math.max(waitNanos, suspectNanos(entry) + MARGIN_NANOS);
+    }
+    pairs.put(node, new Pair(low.creation(), high.creation(), sinceNanos, waitNanos));
+    if (now.nanos() - sinceNanos >= waitNanos) {
       String text =
           ("two running processes are named %s, one at %s and one at %s, so its messages go to either;"
                   + " stop one of them, or give it another --name")
@@ -62,6 +69,10 @@ final class DistantTwins {
       problems.occurred(now, Problem.Kind.PEER, "twin of " + node, 1, text);
     }
     return true;
+  }
+
+  boolean hasPair(String node) {
+    return pairs.containsKey(node);
   }
 
   private static long suspectNanos(RosterEntry entry) {

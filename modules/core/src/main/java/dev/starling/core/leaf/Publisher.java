@@ -9,8 +9,10 @@ import dev.starling.core.message.RosterEntry.State;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.MemberGap;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.Pace;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.ProtocolEffects;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -37,6 +39,9 @@ final class Publisher {
 
   private final Membership membership;
   private final Predicate<String> answers;
+
+  /** Whether two processes of a name are listed as healthy. */
+  private final Predicate<String> hasPair;
 
   /** Learns the name of each leaf for which {@link #isBaseOf} has become true. */
   private final Consumer<String> adopted;
@@ -79,6 +84,7 @@ final class Publisher {
       PeerView peers,
       Membership membership,
       Predicate<String> answers,
+      Predicate<String> hasPair,
       Consumer<String> adopted,
       ProtocolEffects effects) {
     this.membership = membership;
@@ -86,6 +92,7 @@ final class Publisher {
     this.self = self;
     this.peers = peers;
     this.answers = answers;
+    this.hasPair = hasPair;
     this.members = new SentRoster(effects, peers.slices());
     this.ordinary = new SentRoster(effects, peers.slices());
     this.own = new SentRoster(effects, peers.slices());
@@ -141,6 +148,11 @@ final class Publisher {
   void touch(String node) {
     outdatedOwn.add(node);
     outdatedMembers.add(node);
+  }
+
+  /** The pace of a leaf may have changed. */
+  void touchOwn(String node) {
+    outdatedOwn.add(node);
   }
 
   /** Returns whether {@link #publish} has slices left. */
@@ -243,6 +255,24 @@ final class Publisher {
     return entries;
   }
 
+  /**
+   * Only {@link DistantTwins} needs to know that a crowded channel has stretched a pace. That
+   * changes often, and each change would cost an entry.
+   */
+  private LeafPace listedPace(String node, LeafPace asked) {
+    Pace used = hasPair.test(node) ? membership.pace(node) : null;
+    if (used == null || used.intervalNanos() <= asked.pingInterval().toNanos()) {
+      return asked;
+    }
+    long suspectNanos = used.intervalNanos() + used.unansweredAfterNanos();
+    return new LeafPace(
+            Duration.ofNanos(used.intervalNanos()),
+            Duration.ofNanos(Math.min(suspectNanos, used.downAfterNanos())),
+            Duration.ofNanos(used.downAfterNanos()),
+            asked.syncInterval())
+        .capped();
+  }
+
   private RosterEntry entry(NodeHealth member, String base, State unlessSuspect) {
     OwnLeaf leaf = base.isEmpty() ? null : ownLeaves.get(member.node());
     return new RosterEntry(
@@ -251,7 +281,7 @@ final class Publisher {
         member.incarnation().orElseThrow(),
         peers.isLeaf(member.node()),
         base,
-        leaf == null ? null : leaf.pace(),
+        leaf == null ? null : listedPace(member.node(), leaf.pace()),
         member.status() == NodeStatus.SUSPECT ? State.SUSPECT : unlessSuspect,
         null);
   }

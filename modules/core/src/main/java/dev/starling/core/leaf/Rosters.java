@@ -101,7 +101,8 @@ public final class Rosters implements Protocol {
     this.visits = new Visits(received.nodes(), peers.slices());
     this.suspended = new SuspendedLeaves(peers, visits, problems);
     this.publisher =
-        new Publisher(self, peers, monitor.members(), this::answers, visits::add, effects);
+        new Publisher(
+            self, peers, monitor.members(), this::answers, twins::hasPair, visits::add, effects);
     monitor.watch(this::touch);
     leaves.watch(
         node -> {
@@ -309,6 +310,7 @@ public final class Rosters implements Protocol {
       }
       if (twins.update(now, node, entries)) {
         visits.addLater(now, node, 0);
+        publisher.touchOwn(node);
       }
     }
   }
