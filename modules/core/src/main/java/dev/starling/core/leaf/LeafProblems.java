@@ -38,7 +38,7 @@ public final class LeafProblems implements PeerListener, Timed {
 
   /** The base reports a refusal itself, and knows whether it is meant. */
   private static final Set<String> OUT_OF_REACH =
-      Set.of("peer", "candidate", "discovery", "quorum", "commander-relayed", "refused");
+      Set.of("peer", "discovery", "quorum", "commander-relayed", "refused");
 
   /**
    * The problems of one leaf, dated by the clock of this node.
@@ -47,15 +47,29 @@ public final class LeafProblems implements PeerListener, Timed {
    */
   public record Reported(List<Problem> problems, int more) {
     /**
+     * Returns their number, without those that only an earlier release reports. The rules take each
+     * that is no fault for a missed base.
+     */
+    public long count() {
+      long counted = problems.stream().filter(ProblemReporter::isReported).count();
+      return counted == 0 ? 0 : counted + more;
+    }
+
+    /**
      * Returns how many are more than a sign that the leaf is out of range of some node. Those are
      * the daily life of a vehicle that roams, and the last words of one that is parked.
      */
     public long faults() {
-      return problems.stream().filter(Reported::isFault).count() + more;
+      long faults = problems.stream().filter(Reported::isFault).count();
+      // A report begins with one problem of each code, so further ones only repeat a code.
+      boolean mayHideFault =
+          faults > 0 || problems.stream().anyMatch(each -> each.kind() == Problem.Kind.QUORUM);
+      return mayHideFault ? faults + more : 0;
     }
 
+    /** The kind {@code candidate} fires no alert on a base, either. */
     private static boolean isFault(Problem problem) {
-      return !OUT_OF_REACH.contains(problem.code())
+      return (problem.kind() != Problem.Kind.CANDIDATE && !OUT_OF_REACH.contains(problem.code()))
           || (problem.kind() == Problem.Kind.QUORUM && problem.about().equals("settings"));
     }
   }

@@ -48,8 +48,12 @@ public final class ProblemReporter implements PeerListener, Timed {
   private static final Set<String> OUTAGE_CODES =
       Set.of("quorum", "peer", "candidate", "discovery");
 
-  /** All leaves have it at once, and their reports would crowd the channel further. */
-  private static final String UNREPORTED_CODE = "channel-crowded";
+  /**
+   * All leaves have these at once. Reports of the first would crowd the channel further, and the
+   * second follows each correct change of the authority.
+   */
+  private static final Set<String> UNREPORTED_CODES =
+      Set.of("channel-crowded", "authority-withdrawn");
 
   /** What a base knows, and when it may be told more. */
   private static final class Base {
@@ -136,8 +140,7 @@ public final class ProblemReporter implements PeerListener, Timed {
       return;
     }
     planned = problems.all();
-    List<Problem> current =
-        planned.stream().filter(each -> !each.code().equals(UNREPORTED_CODE)).toList();
+    List<Problem> current = planned.stream().filter(ProblemReporter::isReported).toList();
     beganNanos.keySet().retainAll(keys(current));
     current.forEach(each -> beganNanos.putIfAbsent(key(each), now.elapsedNanos()));
     long next = Long.MAX_VALUE;
@@ -152,6 +155,10 @@ public final class ProblemReporter implements PeerListener, Timed {
     }
     waits = next != Long.MAX_VALUE;
     dueNanos = now.nanos() + (waits ? next : 0);
+  }
+
+  static boolean isReported(Problem problem) {
+    return !UNREPORTED_CODES.contains(problem.code());
   }
 
   /** One problem of each code comes first, so that many of one cause hide no other. */

@@ -644,9 +644,7 @@ public final class SwarmNode implements Swarm, HostedNode {
         loop.leafProblems().values().stream().mapToLong(LeafProblems.Reported::faults).sum());
     gauges.put(
         "leaf_problems",
-        loop.leafProblems().values().stream()
-            .mapToLong(each -> each.problems().size() + each.more())
-            .sum());
+        loop.leafProblems().values().stream().mapToLong(LeafProblems.Reported::count).sum());
     gauges.put("topic_subscriptions", parts.topics.subscriptions());
     gauges.put("locks_held", views.locks.held() + parts.beamViews.locks.held());
     gauges.put("locks_waiting", views.locks.waiting() + parts.beamViews.locks.waiting());
