@@ -24,14 +24,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -293,9 +294,11 @@ class CertificateProblemsTest {
   }
 
   private String firstToEnd(String issuers, String trusted) throws IOException {
-    var issuer =
-        Objects.requireNonNull(
-            TlsAccess.firstIssuerToEnd(load("a@" + HOST, issuers, trusted, false)));
+    X509Certificate issuer =
+        TlsAccess.ownPath(load("a@" + HOST, issuers, trusted, false)).stream()
+            .skip(1)
+            .min(Comparator.comparing(X509Certificate::getNotAfter))
+            .orElseThrow();
     long days =
         Duration.between(Instant.now(), issuer.getNotAfter().toInstant().plusSeconds(3_600))
             .toDays();

@@ -18,7 +18,9 @@ public final class TlsAccess {
 
     boolean leadsToAny(List<X509Certificate> chain, List<X509Certificate> authorities);
 
-    @Nullable X509Certificate firstIssuerToEnd(Object files);
+    List<X509Certificate> issuers(List<X509Certificate> chain, List<X509Certificate> authorities);
+
+    List<X509Certificate> ownPath(Object files);
 
     void watchRefusals(Object files, Consumer<RefusedCertificate> listener);
   }
@@ -52,9 +54,15 @@ public final class TlsAccess {
     return Objects.requireNonNull(reader).leadsToAny(chain, authorities);
   }
 
-  /** Returns the authority above the own certificate that expires first; null without one. */
-  public static @Nullable X509Certificate firstIssuerToEnd(Object files) {
-    return Objects.requireNonNull(reader).firstIssuerToEnd(files);
+  /** Returns the issuers on the path that lasts longest, the nearest first. Takes as long. */
+  public static List<X509Certificate> issuers(
+      List<X509Certificate> chain, List<X509Certificate> authorities) {
+    return Objects.requireNonNull(reader).issuers(chain, authorities);
+  }
+
+  /** Returns the own certificate, followed by its {@link #issuers}. */
+  public static List<X509Certificate> ownPath(Object files) {
+    return Objects.requireNonNull(reader).ownPath(files);
   }
 
   /** Sets who is told of refused callers, on the thread of the handshakes. */

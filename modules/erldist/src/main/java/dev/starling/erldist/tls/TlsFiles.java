@@ -19,6 +19,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -62,8 +63,14 @@ public final class TlsFiles implements TlsIdentity {
     }
 
     @Override
-    public @Nullable X509Certificate firstIssuerToEnd(Object files) {
-      return ((TlsFiles) files).loaded.firstIssuerToEnd();
+    public List<X509Certificate> issuers(
+        List<X509Certificate> chain, List<X509Certificate> authorities) {
+      return Chains.issuers(chain, authorities);
+    }
+
+    @Override
+    public List<X509Certificate> ownPath(Object files) {
+      return ((TlsFiles) files).loaded.ownPath();
     }
 
     @Override
@@ -85,7 +92,7 @@ public final class TlsFiles implements TlsIdentity {
       Object version,
       NodeKeyManager own,
       NodeTrustManager trusted,
-      @Nullable X509Certificate firstIssuerToEnd) {}
+      List<X509Certificate> ownPath) {}
 
   /**
    * Loads the files of the node {@code self}. Blocks.
@@ -163,9 +170,9 @@ public final class TlsFiles implements TlsIdentity {
           version,
           new NodeKeyManager(own),
           trusted.reportingTo(refused -> refusals.accept(refused)),
-          Chains.firstToEnd(own.chain(), keys.authorities())
-              .filter(issuer -> !issuer.equals(chain[0]))
-              .orElse(null));
+          Stream.concat(
+                  Stream.of(chain[0]), Chains.issuers(own.chain(), keys.authorities()).stream())
+              .toList());
     } catch (GeneralSecurityException e) {
       throw new IOException(source.name() + ": " + Causes.describe(e), e);
     }
@@ -190,8 +197,7 @@ public final class TlsFiles implements TlsIdentity {
     } catch (IOException e) {
       Loaded previous = loaded;
       NodeTrustManager stricter = previous.trusted().and(source.revocations());
-      loaded =
-          new Loaded(previous.version(), previous.own(), stricter, previous.firstIssuerToEnd());
+      loaded = new Loaded(previous.version(), previous.own(), stricter, previous.ownPath());
       problems.failed(Causes.describe(e));
     }
   }

@@ -56,7 +56,7 @@ public final class WatchedIdentity implements TlsIdentity {
       this.start = NominalStart.of(certificate);
       this.commonName = node != null ? node : CertifiedNames.commonName(certificate);
       this.end = certificate.getNotAfter().toInstant();
-      this.renewal = CertificateWatch.renewal(start, end);
+      this.renewal = OwnPath.renewal(start, end);
       this.bindsName = node != null;
     }
   }
