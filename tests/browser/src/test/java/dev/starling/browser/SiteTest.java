@@ -81,9 +81,9 @@ class SiteTest {
   @Test
   void theNavigationLeadsToAPageAndTheJavadocAndBack() {
     open("index.html");
-    follow(".md-tabs a:has-text('Operations')", "**/operations/*");
-    follow(".md-nav--primary a[href='backups.html']", "**/backups.html");
-    assertThat(page.locator("h1")).containsText("Backups");
+    follow(".md-tabs a:has-text('Reference')", "**/reference/*");
+    follow(".md-nav--primary a[href='limits.html']", "**/limits.html");
+    assertThat(page.locator("h1")).containsText("Limits");
     follow(".md-tabs a:has-text('Javadoc')", "**/javadoc/index.html");
     follow("a:text-is('dev.starling.swarm')", "**/package-summary.html");
     follow("a:text-is('SwarmBuilder')", "**/SwarmBuilder.html");

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * again for {@link #QUIET}.
  *
  * <p>{@link Kind} gets no new constants. Declare a new cause as a constant {@link Cause}, pass that
- * in place of the kind, and add its code to the table in {@code docs/operations/running.md}.
+ * in place of the kind, and add its code to {@code docs/reference/problems.md}.
  *
  * <p>Not thread-safe: like the rest of the core, it belongs to the event loop. Other threads report
  * through an input: {@code loop.input((core, now) -> core.problems().report(now.epochMillis(),
