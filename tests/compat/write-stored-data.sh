@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Lets a build write data directories, a backup and a fence, for the tests here. Run it with each release that changes a
-# format, and commit the folder. It needs root for a network of its own, and the Debian packages curl and libfaketime.
+# Lets a build write data directories, a backup, a fence and certificates, for the tests here. Run it with each release that
+# changes a format, and commit the folder. It needs root for a network of its own, and the Debian packages curl and libfaketime.
 # usage: write-stored-data.sh STARLING_APP_JAR FOLDER
 set -euo pipefail
 
@@ -13,7 +13,7 @@ mkdir "$2"
 cd "$2"
 work=$(mktemp -d)
 trap 'jobs -p | xargs -r kill -9; rm -rf "$work"' EXIT
-export STARLING_COOKIE=compat
+export STARLING_COOKIE=compat LC_ALL=C.UTF-8
 declare -A pid port=([a]=4041 [b]=4042 [c]=4043)
 
 # await COMMAND...: repeats the command for up to two minutes.
@@ -102,6 +102,8 @@ restricted=false
 if java -jar "$jar" node --help | grep -e --strict >/dev/null; then restricted=true; fi
 rounds=false
 if java -jar "$jar" restore --help 2>/dev/null | grep -e --none >/dev/null; then rounds=true; fi
+register=false
+if java -jar "$jar" node --help | grep -e --register >/dev/null; then register=true; fi
 large=false
 if curl -fsS --noproxy '*' "http://127.0.0.1:${port[a]}/metrics" | grep lock_table_used >/dev/null; then large=true; fi
 [ $collections = false ] || java -jar "$jar" backup backup --url "http://127.0.0.1:${port[a]}"
@@ -341,6 +343,8 @@ if [ $rounds = true ]; then
   start_in_2090 b awaiting/clean "${base[@]}"
   await shows b node history-awaited
   await call a PUT 'maps/jobs/a%2Fmeanwhile?ack=one' '"sent"'
+  # Nothing shows when the base has added the leaf's history to its note.
+  sleep 5
   stop TERM a
   cp -r awaiting/clean awaiting/killed
   stop TERM b
@@ -358,5 +362,38 @@ if [ $rounds = true ]; then
   call a PUT 'maps/prices/ACME?ack=all' 1250
   stop KILL a
   stop TERM b c
+fi
+
+if [ $register = true ]; then
+  mkdir register
+  # The certificates are a year old, so that they are also valid where the clock is behind. Their keys protect nothing.
+  certs() {
+    LD_PRELOAD=${faketime[0]} FAKETIME=-365d FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 \
+      java -jar "$jar" certs "$@"
+  }
+  {
+    certs b@127.0.0.1 --also-host depot.example.com --days 3600
+    certs a@127.0.0.1 c@127.0.0.1 --days 30
+    certs --keep-key a@127.0.0.1 c@127.0.0.1 --days 3600
+    certs --revoke c@127.0.0.1
+  } >>"$work/log" 2>&1
+  java -jar "$jar" certs --list >register/certs.txt
+  sed -i "s|$(pwd -P)/|/srv/starling/|" certs/*.conf
+
+  printf '%s\n' 'b@* all' 'a@127.0.0.1 restricted tag:firmware' >"$work/rights"
+  # start_with_tls NODE DIRECTORY OPTION...
+  start_with_tls() {
+    start "$@" --swarm fleet --rights-file "$work/rights" \
+      --tls-cert "certs/$1@127.0.0.1.pem" --tls-key "certs/$1@127.0.0.1-key.pem" --tls-ca certs/ca.pem
+  }
+  start_with_tls b register/clean --register vehicles
+  start_with_tls a "$work/registered" --leaf --tag 'firmware=Größe ✓'
+  await shows b maps/vehicles firmware
+  stop KILL b a
+  cp -r register/clean register/killed
+  start_with_tls b register/clean --register vehicles
+  record b register/expected.json maps/vehicles
+  java -jar "$jar" leaves --json --url "http://127.0.0.1:${port[b]}" >register/leaves.json
+  stop TERM b
 fi
 find . \( -name lock -o -name reserve \) -delete

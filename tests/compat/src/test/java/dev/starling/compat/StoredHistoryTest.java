@@ -47,6 +47,10 @@ class StoredHistoryTest {
     return StoredBuilds.with(releases(), "clean", "killed");
   }
 
+  static Stream<Arguments> endingsWithNotedHistory() throws IOException {
+    return StoredBuilds.with(StoredBuilds.since(8), "clean", "killed");
+  }
+
   private static SwarmBuilder inFleet(SwarmBuilder node, String build, Path directory) {
     return node.swarmName("fleet")
         .rightsFile(STORED.resolve(build).resolve("fleet/rights"))
@@ -162,6 +166,18 @@ class StoredHistoryTest {
       long later = began.plus(Duration.ofDays(2)).toEpochMilli();
       assertTrue(HistoryWait.mayWait(store, "b@127.0.0.1", sameDay));
       assertFalse(HistoryWait.mayWait(store, "b@127.0.0.1", later));
+    }
+  }
+
+  /** By the third field of its note, it refuses backups before any leaf has returned. */
+  @ParameterizedTest
+  @MethodSource("endingsWithNotedHistory")
+  void aBaseRemembersThatALeafHasShownItHistory(String build, String ending) throws Exception {
+    Path ofBase = StoredBuilds.copy(build, "awaiting/" + ending, folder);
+    try (DiskJournal journal = DiskJournal.open(ofBase, Fsync.OS, 1)) {
+      long sameDay = Instant.parse("2090-01-01T09:00:00Z").toEpochMilli();
+      var store = journal.recoveredState().store();
+      assertTrue(HistoryWait.awaitsNotedHistory(store, "b@127.0.0.1", sameDay));
     }
   }
 
