@@ -1,41 +1,62 @@
 package dev.starling.app;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that {@code docs/reference/limits.md} names a test for each limit. */
+/**
+ * Checks that {@code docs/reference/test-index.md} names a test for each row of {@code limits.md},
+ * and that all its tests exist, also those for the statements on security.
+ */
 class LimitsPageTest {
   private static final Path ROOT = Path.of("..");
   private static final Pattern TEST = Pattern.compile("`(\\w+Test)#(\\w+)`");
-  private static final int COLUMNS = 5;
+  private static final Pattern LINK = Pattern.compile("\\[([^]]*)]\\([^)]*\\)");
+  private static final int COLUMNS = 4;
 
   @Test
-  void everyRowNamesAnExistingTest() throws IOException {
-    List<String> lines = Files.readAllLines(ROOT.resolve("docs/reference/limits.md"));
-    int rows = 0;
-    for (String line : lines) {
-      Matcher test = TEST.matcher(line);
-      boolean isRow = line.startsWith("| ") && !line.startsWith("| what") && !line.contains("---");
-      assertTrue(!isRow || line.split("\\|").length == COLUMNS + 1, line);
-      assertTrue(!isRow || test.find(), () -> "no test in: " + line);
-      test.reset();
-      while (test.find()) {
-        assertTrue(source(test.group(1)).contains("void " + test.group(2) + "("), test.group());
-        rows++;
-      }
+  void everyLimitIsInTheIndexOfTests() throws IOException {
+    List<String> indexed = rows("test-index.md").stream().map(LimitsPageTest::subject).toList();
+    List<String> limits = rows("limits.md");
+    assertTrue(limits.size() > 10, "the page has a table");
+    for (String row : limits) {
+      assertEquals(COLUMNS + 1, row.split("\\|").length, row);
+      assertTrue(indexed.contains(subject(row)), () -> "not in test-index.md: " + row);
     }
-    assertTrue(rows > 10, "the page has a table");
   }
 
-  static String source(String className) throws IOException {
+  @Test
+  void everyRowOfTheIndexNamesExistingTests() throws IOException {
+    for (String row : rows("test-index.md")) {
+      List<MatchResult> tests = TEST.matcher(row).results().toList();
+      assertFalse(tests.isEmpty(), () -> "no test in: " + row);
+      for (MatchResult test : tests) {
+        assertTrue(source(test.group(1)).contains("void " + test.group(2) + "("), test.group());
+      }
+    }
+  }
+
+  private static List<String> rows(String page) throws IOException {
+    return Files.readAllLines(ROOT.resolve("docs/reference").resolve(page)).stream()
+        .filter(line -> line.startsWith("| ") && !line.matches("\\| (what|statement|---) \\|.*"))
+        .toList();
+  }
+
+  /** Returns the first cell of a row, without the targets of its links. */
+  private static String subject(String row) {
+    return LINK.matcher(row.substring(0, row.indexOf(" | "))).replaceAll("$1");
+  }
+
+  private static String source(String className) throws IOException {
     try (Stream<Path> modules = Files.walk(ROOT, 2)) {
       for (Path module : modules.map(path -> path.resolve("src/test/java")).toList()) {
         if (Files.isDirectory(module)) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compiles and runs the examples in the guide to shared state and the page of its data types. */
+/** Compiles and runs the examples of the pages on shared state and its data types. */
 @Tag("full")
 class SharedStatePageTest {
   private static final Path DOCS = Path.of("..", "..", "docs");
@@ -45,7 +45,8 @@ class SharedStatePageTest {
     String pages =
         Files.readString(DOCS.resolve("guides/shared-state.md"))
             + Files.readString(DOCS.resolve("guides/overlay.md"))
-            + Files.readString(DOCS.resolve("reference/data-types.md"));
+            + Files.readString(DOCS.resolve("reference/data-types.md"))
+            + Files.readString(DOCS.resolve("protocols/overlay-alone.md"));
     return PROGRAM.matcher(pages).results().map(each -> each.group(1)).toList();
   }
 
