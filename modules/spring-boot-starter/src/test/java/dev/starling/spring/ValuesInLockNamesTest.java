@@ -8,6 +8,8 @@ import dev.starling.spring.internal.support.KeyNames;
 import dev.starling.swarm.SharedMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 
 /** Instances of different releases must give a lock the same name. */
@@ -31,9 +33,9 @@ class ValuesInLockNamesTest {
   }
 
   @Test
-  void aValuePrintsPlainlyAfterItWasAKey() {
-    assertEquals("Int[value=1]", KeyNames.ofLock(Value.of(1)));
-    assertEquals("1", Value.of(1).toString());
+  void aTuplePrintsPlainlyAfterItWasAKey() {
+    assertEquals("Tuple[elements=[Int[value=1]]]", KeyNames.ofLock(Value.tuple(Value.of(1))));
+    assertEquals("(1)", Value.tuple(Value.of(1)).toString());
   }
 
   @Test
@@ -41,5 +43,18 @@ class ValuesInLockNamesTest {
     var method = Object.class.getMethod("equals", Object.class);
     var key = new KeyExpression("'order-' + #p0", method, new DefaultListableBeanFactory());
     assertEquals("order-Text[value=a]", key.name(new Object[] {Value.of("a")}));
+    assertEquals("order-" + Value.of("a"), key.name(new Object[] {Value.of("a")}));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"true", "false"})
+  void thePropertyChangesNoKey(String recordText) {
+    System.setProperty("dev.starling.values.recordText", recordText);
+    try {
+      assertEquals("Int[value=1]", KeyNames.ofLock(Value.of(1)));
+      aKeyHasItsValuesInTheFormOfARecord();
+    } finally {
+      System.clearProperty("dev.starling.values.recordText");
+    }
   }
 }

@@ -1,6 +1,6 @@
 package dev.starling.swarm;
 
-import dev.starling.core.mapping.PlainText;
+import dev.starling.swarm.internal.notes.ReadableText;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,6 +19,6 @@ public record Page<T>(List<T> items, Optional<PageQuery> next) {
 
   @Override
   public String toString() {
-    return "Page[items=%s, next=%s]".formatted(PlainText.of(items), PlainText.of(next));
+    return "Page[items=%s, next=%s]".formatted(ReadableText.of(items), ReadableText.of(next));
   }
 }

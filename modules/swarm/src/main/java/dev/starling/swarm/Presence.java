@@ -1,7 +1,7 @@
 package dev.starling.swarm;
 
 import dev.starling.core.api.Value;
-import dev.starling.core.mapping.PlainText;
+import dev.starling.swarm.internal.notes.ReadableText;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -37,7 +37,7 @@ public interface Presence {
     @Override
     public String toString() {
       return "Change[joins=%s, leaves=%s, present=%s]"
-          .formatted(PlainText.of(joins), PlainText.of(leaves), PlainText.of(present));
+          .formatted(ReadableText.of(joins), ReadableText.of(leaves), ReadableText.of(present));
     }
   }
 }

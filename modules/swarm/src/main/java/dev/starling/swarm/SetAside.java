@@ -2,10 +2,10 @@ package dev.starling.swarm;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
-import dev.starling.core.mapping.PlainText;
 import dev.starling.journal.DirectoryStorage;
 import dev.starling.journal.JournalException;
 import dev.starling.swarm.internal.disk.JournalRecords;
+import dev.starling.swarm.internal.notes.ReadableText;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -69,6 +69,6 @@ public record SetAside(
   @Override
   public String toString() {
     return "SetAside[files=%s, isComplete=%s, values=%s]"
-        .formatted(files, isComplete, PlainText.of(values));
+        .formatted(files, isComplete, ReadableText.of(values));
   }
 }

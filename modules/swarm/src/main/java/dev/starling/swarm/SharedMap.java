@@ -3,7 +3,7 @@ package dev.starling.swarm;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
-import dev.starling.core.mapping.PlainText;
+import dev.starling.swarm.internal.notes.ReadableText;
 import dev.starling.swarm.internal.state.JavaViews;
 import dev.starling.swarm.internal.state.Pages;
 import dev.starling.swarm.internal.state.SharedData;
@@ -154,7 +154,7 @@ public interface SharedMap<K, V> {
     @Override
     public String toString() {
       return "Change[key=%s, before=%s, after=%s]"
-          .formatted(PlainText.of(key), PlainText.of(before), PlainText.of(after));
+          .formatted(ReadableText.of(key), ReadableText.of(before), ReadableText.of(after));
     }
   }
 }

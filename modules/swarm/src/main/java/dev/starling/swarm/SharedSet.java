@@ -3,7 +3,7 @@ package dev.starling.swarm;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
-import dev.starling.core.mapping.PlainText;
+import dev.starling.swarm.internal.notes.ReadableText;
 import dev.starling.swarm.internal.state.JavaViews;
 import dev.starling.swarm.internal.state.Pages;
 import dev.starling.swarm.internal.state.SharedData;
@@ -109,7 +109,7 @@ public interface SharedSet<E> {
   record Change<E>(E element, boolean isMember) {
     @Override
     public String toString() {
-      return "Change[element=%s, isMember=%s]".formatted(PlainText.of(element), isMember);
+      return "Change[element=%s, isMember=%s]".formatted(ReadableText.of(element), isMember);
     }
   }
 }

@@ -1,7 +1,7 @@
 package dev.starling.swarm;
 
 import dev.starling.core.api.Priority;
-import dev.starling.core.mapping.PlainText;
+import dev.starling.swarm.internal.notes.ReadableText;
 import dev.starling.swarm.internal.notes.RecordNotes;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ public sealed interface TopicEvent<T> {
     @Override
     public String toString() {
       return "Message[from=%s, priority=%s, value=%s]"
-          .formatted(from, priority, PlainText.of(value));
+          .formatted(from, priority, ReadableText.of(value));
     }
   }
 

@@ -1,10 +1,13 @@
 package dev.starling.swarm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.BeamAddress;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Priority;
+import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
@@ -12,6 +15,8 @@ import dev.starling.core.mapping.RecordForm;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PrintedValuesTest {
@@ -41,8 +46,8 @@ class PrintedValuesTest {
     String text =
         "é🐦\"\\\r\n\t" + (char) 0x1b + (char) 0x85 + (char) 0x2028 + (char) 0x202e + (char) 0xd800;
     String printed = "\"é🐦\\\"\\\\\\r\\n\\t\\u001b\\u0085\\u2028\\u202e\\ud800\"";
-    assertEquals(printed, Value.of(text).toString());
-    assertEquals(":" + printed, Value.atom(text).toString());
+    assertEquals("[" + printed + "]", Value.list(Value.of(text)).toString());
+    assertEquals("[:" + printed + "]", Value.list(Value.atom(text)).toString());
   }
 
   @Test
@@ -58,7 +63,7 @@ class PrintedValuesTest {
       wide = Value.list(wide, wide);
     }
     Value bytes = Value.list(new Value.Bytes(new byte[600_000]));
-    for (Value huge : List.of(wide, bytes, Value.of("\n".repeat(600_000)))) {
+    for (Value huge : List.of(wide, bytes, Value.list(Value.of("\n".repeat(600_000))))) {
       String printed = huge.toString();
       assertTrue(printed.length() < 1_001_000 && printed.contains("..."));
     }
@@ -88,6 +93,61 @@ class PrintedValuesTest {
     assertEquals(
         "Page[items=[\"a\": 1], next=Optional.empty]",
         new Page<>(List.of(Map.entry("a", 1)), Optional.empty()).toString());
+  }
+
+  private static String singleValues() {
+    return Stream.of(
+            Value.NULL,
+            Value.TRUE,
+            Value.of(1),
+            Value.of(1.5),
+            Value.of("a\n"),
+            Value.atom("ok"),
+            new Value.Bytes(new byte[] {7}))
+        .map(value -> "" + value)
+        .collect(Collectors.joining(" "));
+  }
+
+  @Test
+  void aSingleValueHasTheTextFromWhichProgramsBuildKeys() {
+    assertEquals(
+        "Null[] Bool[value=true] Int[value=1] Real[value=1.5] Text[value=a\n] Symbol[name=ok] Bytes[07]",
+        singleValues());
+  }
+
+  @Test
+  void aPropertyLetsSingleValuesPrintPlainly() {
+    System.setProperty("dev.starling.values.recordText", "false");
+    try {
+      assertEquals("null true 1 1.5 \"a\\n\" :ok Bytes[07]", singleValues());
+      eventsPrintTheirDataInOneLine();
+    } finally {
+      System.clearProperty("dev.starling.values.recordText");
+    }
+  }
+
+  @Test
+  void aSingleValueIsReadableInWhatStarlingPrints() {
+    record Order(Value id) {}
+    Value text = Value.of("a\n");
+    List<Object> holders =
+        List.of(
+            new SwarmEvent.MessageReceived(1, 2, "a@h", null, false, text),
+            new SwarmEvent.SharedChanged(1, SharedKind.MAP, "m", "k", null, text),
+            new SharedEntry(text, 0),
+            BeamAddress.global("a@h", text),
+            new SharedMap.Change<>("k", null, text),
+            new SharedMap.Change<>("k", null, new Order(text)),
+            new SharedSet.Change<>(Optional.of(text), true),
+            new TopicEvent.Message<>("a@h", Priority.NORMAL, text),
+            new Page<>(List.of(new SharedSet.Change<>(1, true), text), Optional.empty()),
+            assertThrows(
+                IllegalArgumentException.class,
+                () -> Value.map(List.of(text, text), List.of(text, text))));
+    for (Object holder : holders) {
+      assertTrue(holder.toString().contains("\"a\\n\""), holder::toString);
+    }
+    assertEquals("Order[id=Text[value=a\n]]", new Order(text).toString());
   }
 
   @Test

@@ -28,5 +28,10 @@ public sealed interface BeamAddress permits BeamPid, BeamAddress.Via {
   }
 
   /** A name that {@code module.whereis_name(name)} resolves on {@code node}. */
-  record Via(String node, String module, Value name) implements BeamAddress {}
+  record Via(String node, String module, Value name) implements BeamAddress {
+    @Override
+    public String toString() {
+      return "Via[node=%s, module=%s, name=%s]".formatted(node, module, ValueText.readable(name));
+    }
+  }
 }

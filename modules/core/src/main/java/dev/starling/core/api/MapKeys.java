@@ -104,7 +104,7 @@ final class MapKeys extends AbstractSet<Value> {
   }
 
   private static String abridged(Value key) {
-    String text = key.toString();
+    String text = ValueText.readable(key);
     return text.length() <= 100 ? text : text.substring(0, 100) + "…";
   }
 

@@ -56,4 +56,9 @@ public record SharedEntry(Value value, long ttlMillis) {
         ? Value.map(List.of(VALUE, TTL), List.of(value, Value.of(ttlMillis)))
         : Value.map(List.of(VALUE), List.of(value));
   }
+
+  @Override
+  public String toString() {
+    return "SharedEntry[value=%s, ttlMillis=%s]".formatted(ValueText.readable(value), ttlMillis);
+  }
 }

@@ -89,7 +89,13 @@ public sealed interface SwarmEvent {
     @Override
     public String toString() {
       return "SharedChanged[atMillis=%s, kind=%s, collection=%s, key=%s, before=%s, after=%s]"
-          .formatted(atMillis, kind, PlainText.of(collection), PlainText.of(key), before, after);
+          .formatted(
+              atMillis,
+              kind,
+              PlainText.of(collection),
+              PlainText.of(key),
+              ValueText.readable(before),
+              ValueText.readable(after));
     }
   }
 
@@ -115,7 +121,13 @@ public sealed interface SwarmEvent {
       @Nullable Priority priority,
       boolean redelivered,
       Value body)
-      implements SwarmEvent {}
+      implements SwarmEvent {
+    @Override
+    public String toString() {
+      return "MessageReceived[atMillis=%s, number=%s, from=%s, priority=%s, redelivered=%s, body=%s]"
+          .formatted(atMillis, number, from, priority, redelivered, ValueText.readable(body));
+    }
+  }
 
   /**
    * This node sees another commander, or the same one with another token.

@@ -25,10 +25,15 @@ import org.jspecify.annotations.Nullable;
  * value.toString(); // {"symbol": "ACME", "cents": 1250}
  * }</pre>
  *
- * <p>A value prints in one line, much as JSON does. An atom prints as {@code :ok}, a tuple as
- * {@code (:ok, 1)}, and bytes as {@code Bytes[00ff]}. Control characters are escaped, and what lies
- * beyond 100 levels or a million characters is left out. The text is for people: compare the values
- * themselves.
+ * <p>A map, list or tuple prints in one line, much as JSON does, and so do the values in an event.
+ * There, an atom prints as {@code :ok}, a tuple as {@code (:ok, 1)}, and bytes as {@code
+ * Bytes[00ff]}. Control characters are escaped, and what lies beyond 100 levels or a million
+ * characters is left out. A single value prints as a record does, such as {@code Text[value=a]},
+ * and without escapes. To show its content, or to build a key from it, convert it first: {@code
+ * "order-" + id.as(String.class)}.
+ *
+ * <p>With the system property {@code dev.starling.values.recordText=true}, all values print as
+ * records. With {@code false}, single values print as they do in a list.
  *
  * <table>
  * <caption>Java types and their values</caption>
@@ -196,14 +201,14 @@ public sealed interface Value extends ValueReader {
   record Null() implements Value {
     @Override
     public String toString() {
-      return ValueText.ofValue(this);
+      return ValueText.ofSingle(this);
     }
   }
 
   record Bool(boolean value) implements Value {
     @Override
     public String toString() {
-      return ValueText.ofValue(this);
+      return ValueText.ofSingle(this);
     }
   }
 
@@ -211,7 +216,7 @@ public sealed interface Value extends ValueReader {
   record Int(BigInteger value) implements Value {
     @Override
     public String toString() {
-      return ValueText.ofValue(this);
+      return ValueText.ofSingle(this);
     }
   }
 
@@ -225,7 +230,7 @@ public sealed interface Value extends ValueReader {
 
     @Override
     public String toString() {
-      return ValueText.ofValue(this);
+      return ValueText.ofSingle(this);
     }
   }
 
@@ -233,7 +238,7 @@ public sealed interface Value extends ValueReader {
   record Text(String value) implements Value {
     @Override
     public String toString() {
-      return ValueText.ofValue(this);
+      return ValueText.ofSingle(this);
     }
   }
 
@@ -293,7 +298,7 @@ public sealed interface Value extends ValueReader {
 
     @Override
     public String toString() {
-      return ValueText.ofValue(this);
+      return ValueText.ofSingle(this);
     }
   }
 
@@ -305,7 +310,7 @@ public sealed interface Value extends ValueReader {
 
     @Override
     public String toString() {
-      return ValueText.ofValue(this);
+      return ValueText.readable(this);
     }
   }
 
@@ -317,7 +322,7 @@ public sealed interface Value extends ValueReader {
 
     @Override
     public String toString() {
-      return ValueText.ofValue(this);
+      return ValueText.readable(this);
     }
   }
 
@@ -352,7 +357,7 @@ public sealed interface Value extends ValueReader {
 
     @Override
     public String toString() {
-      return ValueText.ofValue(this);
+      return ValueText.readable(this);
     }
   }
 }

@@ -11,8 +11,16 @@ final class ValueText extends PlainText {
 
   private ValueText() {}
 
-  static String ofValue(Value value) {
-    return RecordForm.isInUse() ? RecordForm.of(value) : new ValueText().print(value);
+  /** Programs join a single value into a key or the name of a lock, so its text must not change. */
+  static String ofSingle(Value value) {
+    return RecordForm.isAvoided() ? readable(value) : RecordForm.of(value);
+  }
+
+  /** Returns the text for a value that holds others, or is part of an event or an error. */
+  static String readable(@Nullable Value value) {
+    return RecordForm.isInUse() || value instanceof Value.Bytes
+        ? RecordForm.of(value)
+        : new ValueText().print(value);
   }
 
   @Override

@@ -8,14 +8,16 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text that Java gives any record, such as {@code Text[value=a]}. Unlike the {@code toString}
- * of a value, it never changes and is never cut, so it is the one to use for a key.
+ * The text that Java gives any record, such as {@code Text[value=a]}. It never changes and is never
+ * cut, so it is the one to use for a key. A single value prints in it, unless {@link PlainText} is
+ * asked for; a list, tuple, map or event only on request.
  */
 public final class RecordForm {
-  /** A system property for programs that rely on this form wherever they print a value. */
-  private static final String ALWAYS = "dev.starling.values.recordText";
+  /** A system property: {@code true} prints all values in this form, and {@code false} none. */
+  private static final String PROPERTY = "dev.starling.values.recordText";
 
   private static volatile BooleanSupplier inUse = () -> false;
+  private static volatile BooleanSupplier avoided = () -> false;
 
   private RecordForm() {}
 
@@ -54,8 +56,18 @@ public final class RecordForm {
     inUse = condition;
   }
 
-  /** Returns whether the system property is set, or the condition of {@link #useWhile} holds. */
+  /** The reverse of {@link #useWhile}, for texts that people read. The other condition wins. */
+  public static void avoidWhile(BooleanSupplier condition) {
+    avoided = condition;
+  }
+
+  /** Returns whether the system property is true, or the condition of {@link #useWhile} holds. */
   public static boolean isInUse() {
-    return Boolean.getBoolean(ALWAYS) || inUse.getAsBoolean();
+    return Boolean.getBoolean(PROPERTY) || inUse.getAsBoolean();
+  }
+
+  /** Returns whether it is false, or the condition of {@link #avoidWhile} holds. */
+  public static boolean isAvoided() {
+    return "false".equalsIgnoreCase(System.getProperty(PROPERTY)) || avoided.getAsBoolean();
   }
 }

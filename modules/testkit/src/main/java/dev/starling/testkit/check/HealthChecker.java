@@ -9,10 +9,12 @@ import dev.starling.core.message.RosterEntry;
 import dev.starling.core.message.RosterMessage;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.DialFailure;
+import dev.starling.swarm.internal.notes.ReadableText;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -600,9 +602,13 @@ public final class HealthChecker implements Observer {
   @SuppressWarnings("AnnotateFormatMethod") // The annotation would add a dependency for users.
   private void check(boolean holds, String problem, @Nullable Object... details) {
     if (!holds) {
+      Object[] shown =
+          Arrays.stream(details)
+              .map(it -> it instanceof CoreInput ? ReadableText.of(it) : it)
+              .toArray();
       throw new AssertionError(
           String.format(Locale.ROOT, "at %.3f s %s sees: ", world.nowNanos() / 1e9, self.node())
-              + problem.formatted(details));
+              + problem.formatted(shown));
     }
   }
 }

@@ -12,6 +12,7 @@ import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Write;
+import dev.starling.swarm.internal.notes.ReadableText;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
@@ -355,7 +356,8 @@ public final class OverlayChecker implements Observer {
       if (changes.delta().spans().stream()
           .allMatch(
               span -> received.getOrDefault(writeLog.name(span.replica()), 0L) >= span.upTo())) {
-        throw violation("it sends " + to + " only changes that came from there: " + message);
+        throw violation(
+            "it sends " + to + " only changes that came from there: " + ReadableText.of(message));
       }
     }
   }

@@ -4,6 +4,7 @@ import dev.starling.core.message.Message;
 import dev.starling.erldist.codec.TermDecoder;
 import dev.starling.erldist.codec.TermFormatException;
 import dev.starling.erldist.codec.TermLimits;
+import dev.starling.swarm.internal.notes.ReadableText;
 import dev.starling.swarm.internal.wire.MessageCodec;
 import dev.starling.swarm.internal.wire.MessageReader;
 import dev.starling.swarm.internal.wire.MessageWriter;
@@ -65,7 +66,7 @@ final class Codec {
       if (decoded instanceof MessageCodec.Known known && known.refused() == 0) {
         return known.message();
       }
-      throw new AssertionError("an encoded message was decoded to " + decoded);
+      throw new AssertionError("an encoded message was decoded to " + ReadableText.of(decoded));
     } catch (TermFormatException e) {
       throw new AssertionError("an encoded message cannot be decoded", e);
     }

@@ -3,6 +3,7 @@ package dev.starling.testkit.world;
 import dev.starling.core.message.Lane;
 import dev.starling.core.message.Message;
 import dev.starling.core.port.LinkWriter;
+import dev.starling.swarm.internal.notes.ReadableText;
 import dev.starling.swarm.internal.wire.BundleReader;
 import dev.starling.swarm.internal.wire.BundleWriter;
 import io.netty.buffer.ByteBuf;
@@ -98,7 +99,8 @@ final class VirtualWriter implements LinkWriter {
             public void received(Lane lane, ByteBuf message) {
               Codec.Frame frame = written.getOrDefault(lane, new ArrayDeque<>(0)).remove();
               if (!message.equals(Unpooled.wrappedBuffer(frame.bytes()))) {
-                throw new AssertionError("a bundle has changed " + frame.message());
+                throw new AssertionError(
+                    "a bundle has changed " + ReadableText.of(frame.message()));
               }
               frames.add(frame);
             }

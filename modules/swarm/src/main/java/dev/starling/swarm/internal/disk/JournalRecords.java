@@ -25,6 +25,7 @@ import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.internal.notes.ReadableText;
 import dev.starling.swarm.internal.wire.MessageCodec;
 import dev.starling.swarm.internal.wire.MessageWriter;
 import dev.starling.swarm.internal.wire.TermBuffer;
@@ -351,7 +352,8 @@ public final class JournalRecords {
     if (decoded instanceof MessageCodec.Known known && type.isInstance(known.message())) {
       return known;
     }
-    throw new IllegalArgumentException("expected " + type.getSimpleName() + ", got " + decoded);
+    throw new IllegalArgumentException(
+        "expected " + type.getSimpleName() + ", got " + ReadableText.of(decoded));
   }
 
   /** Combines the records of a journal to the state that they describe. */
