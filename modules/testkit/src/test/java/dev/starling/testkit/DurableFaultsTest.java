@@ -44,9 +44,7 @@ class DurableFaultsTest {
       } catch (AssertionError | RuntimeException e) {
         failures.add(option + e);
       }
-      scenario.unstored.forEach(what -> failures.add(option + "not stored: " + what));
-      scenario.weakened.forEach(what -> failures.add(option + "weakened: " + what));
-      scenario.lost.forEach(what -> failures.add(option + "lost: " + what));
+      failures.addAll(findings(option, scenario));
       scenario.counts.forEach((kind, count) -> counts.merge(kind, count, Integer::sum));
     }
     System.out.printf("durable acks: %,d seeds, %s%n", SEEDS, counts);
@@ -57,6 +55,37 @@ class DurableFaultsTest {
     }
     // Of three power cuts in each seed. With all disks, the check for losses would show little.
     assertTrue(SEEDS < 8 || counts.getOrDefault("start without a voter", 0) >= SEEDS);
+  }
+
+  /** Of four seeds, two have lock traffic, and two have the setting. */
+  @Test
+  void overlappingStallsLeaveACommander() {
+    List<String> failures = new ArrayList<>();
+    int changes = 0;
+    for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+      String option = "-Dstarling.firstSeed=" + seed + ": ";
+      boolean durableAcks = seed % 4 < 2;
+      DurableScenario scenario = new DurableScenario(seed, durableAcks);
+      try {
+        scenario.runOverlappingStalls(seed % 2 == 0);
+      } catch (AssertionError | RuntimeException e) {
+        failures.add(option + e);
+      }
+      if (durableAcks) {
+        failures.addAll(findings(option, scenario));
+      }
+      changes += scenario.counts.getOrDefault("other voters", 0);
+    }
+    assertEquals("", String.join("\n", failures));
+    assertTrue(SEEDS < 8 || changes >= SEEDS, changes + " changes of the voters");
+  }
+
+  private static List<String> findings(String option, DurableScenario scenario) {
+    List<String> all = new ArrayList<>();
+    scenario.unstored.forEach(what -> all.add(option + "not stored: " + what));
+    scenario.weakened.forEach(what -> all.add(option + "weakened: " + what));
+    scenario.lost.forEach(what -> all.add(option + "lost: " + what));
+    return all;
   }
 
   @Test

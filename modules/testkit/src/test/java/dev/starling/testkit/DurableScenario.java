@@ -38,6 +38,8 @@ import java.util.stream.Stream;
  *
  * <p>In the last round, the voters change while some bases lag behind an import. In all rounds,
  * each majority of a commander's new set must include a disk with each confirmed write.
+ *
+ * <p>{@link #runOverlappingStalls} is a history of its own, with the same checks.
  */
 final class DurableScenario {
   private static final int ROUNDS = 2;
@@ -74,6 +76,7 @@ final class DurableScenario {
 
   private List<String> checkedVoters = List.of();
   private int words;
+  private boolean takesLocks = true;
   private boolean cutsAtNextConfirmation;
   private boolean isCutDue;
 
@@ -105,6 +108,54 @@ final class DurableScenario {
     changeVotersWhileSomeLag();
     cutPowerOfAll();
     fleet.end();
+  }
+
+  /**
+   * The disk of a voter stalls and recovers, and that of another base hangs meanwhile. Three of
+   * four disks then work, so they must elect a commander that grants a lock. That is done twice.
+   */
+  void runOverlappingStalls(boolean withLocks) {
+    takesLocks = withLocks;
+    fleet.start(SPARE, LEAF, RESTRICTED);
+    BASES.forEach(node -> fleet.disks.slowDown(node, ofMillis(1 + random.nextInt(40))));
+    for (int round = 0; round < ROUNDS; round++) {
+      List<String> before = fleet.commandedVoters();
+      String first = pick(before);
+      String second = pick(BASES.stream().filter(node -> !node.equals(first)).toList());
+      int stallMillis = 12_000 + random.nextInt(33_000);
+      int offsetMillis = random.nextInt(stallMillis);
+      int restMillis = stallMillis - offsetMillis + 30_000;
+      fleet.disks.stall(first, ofMillis(stallMillis));
+      workFor(offsetMillis);
+      fleet.disks.stall(second, ofMillis(restMillis + 25_000));
+      workFor(restMillis);
+      if (fleet.commandedVoters().isEmpty() || !grantsLock(first)) {
+        throw new AssertionError(
+            "no lock at %s: %s stalled for %d ms, and %s hung after %d ms"
+                .formatted(swarm.elapsed(), first, stallMillis, second, offsetMillis));
+      }
+      counts.merge("other voters", before.equals(fleet.commandedVoters()) ? 0 : 1, Integer::sum);
+      swarm.advance(ofSeconds(70));
+    }
+    cutPowerOfAll();
+    fleet.end();
+  }
+
+  private void workFor(int millis) {
+    for (int passed = 0; passed < millis; passed += 100) {
+      if (passed % 500 == 0) {
+        work(pick(swarm.nodes()));
+      }
+      swarm.advance(ofMillis(100));
+      checkNewVoters();
+    }
+  }
+
+  private boolean grantsLock(String node) {
+    CompletableFuture<Lease> request = swarm.node(node).lock("other").acquireAsync(ofSeconds(20));
+    var unused = request.thenAccept(Lease::closeAsync);
+    return swarm.advanceUntil(request::isDone, ofSeconds(21))
+        && !request.isCompletedExceptionally();
   }
 
   private void workAndWait() {
@@ -203,7 +254,7 @@ final class DurableScenario {
     }
     Ack ack = random.nextInt(8) == 0 ? Ack.ALL : Ack.MAJORITY;
     Write write = new Write(node, ack, word);
-    switch (node.equals(RESTRICTED) ? pick(List.of(0, 0, 4)) : random.nextInt(9)) {
+    switch (node.equals(RESTRICTED) ? pick(List.of(0, 0, 4)) : random.nextInt(takesLocks ? 9 : 6)) {
       case 0 ->
           expect(
               node.equals(RESTRICTED) ? "restricted leaf" : node.equals(LEAF) ? "leaf" : "map",

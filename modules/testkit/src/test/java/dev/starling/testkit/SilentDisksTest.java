@@ -8,6 +8,7 @@ import static dev.starling.testkit.DurableFleet.LEAF;
 import static dev.starling.testkit.DurableFleet.SPARE;
 import static dev.starling.testkit.DurableFleet.VOTERS;
 import static java.time.Duration.ofDays;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -113,6 +114,58 @@ class SilentDisksTest {
         assertTrue(fleet.commands(A));
       }
     }
+  }
+
+  /**
+   * The second disk hangs just before the first voter is replaced, so nobody has noticed that yet.
+   * If the first voter is the commander, it cannot vote for its successor.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    B + ", 14, false",
+    B + ", 18, true",
+    B + ", 22, false",
+    A + ", 22, false",
+    A + ", 26, true",
+    A + ", 30, false"
+  })
+  void threeWorkingDisksElectAfterOverlappingStalls(String first, int offset, boolean durableAcks) {
+    DurableFleet fleet = fleet(1, durableAcks);
+    fleet.disks.stall(first, ofSeconds(45));
+    write(fleet, LEAF, offset);
+    fleet.disks.stall(C, ofDays(1));
+    write(fleet, LEAF, 45 - offset + 60);
+    assertEquals(List.of(A, B, SPARE), fleet.commandedVoters().stream().sorted().toList());
+  }
+
+  @Test
+  void aSilentVoterGoesAfterItsReplacementHasCome() {
+    DurableFleet fleet = fleet(1, false);
+    fleet.disks.slowDown(A, ofMillis(100));
+    for (String silent : List.of(B, C)) {
+      fleet.disks.stall(silent, ofSeconds(40));
+      for (int step = 0; step < 4_000; step++) {
+        if (step % 100 == 0) {
+          var unused = fleet.map(LEAF).put("k", step);
+        }
+        fleet.swarm.advance(ofMillis(10));
+        assertTrue(fleet.voters(A).size() >= 3, fleet.voters(A).toString());
+      }
+      assertFalse(fleet.voters(A).contains(silent));
+      write(fleet, LEAF, 40);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({B + ", " + C, C + ", " + B})
+  void withoutASpareASilentVoterDoesNotKeepAnotherFromLeaving(String silent, String leaver) {
+    DurableFleet fleet = new DurableFleet(1, false);
+    fleet.start(LEAF);
+    fleet.disks.stall(silent, ofDays(1));
+    write(fleet, LEAF, 30);
+    fleet.swarm.leave(leaver);
+    write(fleet, LEAF, 30);
+    assertEquals(List.of(A), fleet.commandedVoters());
   }
 
   @ParameterizedTest

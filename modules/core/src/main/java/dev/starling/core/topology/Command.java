@@ -233,13 +233,16 @@ final class Command {
   private List<SeatPlan.Member> others(Now now) {
     List<PeerState> reachable = electorate.peers.reachable();
     reachable.sort(Comparator.comparing(this::isLaggingVoter).thenComparing(order::rank));
+    List<SeatPlan.Member> silent = new ArrayList<>();
     List<SeatPlan.Member> others = new ArrayList<>();
     for (PeerState peer : reachable) {
       Profile profile = peer.state.profile();
+      if (profile == null || !electorate.electsAlike(peer) || own.withdrawn.contains(peer.node)) {
+        continue;
+      }
       boolean supports = own.isSupportedBy(now, peer);
-      boolean takesPart = !own.withdrawn.contains(peer.node) && (supports || isAwaited(now, peer));
       // A voter without a working disk renews its vote, but would be missing in the next election.
-      if (profile != null && electorate.electsAlike(peer) && takesPart && !disks.excludes(peer)) {
+      if ((supports || isAwaited(now, peer)) && !disks.excludes(peer)) {
         others.add(
             new SeatPlan.Member(
                 peer.seat(),
@@ -248,8 +251,13 @@ final class Command {
                 supports,
                 supports && peer.isSettled() && profile.stage() == Profile.Stage.SERVING,
                 order.rank(peer).tier() == 0));
+      } else if (peer.notes().diskWaits() && electorate.isSeated(peer)) {
+        // It goes after its replacement has come, since its disk may recover. If it went first, the
+        // smaller set could depend for good on a disk that has just begun to hang.
+        silent.add(new SeatPlan.Member(peer.seat(), profile, false, supports, false, false));
       }
     }
+    others.addAll(silent);
     return others;
   }
 

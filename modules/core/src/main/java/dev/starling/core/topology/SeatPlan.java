@@ -21,7 +21,7 @@ final class SeatPlan {
   /**
    * A node that the commander can reach, or the commander itself.
    *
-   * @param eligible whether its role lets it command
+   * @param eligible whether its role and its disk let it command
    * @param votes whether it has voted for the commander
    * @param prepared whether it also has the swarm's data
    * @param promoted whether it was assigned the role of the commander
