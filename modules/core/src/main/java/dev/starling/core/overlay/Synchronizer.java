@@ -91,7 +91,9 @@ final class Synchronizer {
     this.exchange = new VectorExchange(replica, output, members);
     this.vectors =
         new VectorSender(config, replica, peers, deltas, fanout, exchange, output, members);
-    this.transfer = new SnapshotTransfer(replica, random, exchange::send, members, vectors::send);
+    this.transfer =
+        new SnapshotTransfer(
+            replica, random, exchange::send, members, vectors::send, output::roundTripNanos);
     this.acks = new AckSender(output, syncNanos, disk, transfer::isPostponed);
     this.followed = new FollowedWriters(replica, fanout, transfer, output, members);
     this.missing = new MissingChanges(replica, fanout, vectors, followed, transfer);
@@ -126,7 +128,7 @@ final class Synchronizer {
       replica.sync();
       fanout.remove(node);
       feed.handleDisconnected(peer);
-      snapshots.handleDisconnected(node);
+      snapshots.handleDisconnected(peer);
       acks.handleDisconnected(peer);
       followed.handleDisconnected(peer);
       vectors.handleDisconnected(node);
@@ -137,6 +139,7 @@ final class Synchronizer {
       replica.expiry().setMembers(peers.size());
       transfer.handleDisconnected(now, node);
       suppliers.review(now);
+      feed.sendWaitingSnapshots(now);
     }
   }
 
@@ -158,6 +161,7 @@ final class Synchronizer {
     feed.advance(now);
     acks.advance(now);
     snapshots.advance(now);
+    feed.sendWaitingSnapshots(now);
     handleDueSummaries(now);
     missing.advance(now);
     overdue.advance(now);
@@ -282,6 +286,7 @@ final class Synchronizer {
     public void handle(OverlayMessage.Fetch fetch) {
       snapshots.handleFetch(now, peer, fetch);
       feed.sendSnapshot(now, peer);
+      feed.sendWaitingSnapshots(now);
     }
 
     @Override
@@ -468,6 +473,7 @@ final class Synchronizer {
       incarnations.adopt(now, peer, heardBefore, state);
     }
     snapshots.handleState(peer);
+    feed.sendWaitingSnapshots(now);
     checkDigest(peer, state);
     deltas.handleState(now, peer, isFirst, snapshots.isRunning(peer));
     peer.share(replica.vector());

@@ -20,6 +20,7 @@ final class SnapshotSender {
   private record Request(HashRange range, Detail detail, VersionVector held) {}
 
   final long exchange;
+  final boolean isForLeaf;
   private final CausalStore<OverlayKey, Value.Dictionary> store;
   private final VersionVector known;
   private final Deque<Request> requests = new ArrayDeque<>();
@@ -42,8 +43,12 @@ final class SnapshotSender {
    * @param known the vector of the receiver; values of writes that it has seen are left out
    */
   SnapshotSender(
-      long exchange, CausalStore<OverlayKey, Value.Dictionary> store, VersionVector known) {
+      long exchange,
+      boolean isForLeaf,
+      CausalStore<OverlayKey, Value.Dictionary> store,
+      VersionVector known) {
     this.exchange = exchange;
+    this.isForLeaf = isForLeaf;
     this.store = store;
     this.known = known;
   }

@@ -9,9 +9,12 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The snapshots that members take from this node, one for each. */
+/**
+ * The snapshots that members take from this node, one for each. Requests that find no place wait,
+ * without a snapshot. Leaves have places of their own, because a slow link holds one for minutes.
+ */
 public final class SnapshotSenders {
-  /** Maximum number of snapshots that are kept for other members. */
+  /** Maximum number of snapshots that are kept for leaves, and as many for other members. */
   static final int MAX_SENDERS = 16;
 
   /**
@@ -23,6 +26,8 @@ public final class SnapshotSenders {
   private final OverlayReplica replica;
   private final RandomGenerator random;
   private final Map<String, SnapshotSender> senders = new LinkedHashMap<>();
+  private final WaitingRequests waitingLeaves = new WaitingRequests();
+  private final WaitingRequests waitingOthers = new WaitingRequests();
 
   public SnapshotSenders(OverlayReplica replica, RandomGenerator random) {
     this.replica = replica;
@@ -49,7 +54,11 @@ public final class SnapshotSenders {
 
   public void handlePull(Now now, SyncPeer peer, OverlayMessage.Pull asked) {
     SnapshotSender sender = senders.get(peer.node());
-    if ((sender != null && sender.isOutdated(peer, asked.exchange())) || !makeRoomFor(peer)) {
+    if (sender != null && sender.isOutdated(peer, asked.exchange())) {
+      return;
+    }
+    if (sender == null && !makeRoom(peer.isLeaf())) {
+      enqueue(peer, asked);
       return;
     }
     senders.remove(peer.node());
@@ -61,13 +70,34 @@ public final class SnapshotSenders {
     sender.pulled(now, peer, fresh ? 0 : asked.next());
   }
 
+  /**
+   * A member begins or ends a transfer.
+   *
+   * @throws IllegalArgumentException if its ranges do not ascend to the last hash
+   */
   public void handleFetch(Now now, SyncPeer peer, OverlayMessage.Fetch fetch) {
     senders.remove(peer.node());
-    if (!fetch.held().isEmpty() && makeRoomFor(peer)) {
-      SnapshotSender sender = snapshot(fetch.exchange(), peer);
-      sender.fetched(now, peer, fetch.held());
-      senders.put(peer.node(), sender);
+    queue(peer.isLeaf()).withdraw(peer);
+    if (fetch.held().isEmpty()) {
+      return;
     }
+    SnapshotSender sender = snapshot(fetch.exchange(), peer);
+    // Also for a request that will wait, so that a wrong one fails now.
+    sender.fetched(now, peer, fetch.held());
+    if (makeRoom(peer.isLeaf())) {
+      senders.put(peer.node(), sender);
+    } else {
+      enqueue(peer, withSharedNames(fetch));
+    }
+  }
+
+  /** Thousands of leaves may wait, whose vectors have the same names of replicas. */
+  private OverlayMessage.Fetch withSharedNames(OverlayMessage.Fetch fetch) {
+    return new OverlayMessage.Fetch(
+        fetch.exchange(),
+        fetch.held().stream()
+            .map(it -> new OverlayMessage.Held(it.next(), it.vector().sharing(replica.vector())))
+            .toList());
   }
 
   public void handleInspect(Now now, SyncPeer peer, OverlayMessage.Inspect inspect) {
@@ -78,39 +108,77 @@ public final class SnapshotSenders {
   }
 
   private SnapshotSender snapshot(long exchange, SyncPeer peer) {
-    return new SnapshotSender(exchange, replica.store(), peer.theirVector());
+    return new SnapshotSender(exchange, peer.isLeaf(), replica.store(), peer.theirVector());
+  }
+
+  private WaitingRequests queue(boolean ofLeaves) {
+    return ofLeaves ? waitingLeaves : waitingOthers;
+  }
+
+  private void enqueue(SyncPeer peer, OverlayMessage request) {
+    queue(peer.isLeaf()).put(new WaitingRequests.Request(peer, request, replica.vector()));
   }
 
   /**
-   * Returns whether there is room for a snapshot, after dropping one whose receiver is disconnected
-   * if necessary. Otherwise the member will time out and ask again, or ask another one.
+   * Starts the transfer for a waiting request that has a place now. Must be called until it returns
+   * null whenever a transfer may have ended, so that no later request takes the place.
+   *
+   * @return its receiver; null if there is none
    */
-  private boolean makeRoomFor(SyncPeer peer) {
-    if (senders.size() < MAX_SENDERS || senders.containsKey(peer.node())) {
-      return true;
-    }
-    for (Map.Entry<String, SnapshotSender> sender : senders.entrySet()) {
-      if (sender.getValue().isIdle()) {
-        senders.remove(sender.getKey());
-        return true;
-      }
-    }
-    return false;
+  public @Nullable SyncPeer startWaiting(Now now) {
+    SyncPeer other = startWaiting(now, false);
+    return other == null ? startWaiting(now, true) : other;
   }
 
-  /** Drops the snapshot for a member that has pulled all of it. */
+  private @Nullable SyncPeer startWaiting(Now now, boolean forLeaf) {
+    if (queue(forLeaf).isEmpty() || !makeRoom(forLeaf)) {
+      return null;
+    }
+    WaitingRequests.Request first = queue(forLeaf).takeFirst();
+    if (first.message() instanceof OverlayMessage.Pull pull) {
+      handlePull(now, first.peer(), pull);
+    } else {
+      handleFetch(now, first.peer(), (OverlayMessage.Fetch) first.message());
+    }
+    return first.peer();
+  }
+
+  /**
+   * Returns whether a place of that sort is free, after dropping a snapshot whose receiver is
+   * disconnected if necessary.
+   */
+  private boolean makeRoom(boolean forLeaf) {
+    int taken = 0;
+    String idle = null;
+    for (Map.Entry<String, SnapshotSender> each : senders.entrySet()) {
+      if (each.getValue().isForLeaf == forLeaf) {
+        taken++;
+        idle = idle == null && each.getValue().isIdle() ? each.getKey() : idle;
+      }
+    }
+    return taken < MAX_SENDERS || (idle != null && senders.remove(idle) != null);
+  }
+
+  /** Ends the transfer or the wait of a member that pulls, once it has all that it asked for. */
   public void handleState(SyncPeer peer) {
     SnapshotSender sender = senders.get(peer.node());
     if (sender != null && sender.isObsolete(peer.theirVector())) {
       senders.remove(peer.node());
     }
+    WaitingRequests.Request waiting = queue(peer.isLeaf()).of(peer);
+    if (waiting != null
+        && waiting.message() instanceof OverlayMessage.Pull
+        && peer.theirVector().covers(waiting.wanted())) {
+      queue(peer.isLeaf()).withdraw(peer);
+    }
   }
 
   /** Only a member that pulls needs the same snapshot to resume. */
-  public void handleDisconnected(String node) {
-    SnapshotSender sender = senders.get(node);
+  public void handleDisconnected(SyncPeer peer) {
+    queue(peer.isLeaf()).handleDisconnected(peer);
+    SnapshotSender sender = senders.get(peer.node());
     if (sender != null && sender.isFetched()) {
-      senders.remove(node);
+      senders.remove(peer.node());
     } else if (sender != null) {
       sender.handleDisconnected();
     }

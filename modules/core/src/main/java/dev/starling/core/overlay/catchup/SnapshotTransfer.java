@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Receives state that does not fit into one message. This node takes it from one member at a time,
- * and asks others to wait; they get its version vector afterwards.
+ * and asks others to wait; they get its version vector afterwards. An ordinary node does not wait
+ * for a leaf that is farther away, whose transfer can take many minutes.
  */
 public final class SnapshotTransfer {
   /**
@@ -34,11 +36,15 @@ public final class SnapshotTransfer {
 
   static final long LONGEST_PAUSE_NANOS = 300_000_000_000L;
 
+  /** Round trips that differ by less say nothing about which link is faster. */
+  private static final long NEARER_NANOS = 10_000_000;
+
   private final OverlayReplica replica;
   private final RandomGenerator random;
   private final BiConsumer<String, OverlayMessage> output;
   private final OverlayMembers members;
   private final StateSender states;
+  private final ToLongFunction<String> roundTripNanos;
 
   /**
    * Members that offered a snapshot or more changes while this node was receiving from another one.
@@ -77,12 +83,14 @@ public final class SnapshotTransfer {
       RandomGenerator random,
       BiConsumer<String, OverlayMessage> output,
       OverlayMembers members,
-      StateSender states) {
+      StateSender states,
+      ToLongFunction<String> roundTripNanos) {
     this.replica = replica;
     this.random = random;
     this.output = output;
     this.members = members;
     this.states = states;
+    this.roundTripNanos = roundTripNanos;
   }
 
   /** Returns when a member last offered or sent a part of its state; 0 before the first. */
@@ -111,12 +119,14 @@ public final class SnapshotTransfer {
    * @return whether the sender may continue
    */
   public boolean handleBatch(Now now, String from, boolean more, boolean unique) {
-    if (more && (source == null || isSource(from))) {
+    if (more && (source == null || isSource(from) || (!asked && !unique && overtakes(from)))) {
       source = from;
       progressNanos = now.nanos();
       return true;
     }
-    if (more && (asked || !unique)) {
+    // The snapshot of a leaf goes on beside such changes, or frequent imports would never let it
+    // end.
+    if (more && (asked || !unique) && !overtakes(from)) {
       postponed.add(from);
       return false;
     }
@@ -126,15 +136,23 @@ public final class SnapshotTransfer {
     return true;
   }
 
+  /** Returns whether the source is a leaf, and the member an ordinary node that is nearer. */
+  private boolean overtakes(String member) {
+    return source != null
+        && members.isLeaf(source)
+        && !members.isLeaf(member)
+        && roundTripNanos.applyAsLong(source) - roundTripNanos.applyAsLong(member) >= NEARER_NANOS;
+  }
+
   public void handleOffer(Now now, String from) {
     if (paused) {
       return;
     }
-    if (source != null && !isSource(from)) {
+    if (source != null && !isSource(from) && !overtakes(from)) {
       postponed.add(from);
       return;
     }
-    if (asked) {
+    if (asked && isSource(from)) {
       return;
     }
     SnapshotReceiver current = pull;

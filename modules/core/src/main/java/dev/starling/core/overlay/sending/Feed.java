@@ -80,6 +80,13 @@ public final class Feed {
     }
   }
 
+  /** A transfer may have ended. Gives its place to a member that waits. */
+  public void sendWaitingSnapshots(Now now) {
+    for (var next = snapshots.startWaiting(now); next != null; next = snapshots.startWaiting(now)) {
+      sendSnapshot(now, next);
+    }
+  }
+
   /** A message of a member has arrived, which may have made room for more. */
   public void sendMore(Now now, SyncPeer peer) {
     window.send(now, deltas.recipient(peer));

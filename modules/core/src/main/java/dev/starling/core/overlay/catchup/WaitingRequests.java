@@ -1,0 +1,59 @@
+package dev.starling.core.overlay.catchup;
+
+import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.overlay.peer.SyncPeer;
+import dev.starling.crdt.VersionVector;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests for a snapshot that wait for a place, at most one for each connection.
+ *
+ * <p>A receiver that hears nothing withdraws its request and sends a new one. Its position in the
+ * queue therefore belongs to the connection, or newcomers would overtake those that wait longest.
+ */
+final class WaitingRequests {
+  /**
+   * A fetch or a pull.
+   *
+   * @param wanted the vector of this node when the request arrived
+   */
+  record Request(SyncPeer peer, OverlayMessage message, VersionVector wanted) {}
+
+  private final Map<SyncPeer, Long> positions = new HashMap<>();
+  private final TreeMap<Long, Request> requests = new TreeMap<>();
+  private long lastPosition;
+
+  boolean isEmpty() {
+    return requests.isEmpty();
+  }
+
+  /** Replaces an earlier request of the same member. */
+  void put(Request request) {
+    requests.put(positions.computeIfAbsent(request.peer(), first -> ++lastPosition), request);
+  }
+
+  @Nullable Request of(SyncPeer peer) {
+    Long position = positions.get(peer);
+    return position == null ? null : requests.get(position);
+  }
+
+  /** Removes and returns the first request. There must be one. */
+  Request takeFirst() {
+    return requests.pollFirstEntry().getValue();
+  }
+
+  void withdraw(SyncPeer peer) {
+    Long position = positions.get(peer);
+    if (position != null) {
+      requests.remove(position);
+    }
+  }
+
+  void handleDisconnected(SyncPeer peer) {
+    withdraw(peer);
+    positions.remove(peer);
+  }
+}
