@@ -111,7 +111,8 @@ function drawAll(wanted) {
   setText(byId("data-count"), total === 0 ? "" : found.length === total ? plural(total, "entry", "entries") : `${found.length} of ${total}`);
   const more = found.length - SHOWN;
   const note =
-    total === 0 ? "No shared data yet. Entries appear here when any node writes them."
+    !store.isLoaded.overlay ? "Loading…"
+    : total === 0 ? "No shared data yet. Entries appear here when any node writes them."
     : found.length === 0 ? "No entry matches."
     : more > 0 ? `${plural(more, "further entry", "further entries")}: use the filter.` : "";
   drawNote(note);

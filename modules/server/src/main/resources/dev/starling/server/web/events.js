@@ -70,6 +70,7 @@ function draw() {
   const entries = store.log.newest(groups, (entry) => fits(entry, node, words), SHOWN);
   keyed(byId("event-list"), entries, (entry) => entry.number, create, () => {});
   byId("event-empty").hidden = entries.length > 0;
+  if (store.isLoaded.overlay) setText(byId("event-empty"), "No matching events yet.");
 }
 
 function fits({ event }, node, words) {

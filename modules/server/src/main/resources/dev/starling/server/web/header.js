@@ -104,6 +104,8 @@ function drawVoters(voters, problems) {
 }
 
 function drawCounts() {
+  if (!store.isLoaded.nodes) return;
+  byId("stat-loading").hidden = true;
   const fleet = store.fleet();
   const counts = { healthy: 0, suspect: 0, down: 0, absent: 0, problems: fleet.filter(hasProblems).length };
   for (const member of fleet) counts[member.status]++;

@@ -185,8 +185,9 @@ async function readAll() {
     store.overlay.applyTimes();
     waiting.forEach((event) => store.overlay.apply(event));
     waiting = null;
+    store.isLoaded.overlay = true;
     fine();
-    store.touch("overlay");
+    store.touch("overlay", "log");
   } catch (error) {
     if (reading !== readings) return;
     problem(error.detail ?? String(error));

@@ -310,6 +310,7 @@ export function summarize() {
   }
   const isUsed = store.overlay.isPlaced || byId("tactical").dataset.wanted === "true";
   setAttribute(document.documentElement, "data-map", isUsed ? "on" : "off");
+  if (!store.isLoaded.overlay) return;
   const all = store.overlay.isPartial ? store.overlay.counts : {};
   const ofAll = (kept, total, ...words) =>
     total > kept.size && kept.size > 0

@@ -66,10 +66,11 @@ function draw() {
   const size = totals ? all.filter(isAlwaysListed).length + totals.leaves + totals.absent : all.length;
   const matches = totals ? nodes.filter(isAlwaysListed).length + totals.matches : nodes.length;
   setText(byId("nodes-count"), shown < size ? `${shown} of ${count(size)}` : "");
-  byId("nodes-empty").hidden = !isSearching && shown > 0 && shown >= matches;
+  byId("nodes-empty").hidden = store.isLoaded.nodes && !isSearching && shown > 0 && shown >= matches;
   setText(
     byId("nodes-empty"),
-    isSearching ? "Searching…"
+    !store.isLoaded.nodes ? "Loading…"
+    : isSearching ? "Searching…"
     : shown === 0 ? "No node matches the filter." : `${count(matches - shown)} more are not shown. Use the filter to find them.`,
   );
 }

@@ -20,6 +20,8 @@ class Store {
   overlay = new Overlay();
   log = new EventLog();
   connection = { state: "connecting", asOf: null, attempt: 0, retryAt: null, problem: null };
+  /** What has been read from the node. Until then, an empty list does not mean that there is nothing. */
+  isLoaded = { nodes: false, overlay: false };
   /** One sample per second, oldest first. */
   traffic = { sent: [], dropped: [], changes: [], unsettled: [], rtt: [], at: [] };
   /** Clock of the node minus clock of the browser. */
@@ -137,6 +139,7 @@ class Store {
       nodes.map((node) => [node.node, { ...node, link: byName.get(node.node) ?? null }]),
     );
     setNames([...(this.self ? [this.self.name] : []), ...this.nodes.keys()]);
+    this.isLoaded.nodes = true;
     this.touch("nodes");
   }
 
