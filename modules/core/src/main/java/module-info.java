@@ -20,6 +20,7 @@ module dev.starling.core {
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.grant to
+      dev.starling.server,
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.label to
@@ -81,6 +82,8 @@ module dev.starling.core {
       dev.starling.server,
       dev.starling.swarm,
       dev.starling.testkit;
+  exports dev.starling.core.restricted to
+      dev.starling.server;
   exports dev.starling.core.restricted.base to
       dev.starling.server,
       dev.starling.swarm,

@@ -9,10 +9,12 @@ import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.crdt.Dot;
+import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import dev.starling.erldist.connection.NodeName;
+import dev.starling.server.internal.SavedValues;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -182,6 +184,9 @@ public final class BackupReader {
   }
 
   long read(Content content, boolean needsHistory) throws IOException {
+    if (content instanceof SavedValues values) {
+      values.madeAt(atMillis);
+    }
     try {
       int ofHistory = 0;
       for (int records = 0; records < MAX_RECORDS + ofHistory; records++) {
@@ -310,6 +315,10 @@ public final class BackupReader {
       }
       content.write(
           new Write<>(dot, inRange(by[2], MAX_STAMP, "the stamp"), key, map), line.hidden);
+    }
+    if (content instanceof SavedValues values) {
+      long writtenMillis = line.by == null ? atMillis : HybridClock.millisOf(line.by[2]);
+      values.saved(key, map, writtenMillis, line.hidden);
     }
     entries += line.hidden ? 0 : 1;
   }

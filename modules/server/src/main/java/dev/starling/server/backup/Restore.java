@@ -12,8 +12,8 @@ import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
-import dev.starling.erldist.internal.Causes;
-import dev.starling.server.internal.JsonNames;
+import dev.starling.server.internal.RestoreWrites;
+import dev.starling.server.internal.RestoreWrites.Tally;
 import dev.starling.swarm.RawStore;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
@@ -21,20 +21,11 @@ import dev.starling.swarm.internal.host.HostedNode;
 import dev.starling.swarm.internal.host.RestoredStore;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,11 +37,6 @@ import org.jspecify.annotations.Nullable;
  * such as undoing a removal. Format 1 has no history and needs new writes for everything.
  */
 public final class Restore {
-  private static final int MAX_PENDING_WRITES = 1_024;
-  private static final int MAX_REASONS = 10;
-  private static final int MAX_STALLED_SECONDS = 120;
-  private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   /** What happens where the swarm differs from the backup. */
   public enum Mode {
     /** Values that exist are kept. Those that were removed since the backup are written again. */
@@ -96,32 +82,13 @@ public final class Restore {
     void report(long done, long total) throws IOException;
   }
 
-  private static final class Tally {
-    long restored;
-    long present;
-    long leftOut;
-    long refused;
-
-    long sum() {
-      return restored + present + leftOut + refused;
-    }
-
-    Counts counts() {
-      return new Counts(restored, present, leftOut, refused);
-    }
-  }
-
-  /** A write in progress; {@code what} names it, and {@code tally} counts its outcome. */
-  private record Pending(CompletableFuture<?> write, Supplier<String> what, Tally tally) {}
-
   private final Swarm swarm;
   private final RawStore store;
   private final SavedData saved;
   private final @Nullable String whyHistoryIsSkipped;
   private final Tally values = new Tally();
   private final Tally counters = new Tally();
-  private final List<String> reasons = new ArrayList<>();
-  private final Queue<Pending> pending = new ArrayDeque<>();
+  private final RestoreWrites writes = new RestoreWrites(this::report);
 
   /** The keys whose saved value the swarm has lost, while it still has what that has replaced. */
   private final Set<OverlayKey> lost = new HashSet<>();
@@ -130,7 +97,6 @@ public final class Restore {
   private boolean awaitsHistory;
 
   private Progress progress = (done, total) -> {};
-  private long reportedNanos = System.nanoTime();
 
   private Restore(Swarm swarm, SavedData saved, @Nullable String whyHistoryIsSkipped) {
     this.whyHistoryIsSkipped = whyHistoryIsSkipped;
@@ -173,7 +139,7 @@ public final class Restore {
     Map<String, Long> counted = counterValues();
     CausalStore<OverlayKey, Value.Dictionary> before = current();
     if (isBase(before) && store instanceof RestoredStore base) {
-      await(base.mayAwaitHistory().thenAccept(waits -> awaitsHistory = waits));
+      writes.await(base.mayAwaitHistory().thenAccept(waits -> awaitsHistory = waits));
     }
     String noHistory = mode == Mode.VALUES ? "that was requested" : mergeHistory(before);
     if (noHistory != null && mode == Mode.MERGE) {
@@ -182,21 +148,20 @@ public final class Restore {
     CausalStore<OverlayKey, Value.Dictionary> merged = current();
     for (SavedData.Entry entry : saved.values) {
       restoreValue(entry, noHistory == null ? entry.dot() : null, mode, before);
-      report();
+      writes.report();
     }
     restoreCounters(mode, counted);
-    settle(0);
+    List<String> reasons = writes.finish();
     endWaitOfBases();
     long removed = noHistory == null ? removed(before, merged) : 0;
-    return new Summary(
-        values.counts(), counters.counts(), removed, noHistory, List.copyOf(reasons));
+    return new Summary(counts(values), counts(counters), removed, noHistory, reasons);
   }
 
   /** A base that has begun empty waits for a backup. Other swarms get no entry for that. */
   private void endWaitOfBases() throws IOException, InterruptedException {
     if (isBase(current())) {
       // If the store is too full even for this, the bases go on reporting that they wait.
-      await(store.put(HistoryWait.KEY, HistoryWait.ENDED));
+      writes.await(store.put(HistoryWait.KEY, HistoryWait.ENDED));
     }
   }
 
@@ -211,7 +176,7 @@ public final class Restore {
     if (saved.format == 1) {
       return "the file has format 1";
     }
-    OverlayException refusal = await(store.merge(new OverlaySnapshot(historyFor(before))));
+    OverlayException refusal = writes.await(store.merge(new OverlaySnapshot(historyFor(before))));
     if (refusal != null && refusal.reason() != OverlayException.Reason.BAD_VALUE) {
       throw refusal;
     }
@@ -320,13 +285,13 @@ public final class Restore {
         counters.leftOut++;
       } else if (has == null || (mode == Mode.OVERWRITE && has != wanted)) {
         long missing = wanted - (has == null ? 0 : has);
-        submit(() -> swarm.counter(name).add(missing), () -> "counter " + name, counters);
+        writes.submit(() -> swarm.counter(name).add(missing), () -> "counter " + name, counters);
       } else if (has.equals(before.get(name))) {
         counters.present++;
       } else {
         counters.restored++;
       }
-      report();
+      writes.report();
     }
   }
 
@@ -340,7 +305,10 @@ public final class Restore {
     Dot dot = entry.dot();
     boolean wasLost = awaitsHistory || (dot != null && !before.vector().contains(dot));
     if (wasLost && isBase(before) && store instanceof RestoredStore base) {
-      submit(() -> base.putSaved(key, entry.value(), entry.stamp()), () -> describe(key), values);
+      writes.submit(
+          () -> base.putSaved(key, entry.value(), entry.stamp()),
+          () -> RestoreWrites.describe(key),
+          values);
     } else {
       put(key, entry.value(), values);
     }
@@ -348,69 +316,14 @@ public final class Restore {
 
   private void put(OverlayKey key, Value.Dictionary value, Tally tally)
       throws IOException, InterruptedException {
-    submit(() -> store.put(key, value), () -> describe(key), tally);
+    writes.submit(() -> store.put(key, value), () -> RestoreWrites.describe(key), tally);
   }
 
-  private static String describe(OverlayKey key) {
-    SharedKey place = SharedKey.of(key);
-    return place == null
-        ? JsonNames.of(key.kind()) + " " + key.id()
-        : JsonNames.of(place.kind()) + " " + place.collection() + ", " + place.key();
-  }
-
-  private void submit(Supplier<CompletionStage<?>> write, Supplier<String> what, Tally tally)
-      throws IOException, InterruptedException {
-    CompletableFuture<?> result;
-    try {
-      result = write.get().toCompletableFuture();
-    } catch (OverlayException e) {
-      result = CompletableFuture.failedFuture(e);
-    }
-    pending.add(new Pending(result, what, tally));
-    if (pending.size() >= MAX_PENDING_WRITES) {
-      settle(MAX_PENDING_WRITES / 2);
-    }
-  }
-
-  /** Waits for the oldest writes until at most {@code keep} are pending. */
-  private void settle(int keep) throws IOException, InterruptedException {
-    while (pending.size() > keep) {
-      Pending oldest = pending.remove();
-      OverlayException refusal = await(oldest.write());
-      if (refusal == null) {
-        oldest.tally().restored++;
-      } else {
-        oldest.tally().refused++;
-        if (reasons.size() < MAX_REASONS) {
-          reasons.add(oldest.what().get() + ": " + refusal.getMessage());
-        }
-      }
-    }
-  }
-
-  /** Waits for a write, and returns why it was refused; null if it was accepted. */
-  private @Nullable OverlayException await(CompletionStage<?> write)
-      throws IOException, InterruptedException {
-    for (int second = 0; second < MAX_STALLED_SECONDS; second++) {
-      try {
-        write.toCompletableFuture().get(1, TimeUnit.SECONDS);
-        return null;
-      } catch (TimeoutException e) {
-        report();
-      } catch (ExecutionException e) {
-        if (e.getCause() instanceof OverlayException refusal) {
-          return refusal;
-        }
-        throw new SwarmException(Causes.describe(e), e);
-      }
-    }
-    throw new SwarmException("the node has stored nothing for " + MAX_STALLED_SECONDS + " s");
+  private static Counts counts(Tally tally) {
+    return new Counts(tally.restored, tally.present, tally.leftOut, tally.refused);
   }
 
   private void report() throws IOException {
-    if (System.nanoTime() - reportedNanos >= PROGRESS_NANOS) {
-      reportedNanos = System.nanoTime();
-      progress.report(values.sum() + counters.sum(), saved.values.size() + saved.counters.size());
-    }
+    progress.report(values.sum() + counters.sum(), saved.values.size() + saved.counters.size());
   }
 }

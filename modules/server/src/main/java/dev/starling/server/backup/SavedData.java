@@ -1,8 +1,6 @@
 package dev.starling.server.backup;
 
-import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.OverlayMemory;
 import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
@@ -11,6 +9,7 @@ import dev.starling.crdt.Dot;
 import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
+import dev.starling.server.internal.RestoreMemory;
 import dev.starling.swarm.Swarm;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,19 +38,16 @@ final class SavedData implements BackupReader.Content {
 
   private final Swarm swarm;
   private final long atMillis;
-  private final long limitBytes;
-  private final long maxBytes;
+  private final RestoreMemory memory;
   private VersionVector vector = VersionVector.EMPTY;
   private CausalStore.SnapshotBuilder<OverlayKey, Value.Dictionary> writes =
       new CausalStore.SnapshotBuilder<>(vector);
-  private long bytes;
 
   SavedData(Swarm swarm, int format, long atMillis) {
     this.atMillis = Math.max(0, Math.min(atMillis, System.currentTimeMillis()));
     this.swarm = swarm;
     this.format = format;
-    this.limitBytes = swarm.gauges().getOrDefault("store_limit_bytes", Long.MAX_VALUE / 2);
-    this.maxBytes = 2 * limitBytes;
+    this.memory = new RestoreMemory(swarm);
   }
 
   /** Returns the saved store; an empty one for format 1. */
@@ -88,7 +84,7 @@ final class SavedData implements BackupReader.Content {
 
   @Override
   public void counter(String name, long value) {
-    reserve(SHARED_ENTRY_BYTES + 2L * name.length(), swarm.overlay().snapshot().store());
+    memory.reserve(SHARED_ENTRY_BYTES + 2L * name.length(), swarm.overlay().snapshot().store());
     counters.put(name, value);
   }
 
@@ -96,21 +92,10 @@ final class SavedData implements BackupReader.Content {
     CausalStore<OverlayKey, Value.Dictionary> store = swarm.overlay().snapshot().store();
     Write<OverlayKey, Value.Dictionary> known = store.write(key);
     if (known != null && known.value().equals(value)) {
-      reserve(SHARED_ENTRY_BYTES, store);
+      memory.reserve(SHARED_ENTRY_BYTES, store);
       return new Entry(known.key(), known.value(), dot, stamp);
     }
-    reserve(key.heapBytes() + value.heapBytes(), store);
+    memory.reserve(key.heapBytes() + value.heapBytes(), store);
     return new Entry(key, value, dot, stamp);
-  }
-
-  private void reserve(long more, CausalStore<?, ?> store) {
-    bytes += more;
-    if (bytes + store.heapBytes() > maxBytes) {
-      throw new OverlayException(
-          OverlayException.Reason.FULL,
-          "the backup does not fit into the memory of this node: "
-              + OverlayMemory.of(limitBytes).describe(store.heapBytes())
-              + "; nothing was restored. Start the nodes with more store-memory");
-    }
   }
 }

@@ -26,6 +26,9 @@ public final class BackupGuard {
 
   private static final long ANSWER_SECONDS = 5;
 
+  /** The state of a node that {@link #isLoading}, as the rest of a sentence about it. */
+  public static final String LOADING = "has begun empty, and still waits for the data of its swarm";
+
   private BackupGuard() {}
 
   /**
@@ -39,12 +42,19 @@ public final class BackupGuard {
     if (!(swarm.overlay().raw() instanceof RestoredStore store) || !store.canWait()) {
       return null;
     } else if (!getsFirstData(swarm, store, patience)) {
-      return "has begun empty, and still waits for the data of its swarm";
+      return LOADING;
     }
     return awaitsHistory(swarm, store)
         ? "has begun empty, and waits for a restore or a partner with the history of its restricted"
             + " leaves"
         : null;
+  }
+
+  /** Returns whether a node lacks the data of its swarm. Waits like {@link #lack}. */
+  public static boolean isLoading(Swarm swarm, Duration patience) {
+    return swarm.overlay().raw() instanceof RestoredStore store
+        && store.canWait()
+        && !getsFirstData(swarm, store, patience);
   }
 
   private static boolean getsFirstData(Swarm swarm, RestoredStore store, Duration patience) {

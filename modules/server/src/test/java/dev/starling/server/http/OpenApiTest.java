@@ -206,6 +206,7 @@ class OpenApiTest {
     get("maps/m/k", "counters/c");
     call(422, "GET entries?limit=0", "");
     call(200, "POST restore", call(200, "GET backup?format=2", ""));
+    call(200, "POST restore?mode=fill_only&only=sets/s/*", call(200, "GET backup?format=2", ""));
     call(200, "GET backup?incomplete=true", "");
     call(422, "GET backup?incomplete=perhaps", "");
     call(200, "POST restore?mode=none", "");

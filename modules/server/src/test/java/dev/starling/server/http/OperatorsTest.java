@@ -56,6 +56,12 @@ class OperatorsTest {
       for (String mode : List.of("fill", "overwrite")) {
         assertEquals(200, node.start("POST restore?mode=" + mode, backup).join().statusCode());
       }
+      node.call(204, "PUT maps/m/k", "1");
+      String withMap = node.start("GET backup?format=2", "").join().body();
+      for (String mode : List.of("fill_only", "overwrite_only")) {
+        String call = "POST restore?only=maps/m/*&only=sets/s/%0A&mode=" + mode;
+        assertEquals(200, node.start(call, withMap).join().statusCode());
+      }
       String second = node.call(201, "POST locks/b?wait=1m&ttl=1h", "").get("token").asString();
       node.swarm.lock("b").forceRelease(Token.parse(second)).toCompletableFuture().join();
 
@@ -65,6 +71,7 @@ class OperatorsTest {
               "has reset the voters from [] to itself alone" + CLIENT,
               "has released the lock \"a\" by force, token " + first + CLIENT,
               "begins to overwrite shared data with a backup" + CLIENT,
+              "begins to overwrite maps/m/*, sets/s/? with a backup" + CLIENT,
               "has released the lock \"b\" by force, token "
                   + second
                   + "; requested by the program, on the thread "

@@ -38,7 +38,7 @@ record BackupEndpoint(NodeHandle node) implements Endpoint {
   private static final int FORMAT = 1;
 
   /** The command line of each release gives up after 16 s without an answer. */
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  static final Duration PATIENCE = Duration.ofSeconds(15);
 
   @Override
   public String path() {

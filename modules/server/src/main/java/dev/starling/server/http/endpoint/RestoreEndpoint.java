@@ -10,6 +10,8 @@ import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.HttpMethod;
 import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.http.transport.Query;
+import dev.starling.server.internal.BackupGuard;
+import dev.starling.server.internal.KeySelection;
 import dev.starling.server.json.Json;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
@@ -22,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Restores the backup in the body. A backup that is not usable gets an error status. Otherwise the
@@ -33,13 +36,25 @@ final class RestoreEndpoint implements Endpoint {
   private static final Duration BODY_TIMEOUT = Duration.ofHours(1);
   private static final int MAX_DISCARDED_BYTES = 16 << 20;
 
-  /** The modes of a restore, and one without a backup. {@link Restore.Mode} cannot get it. */
+  private static final String ONLY = "only";
+
+  /**
+   * The constants of {@link Restore.Mode}, which cannot get more, and further modes. A part of a
+   * backup has modes of its own, because an earlier release would ignore {@link #ONLY}.
+   */
   private enum Mode {
     FILL,
     OVERWRITE,
     MERGE,
     VALUES,
-    NONE
+    NONE,
+    FILL_ONLY,
+    OVERWRITE_ONLY
+  }
+
+  /** A restore whose backup was read. */
+  private interface Prepared {
+    Object apply(Restore.Progress progress) throws IOException, InterruptedException;
   }
 
   private final NodeHandle node;
@@ -68,7 +83,7 @@ final class RestoreEndpoint implements Endpoint {
 
   @Override
   public List<String> parameters() {
-    return List.of("mode");
+    return List.of("mode", ONLY);
   }
 
   @Override
@@ -76,6 +91,7 @@ final class RestoreEndpoint implements Endpoint {
     InputStream body = new TimedBody(exchange.body());
     try {
       Mode mode = new Query(exchange).choice("mode", Mode.FILL);
+      KeySelection keys = selection(mode, exchange);
       Swarm swarm = BackupEndpoint.replica(node);
       if (!running.tryAcquire()) {
         throw new ApiError(HttpStatus.CONFLICT, "This node is restoring another backup.");
@@ -83,15 +99,11 @@ final class RestoreEndpoint implements Endpoint {
       try {
         if (mode == Mode.NONE) {
           restoreNothing(swarm, body, exchange);
-          return;
+        } else if (keys != null) {
+          restorePart(swarm, body, keys, mode == Mode.OVERWRITE_ONLY, exchange);
+        } else {
+          restoreAll(swarm, body, Restore.Mode.valueOf(mode.name()), exchange);
         }
-        Restore restore = Restore.read(swarm, body);
-        if (mode == Mode.OVERWRITE) {
-          exchange
-              .requester()
-              .warn(swarm.self().name(), "begins to overwrite shared data with a backup");
-        }
-        apply(restore, Restore.Mode.valueOf(mode.name()), exchange);
       } catch (BackupException e) {
         throw new ApiError(
             HttpStatus.UNPROCESSABLE_CONTENT,
@@ -105,6 +117,58 @@ final class RestoreEndpoint implements Endpoint {
       discard(body);
       throw e;
     }
+  }
+
+  /** Returns null for a mode that takes all keys. */
+  private static @Nullable KeySelection selection(Mode mode, Exchange exchange) {
+    List<String> patterns = exchange.queryParams(ONLY);
+    boolean isPart = mode == Mode.FILL_ONLY || mode == Mode.OVERWRITE_ONLY;
+    if (isPart == patterns.isEmpty()) {
+      throw Query.unusable(ONLY, "for the modes fill_only and overwrite_only, which require it");
+    }
+    try {
+      return isPart ? new KeySelection(patterns) : null;
+    } catch (IllegalArgumentException e) {
+      throw Query.unusable(ONLY, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void restoreAll(Swarm swarm, InputStream body, Restore.Mode mode, Exchange exchange)
+      throws IOException, InterruptedException {
+    Restore restore = Restore.read(swarm, body);
+    if (mode == Restore.Mode.OVERWRITE) {
+      logOverwriting("shared data", swarm, exchange);
+    }
+    apply(progress -> restore.apply(mode, progress), exchange);
+  }
+
+  private void restorePart(
+      Swarm swarm, InputStream body, KeySelection keys, boolean overwrite, Exchange exchange)
+      throws IOException, InterruptedException {
+    // On such a node each key seems missing, and its old value would replace that of the swarm.
+    if (!overwrite && BackupGuard.isLoading(swarm, BackupEndpoint.PATIENCE)) {
+      throw new ApiError(
+          HttpStatus.CONFLICT,
+          "This node %s, so it cannot tell which keys are missing. Wait, or use another node."
+              .formatted(BackupGuard.LOADING));
+    }
+    PartialRestore restore = PartialRestore.read(swarm, body, keys, overwrite);
+    if (!keys.hasMatched()) {
+      throw new ApiError(
+          HttpStatus.UNPROCESSABLE_CONTENT,
+          "No key in the file matches %s; \"starling inspect FILE\" lists its maps and sets. Nothing was restored."
+              .formatted(keys));
+    }
+    if (overwrite) {
+      logOverwriting(keys.toString(), swarm, exchange);
+    }
+    apply(restore::apply, exchange);
+  }
+
+  private static void logOverwriting(String what, Swarm swarm, Exchange exchange) {
+    exchange
+        .requester()
+        .warn(swarm.self().name(), "begins to overwrite " + what + " with a backup");
   }
 
   private void restoreNothing(Swarm swarm, InputStream body, Exchange exchange) throws IOException {
@@ -127,14 +191,12 @@ final class RestoreEndpoint implements Endpoint {
     }
   }
 
-  private void apply(Restore restore, Restore.Mode mode, Exchange exchange)
-      throws IOException, InterruptedException {
+  private void apply(Prepared restore, Exchange exchange) throws IOException, InterruptedException {
     boolean[] begun = {false};
     Object result;
     try {
       result =
           restore.apply(
-              mode,
               (done, total) -> {
                 begun[0] = true;
                 report(exchange, new Progress(done, total));

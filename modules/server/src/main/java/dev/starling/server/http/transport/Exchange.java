@@ -189,6 +189,11 @@ public final class Exchange {
     return parameters.get(name);
   }
 
+  /** Same as {@link #queryParam}, with all values of a parameter that can be repeated. */
+  public List<String> queryParams(String name) {
+    return parameters.all(name);
+  }
+
   /**
    * Tells the client that a part of its request has no effect. Most are only warned about, because
    * clients add parameters of their own, for example to avoid caches.

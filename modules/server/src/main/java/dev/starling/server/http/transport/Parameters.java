@@ -2,6 +2,7 @@ package dev.starling.server.http.transport;
 
 import dev.starling.erldist.input.TypedValues;
 import dev.starling.server.json.PathId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -20,10 +21,13 @@ final class Parameters {
   /** The first release has used the first of several values of this parameter. */
   private static final String RELEASED = "ttlMs";
 
-  private final List<String> names;
-  private final Map<String, Target.Parameter> given;
+  /** The parameter that is a list, and is given once for each element. */
+  private static final String REPEATABLE = "only";
 
-  private Parameters(List<String> names, Map<String, Target.Parameter> given) {
+  private final List<String> names;
+  private final Map<String, List<Target.Parameter>> given;
+
+  private Parameters(List<String> names, Map<String, List<Target.Parameter>> given) {
     this.names = names;
     this.given = given;
   }
@@ -34,7 +38,7 @@ final class Parameters {
    * @throws ApiError if a parameter has several values, or must not be ignored
    */
   static Parameters of(Exchange exchange, List<String> names) {
-    Map<String, Target.Parameter> given = new HashMap<>();
+    Map<String, List<Target.Parameter>> given = new HashMap<>();
     for (Target.Parameter parameter : exchange.target().parameters()) {
       String name =
           names.stream().filter(each -> means(parameter.name(), each)).findAny().orElse(null);
@@ -42,8 +46,10 @@ final class Parameters {
         exchange.ignore("parameter", parameter.name(), names);
         continue;
       }
-      Target.Parameter first = given.putIfAbsent(name, parameter);
-      if (first == null || first.value().equals(parameter.value())) {
+      List<Target.Parameter> values = given.computeIfAbsent(name, any -> new ArrayList<>());
+      values.add(parameter);
+      Target.Parameter first = values.get(0);
+      if (name.equals(REPEATABLE) || first.value().equals(parameter.value())) {
         continue;
       }
       if (!first.name().equals(RELEASED) || !parameter.name().equals(RELEASED)) {
@@ -65,18 +71,28 @@ final class Parameters {
 
   /** Returns the decoded value of a parameter; null if it is absent. */
   @Nullable String get(String name) {
-    if (!names.contains(name)) {
-      throw new IllegalStateException(name + " is missing in Endpoint.parameters()");
-    }
-    Target.Parameter parameter = given.get(name);
-    if (parameter == null) {
+    List<Target.Parameter> values = given(name);
+    if (values.isEmpty()) {
       return null;
     }
+    Target.Parameter parameter = values.get(0);
     String value = decode(parameter);
     if (!plain(name).equals(plain(parameter.name())) && TypedValues.duration(value).isEmpty()) {
       throw Query.unusable(parameter.name(), TypedValues.DURATIONS);
     }
     return value;
+  }
+
+  /** Returns all decoded values of a parameter that can be repeated. */
+  List<String> all(String name) {
+    return given(name).stream().map(Parameters::decode).toList();
+  }
+
+  private List<Target.Parameter> given(String name) {
+    if (!names.contains(name)) {
+      throw new IllegalStateException(name + " is missing in Endpoint.parameters()");
+    }
+    return given.getOrDefault(name, List.of());
   }
 
   private static String decode(Target.Parameter parameter) {
