@@ -17,6 +17,7 @@ import dev.starling.app.cli.data.AnnotationCommand;
 import dev.starling.app.cli.data.BackupCommand;
 import dev.starling.app.cli.data.CounterCommand;
 import dev.starling.app.cli.data.EntityCommand;
+import dev.starling.app.cli.data.InspectCommand;
 import dev.starling.app.cli.data.MapCommand;
 import dev.starling.app.cli.data.OutboxCommand;
 import dev.starling.app.cli.data.OverlayCommand;
@@ -114,6 +115,7 @@ final class StarlingCommand extends CommandGroup {
               "Backups",
               List.of(
                   new Entry(BackupCommand.class, "Save the shared data to a file"),
+                  new Entry(InspectCommand.class, "Check a backup, or see what fills the store"),
                   new Entry(RestoreCommand.class, "Write a backup into a swarm"),
                   new Entry(
                       RecoverCommand.class, "List or restore data that a node has set aside"))),

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.ConnectException;
+import java.net.SocketException;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -42,6 +43,7 @@ public final class ApiClient {
   private final @Nullable String token;
   private final @Nullable SSLSocketFactory tls;
   private final Duration patience;
+  private final @Nullable KeptConnection kept;
 
   /** Whether the server is known to be a node of the first release, whose answers have no mark. */
   private volatile boolean isFirstRelease;
@@ -57,20 +59,35 @@ public final class ApiClient {
    * @param tls defines the trusted certificate authorities; null for the defaults of this JVM
    */
   public ApiClient(NodeUrl url, @Nullable String token, @Nullable SSLSocketFactory tls) {
-    this(url, token, tls, Duration.ZERO);
+    this(url, token, tls, Duration.ZERO, null);
   }
 
   private ApiClient(
-      NodeUrl url, @Nullable String token, @Nullable SSLSocketFactory tls, Duration patience) {
+      NodeUrl url,
+      @Nullable String token,
+      @Nullable SSLSocketFactory tls,
+      Duration patience,
+      @Nullable KeptConnection kept) {
     this.url = url;
     this.token = token;
     this.tls = tls;
     this.patience = patience;
+    this.kept = kept;
   }
 
   /** Returns a client for requests that ask the node to wait this long, at most 24 days. */
   public ApiClient waiting(Duration wait) {
-    return new ApiClient(url, token, tls, wait);
+    return new ApiClient(url, token, tls, wait, kept);
+  }
+
+  /**
+   * Returns a client for one thread that uses this connection. Its requests must be safe to repeat,
+   * because a server may close an idle connection at any time.
+   */
+  public ApiClient over(KeptConnection connection) {
+    ApiClient client = new ApiClient(url, token, tls, patience, connection);
+    client.isFirstRelease = isFirstRelease;
+    return client;
   }
 
   /**
@@ -150,6 +167,25 @@ public final class ApiClient {
     try (OutputStream out = Files.newOutputStream(file);
         HttpCall call = open(path)) {
       HttpCall.copy(call.body(), out, received);
+    }
+  }
+
+  /** Reads the body of a response while it arrives. */
+  public interface BodyReader {
+    void read(InputStream body) throws IOException, ApiException;
+  }
+
+  /**
+   * Passes the response to a GET request to a reader.
+   *
+   * @throws NotReachableException if no node answers, or the connection breaks
+   * @throws ApiException if the node refuses
+   */
+  public void read(String path, BodyReader reader) throws NotReachableException, ApiException {
+    try (HttpCall call = open(path)) {
+      reader.read(call.body());
+    } catch (IOException e) {
+      throw notReachable(e);
     }
   }
 
@@ -340,7 +376,14 @@ public final class ApiClient {
               .getBytes(StandardCharsets.UTF_8);
       headers.put("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
     }
-    return new HttpCall(url, tls, method, path, headers, body, patience);
+    if (kept != null && kept.isOpen()) {
+      try {
+        return new HttpCall(url, tls, method, path, headers, body, patience, kept);
+      } catch (HttpCall.NoAnswerException | SocketException | SSLException e) {
+        // The server has closed the connection since the last request.
+      }
+    }
+    return new HttpCall(url, tls, method, path, headers, body, patience, kept);
   }
 
   private NotReachableException notReachable(IOException cause) {

@@ -27,7 +27,8 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An HTTP/1.1 request (RFC 9112) on its own connection. Another thread can close it at any time.
+ * An HTTP/1.1 request (RFC 9112). If it has its own connection, another thread can close it at any
+ * time.
  */
 final class HttpCall implements AutoCloseable {
   static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
@@ -39,12 +40,14 @@ final class HttpCall implements AutoCloseable {
 
   private final Socket socket;
   private final HttpAnswer answer;
+  private final @Nullable KeptConnection kept;
 
   /**
    * Sends a request and waits for the head of the response.
    *
    * @param tls null for the defaults of this JVM
    * @param patience is added to the time for the answer
+   * @param kept lends the connection and gets it back; null for a connection of its own
    * @throws IOException if there is no response, or it is not HTTP
    */
   HttpCall(
@@ -54,14 +57,18 @@ final class HttpCall implements AutoCloseable {
       String path,
       Map<String, String> requestHeaders,
       Content body,
-      Duration patience)
+      Duration patience,
+      @Nullable KeptConnection kept)
       throws IOException {
-    socket = connect(url, tls);
+    this.kept = kept;
+    Socket open = kept == null ? null : kept.take();
+    socket = open == null ? connect(url, tls) : open;
     try {
       socket.setSoTimeout((int) ANSWER_TIMEOUT.plus(patience).toMillis());
       StringBuilder head = new StringBuilder();
       head.append(method).append(' ').append(url.prefix()).append(path).append(" HTTP/1.1\r\n");
-      head.append("Host: ").append(url.authority()).append("\r\nConnection: close\r\n");
+      head.append("Host: ").append(url.authority()).append("\r\n");
+      head.append(kept == null ? "Connection: close\r\n" : "");
       requestHeaders.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
       answer = readHead(send(head.toString(), body));
     } catch (IOException | RuntimeException e) {
@@ -255,6 +262,18 @@ final class HttpCall implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    socket.close();
+    if (kept != null && isReusable()) {
+      kept.keep(socket);
+    } else {
+      socket.close();
+    }
+  }
+
+  private boolean isReusable() {
+    try {
+      return !header("Connection").equalsIgnoreCase("close") && answer.read() < 0;
+    } catch (IOException e) {
+      return false;
+    }
   }
 }

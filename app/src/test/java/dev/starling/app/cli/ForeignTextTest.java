@@ -46,6 +46,9 @@ class ForeignTextTest {
               "lock job -- true",
               "map put m k 1",
               "set get a/b",
+              "map clear m --yes",
+              "inspect",
+              "restore --only=maps/m/* " + backup,
               "backup " + backup,
               "restore " + backup)) {
         for (FixedResponseServer other : List.of(empty, spring, proxy)) {

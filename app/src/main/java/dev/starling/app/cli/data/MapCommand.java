@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
       MapCommand.List.class,
       MapCommand.Get.class,
       MapCommand.Put.class,
-      MapCommand.Remove.class
+      MapCommand.Remove.class,
+      MapCommand.Clear.class
     })
 public final class MapCommand extends CommandGroup {
   private static final String MAPS = "maps";
@@ -113,6 +114,19 @@ public final class MapCommand extends CommandGroup {
     public Integer call() throws NotReachableException, ApiException {
       send(ack, "DELETE", path(MAPS, name, key), new byte[0]);
       return ExitCode.DONE;
+    }
+  }
+
+  @Command(
+      name = "clear",
+      description = {"Removes all entries of a map.", ClearCommand.DETAILS})
+  static final class Clear extends ClearCommand {
+    @Parameters(paramLabel = "NAME", description = NAME)
+    private String name = "";
+
+    @Override
+    public Integer call() throws NotReachableException, ApiException {
+      return clear("map", name);
     }
   }
 }

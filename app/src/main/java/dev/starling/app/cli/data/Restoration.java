@@ -12,35 +12,22 @@ import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.problem.Plural;
 import java.net.HttpURLConnection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Writes saved values through a running node. */
 final class Restoration {
   private static final int MAX_ID_CHARS = 80;
   private static final int MAX_REFUSALS_SHOWN = 10;
-
-  /**
-   * The node stores concurrent writes with one sync of its disk. It accepts 88 requests at once.
-   */
-  private static final int PARALLEL_REQUESTS = 16;
 
   private final AppCommand command;
   private final ClientOptions client;
@@ -113,7 +100,7 @@ final class Restoration {
   private Map<OverlayKey, Integer> writeAndReport(
       Map<OverlayKey, Value.Dictionary> values, int present)
       throws NotReachableException, ApiException {
-    Map<OverlayKey, Integer> refused = writeAll(values.entrySet().iterator());
+    Map<OverlayKey, Integer> refused = writeAll(values);
     command
         .out()
         .println(
@@ -126,50 +113,23 @@ final class Restoration {
   }
 
   /** Writes all entries, and returns the HTTP status of each that the node refused. */
-  private Map<OverlayKey, Integer> writeAll(
-      Iterator<Map.Entry<OverlayKey, Value.Dictionary>> entries)
+  private Map<OverlayKey, Integer> writeAll(Map<OverlayKey, Value.Dictionary> values)
       throws NotReachableException, ApiException {
     Map<OverlayKey, Integer> statuses = new ConcurrentHashMap<>();
     AtomicInteger refused = new AtomicInteger();
-    Callable<Void> worker =
-        () -> {
-          for (Map.Entry<OverlayKey, Value.Dictionary> entry = next(entries);
-              entry != null;
-              entry = next(entries)) {
-            try {
-              OverlayChanges.write(client, entry.getKey(), entry.getValue());
-            } catch (ApiException e) {
-              statuses.put(entry.getKey(), e.status());
-              if (refused.incrementAndGet() <= MAX_REFUSALS_SHOWN) {
-                complain("cannot restore " + describe(entry.getKey()) + ": " + e.getMessage());
-              }
+    ParallelRequests.send(
+        values.entrySet(),
+        (entry, connection) -> {
+          try {
+            OverlayChanges.write(client, entry.getKey(), entry.getValue());
+          } catch (ApiException e) {
+            statuses.put(entry.getKey(), e.status());
+            if (refused.incrementAndGet() <= MAX_REFUSALS_SHOWN) {
+              complain("cannot restore " + describe(entry.getKey()) + ": " + e.getMessage());
             }
           }
-          return null;
-        };
-    ExecutorService threads = Executors.newFixedThreadPool(PARALLEL_REQUESTS);
-    try {
-      for (Future<Void> each : threads.invokeAll(Collections.nCopies(PARALLEL_REQUESTS, worker))) {
-        each.get();
-      }
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof NotReachableException notReachable) {
-        throw notReachable;
-      }
-      throw new IllegalStateException(e.getCause());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new ApiException("interrupted");
-    } finally {
-      threads.shutdownNow();
-    }
+        });
     return statuses;
-  }
-
-  private static <T> @Nullable T next(Iterator<T> entries) {
-    synchronized (entries) {
-      return entries.hasNext() ? entries.next() : null;
-    }
   }
 
   private static String describe(OverlayKey key) {

@@ -15,23 +15,29 @@ import dev.starling.erldist.input.TextFile;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.server.backup.BackupException;
 import dev.starling.server.backup.BackupReader;
+import dev.starling.server.internal.KeySelection;
+import dev.starling.server.json.PathId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 import tools.jackson.databind.JsonNode;
 
 @Command(
@@ -41,7 +47,8 @@ import tools.jackson.databind.JsonNode;
           + " the others.",
       "Values that exist are kept, unless you add --overwrite. Restoring twice has the same result"
           + " as restoring once, and nothing is counted twice if a node returns with its old disk."
-          + " A damaged file changes nothing."
+          + " A damaged file changes nothing.",
+      "To get one map back and leave all other data alone, use --only."
     })
 public final class RestoreCommand extends AppCommand {
   private static final String PATH = "/api/v1/restore";
@@ -57,6 +64,15 @@ public final class RestoreCommand extends AppCommand {
 
   @Option(names = "--overwrite", description = "Also replaces existing values and counters.")
   private boolean overwrite;
+
+  @Option(
+      names = "--only",
+      paramLabel = "KEYS",
+      converter = Keys.class,
+      description =
+          "Restores only these keys, as new writes: maps/NAME/KEY, sets/NAME/ELEMENT, entities/ID or"
+              + " waypoints/ID, with * for any characters, such as 'maps/prices/*'. Can be repeated.")
+  private List<String> only = new ArrayList<>();
 
   @Option(
       names = "--keep-removals",
@@ -76,8 +92,23 @@ public final class RestoreCommand extends AppCommand {
 
   @Mixin private final ClientOptions client = new ClientOptions();
 
+  static final class Keys implements ITypeConverter<String> {
+    @Override
+    public String convert(String text) {
+      try {
+        return new KeySelection(List.of(text)).toString();
+      } catch (IllegalArgumentException e) {
+        throw new TypeConversionException(String.valueOf(e.getMessage()));
+      }
+    }
+  }
+
   @Override
   public Integer call() throws NotReachableException, ApiException {
+    if (!only.isEmpty() && (none || valuesOnly || keepRemovals)) {
+      throw new ParameterException(
+          commandLine(), "--only excludes --none, --values-only and --keep-removals");
+    }
     if (none) {
       return restoreNothing();
     } else if (file == null) {
@@ -135,7 +166,13 @@ public final class RestoreCommand extends AppCommand {
       if (e.status() != NOT_FOUND) {
         throw e;
       }
+      if (!only.isEmpty()) {
+        throw lacksOnly();
+      }
       return restoreValues(in);
+    }
+    if (!only.isEmpty() && !mayKnowOnly(api)) {
+      throw lacksOnly();
     }
     try {
       return upload(api, in, size);
@@ -148,14 +185,39 @@ public final class RestoreCommand extends AppCommand {
     }
   }
 
+  /**
+   * An earlier release refuses the mode in any case, but says so in the terms of HTTP, and breaks
+   * off a long upload.
+   */
+  private static boolean mayKnowOnly(ApiClient api) throws NotReachableException {
+    try {
+      JsonNode route = api.get("/api/v1/openapi.json").path("paths").path(PATH).path("post");
+      return route.path("parameters").findValuesAsString("name").contains("only");
+    } catch (ApiException e) {
+      return e.status() != NOT_FOUND;
+    }
+  }
+
+  private static ApiException lacksOnly() {
+    return new ApiException(
+        "the node runs an earlier release, which lacks --only; nothing was restored. Upgrade one"
+            + " node, and give its address with --url");
+  }
+
+  private String query() {
+    String mode = overwrite ? "overwrite" : keepRemovals ? "merge" : valuesOnly ? "values" : "fill";
+    StringBuilder query = new StringBuilder("?mode=" + mode + (only.isEmpty() ? "" : "_only"));
+    only.forEach(keys -> query.append("&only=").append(PathId.encode(keys)));
+    return query.toString();
+  }
+
   private boolean upload(ApiClient api, InputStream in, long size)
       throws IOException, NotReachableException, ApiException {
-    String mode = overwrite ? "overwrite" : keepRemovals ? "merge" : valuesOnly ? "values" : "fill";
     String ofAll = size > 0 ? " of " + ProgressLine.mebibytes(size) : "";
     ProgressLine progress = new ProgressLine(err(), System::nanoTime);
     AtomicReference<@Nullable JsonNode> result = new AtomicReference<>();
     api.upload(
-        PATH + "?mode=" + mode,
+        PATH + query(),
         in,
         bytes -> progress.report(() -> "sent " + ProgressLine.mebibytes(bytes) + ofAll),
         line -> {
@@ -188,6 +250,9 @@ public final class RestoreCommand extends AppCommand {
     if (summary.path("noHistory").isString()) {
       warnWithoutHistory(summary.path("noHistory").asString(), counters.path("restored").asLong(0));
     }
+    summary
+        .path("unmatched")
+        .forEach(keys -> complain("no key in the file matches " + keys.asString("")));
     summary.path("reasons").forEach(reason -> complain("cannot restore " + reason.asString("")));
     long refused = values.path("refused").asLong(0) + counters.path("refused").asLong(0);
     if (refused > 0) {
@@ -198,6 +263,7 @@ public final class RestoreCommand extends AppCommand {
 
   private void printCounts(JsonNode counts, String what) {
     long leftOut = counts.path("leftOut").asLong(0);
+    String why = only.isEmpty() ? " stay removed" : " had expired";
     out()
         .println(
             "restored %s %s; %s were there already%s"
@@ -205,7 +271,7 @@ public final class RestoreCommand extends AppCommand {
                     counts.get("restored"),
                     what,
                     counts.get("present"),
-                    leftOut > 0 ? "; " + leftOut + " stay removed" : ""));
+                    leftOut > 0 ? "; " + leftOut + why : ""));
   }
 
   /** Sends a request for each value, as nodes without {@link #PATH} need it. */

@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
       SetCommand.List.class,
       SetCommand.Get.class,
       SetCommand.Add.class,
-      SetCommand.Remove.class
+      SetCommand.Remove.class,
+      SetCommand.Clear.class
     })
 public final class SetCommand extends CommandGroup {
   private static final String SETS = "sets";
@@ -82,6 +83,19 @@ public final class SetCommand extends CommandGroup {
     public Integer call() throws NotReachableException, ApiException {
       send(ack, "DELETE", path(SETS, name, element), new byte[0]);
       return ExitCode.DONE;
+    }
+  }
+
+  @Command(
+      name = "clear",
+      description = {"Removes all elements of a set.", ClearCommand.DETAILS})
+  static final class Clear extends ClearCommand {
+    @Parameters(paramLabel = "NAME", description = NAME)
+    private String name = "";
+
+    @Override
+    public Integer call() throws NotReachableException, ApiException {
+      return clear("set", name);
     }
   }
 }

@@ -7,6 +7,7 @@ import dev.starling.app.cli.options.DurationText;
 import dev.starling.app.cli.options.PageOptions;
 import dev.starling.app.cli.text.Printable;
 import dev.starling.app.cli.text.TextTable;
+import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.server.json.PathId;
@@ -30,6 +31,14 @@ abstract class SharedCommand extends AppCommand {
       path.append('/').append(PathId.encode(segment));
     }
     return path.toString();
+  }
+
+  static String entries(long count) {
+    return count + (count == 1 ? " entry" : " entries");
+  }
+
+  final ApiClient api() {
+    return client.client();
   }
 
   final JsonNode get(String path) throws NotReachableException, ApiException {

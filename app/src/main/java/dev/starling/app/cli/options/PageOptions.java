@@ -4,20 +4,16 @@ import dev.starling.app.cli.text.Printable;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
+import dev.starling.app.client.Pages;
 import dev.starling.server.json.PathId;
 import java.io.PrintWriter;
 import java.util.function.ToIntFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
 /** Options that select a part of a list. The node filters, and sends the list in pages. */
 public final class PageOptions {
-  private static final int PAGE_SIZE = 10_000;
-  private static final Pattern NEXT = Pattern.compile("[?&]after=([^&>]*)>; rel=\"next\"");
-
   @Option(
       names = "--prefix",
       paramLabel = "TEXT",
@@ -70,18 +66,12 @@ public final class PageOptions {
     do {
       String target = path + (path.contains("?") ? "&" : "?") + query(left, position);
       ApiClient.Response page = api.request("GET", target, new byte[0]);
-      String links = page.header("Link");
-      if (links.isEmpty() && selectsAPart()) {
+      if (page.header("Link").isEmpty() && selectsAPart()) {
         throw new ApiException(
             "the node runs an earlier release, which lacks --prefix, --search, --limit and --after");
       }
       left -= pages.applyAsInt(page.body());
-      Matcher next = NEXT.matcher(links);
-      String former = position;
-      position = next.find() ? PathId.decode(next.group(1)) : null;
-      if (position != null && position.equals(former)) {
-        throw new ApiException("the server sends the same page again; is a cache in between?");
-      }
+      position = Pages.next(page, position);
     } while (position != null && left > 0);
     if (position != null) {
       err.println("there may be more; continue with --after=" + quoted(position));
@@ -98,7 +88,7 @@ public final class PageOptions {
 
   private String query(int left, @Nullable String position) {
     return "limit="
-        + Math.min(left, PAGE_SIZE)
+        + Math.min(left, Pages.MAX_SIZE)
         + (prefix.isEmpty() ? "" : "&prefix=" + PathId.encode(prefix))
         + (search.isEmpty() ? "" : "&search=" + PathId.encode(search))
         + (position == null ? "" : "&after=" + PathId.encode(position));

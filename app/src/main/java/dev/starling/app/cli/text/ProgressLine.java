@@ -21,7 +21,7 @@ public final class ProgressLine {
     this.printedNanos = nanos.getAsLong();
   }
 
-  public void report(Supplier<String> text) {
+  public synchronized void report(Supplier<String> text) {
     long now = nanos.getAsLong();
     if (now - printedNanos >= PAUSE_NANOS) {
       printedNanos = now;

@@ -80,7 +80,8 @@ public final class MemoryWarning {
         SUBJECT,
         memory.limits().describe(memory.usedBytes())
             + effect
-            + " remove entries, or start the nodes with more store-memory");
+            + " remove entries, or start the nodes with more store-memory;"
+            + " \"starling inspect\" lists the largest maps");
   }
 
   /** Shows a problem while the version vector has this many entries, if they are too many. */

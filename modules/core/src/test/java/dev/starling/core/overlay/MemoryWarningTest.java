@@ -27,6 +27,7 @@ class MemoryWarningTest {
     assertTrue(
         nearlyFull.get(0).startsWith("the shared data takes 90.0 MiB"), nearlyFull::toString);
     assertTrue(nearlyFull.get(0).contains("remove entries"), nearlyFull::toString);
+    assertTrue(nearlyFull.get(0).contains("starling inspect"), nearlyFull::toString);
     assertEquals(nearlyFull, after(99, false), "the same problem is not logged again");
     assertEquals(nearlyFull, after(81, false));
     List<String> exhausted = after(200, true);
