@@ -7,7 +7,6 @@ import dev.starling.core.api.Token;
 import dev.starling.spring.CommanderGate;
 import dev.starling.spring.CommanderOnly;
 import dev.starling.spring.internal.jobs.CommanderOnlyPostProcessor.Call;
-import dev.starling.spring.internal.jobs.CommanderOnlyPostProcessor.ScheduledMethod;
 import dev.starling.spring.internal.support.BeanMethod;
 import dev.starling.spring.internal.support.StartingThread;
 import dev.starling.swarm.CommanderTerm;
@@ -65,6 +64,7 @@ public final class CommanderJobs
   private final Map<String, Job> jobs = new ConcurrentHashMap<>();
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
   private final StartupCalls startup = new StartupCalls();
+  private final Object pauseLock = new Object();
   private volatile @Nullable Deputy deputy;
   private volatile JobView view = JobView.NONE;
   private volatile boolean started;
@@ -100,8 +100,8 @@ public final class CommanderJobs
     ScheduledMethod scheduled = call.scheduled();
     if (scheduled != null) {
       job.schedules
-          .computeIfAbsent(scheduled.name(), any -> schedule(job, scheduled))
-          .call(call.work());
+          .computeIfAbsent(scheduled.name, any -> schedule(job, scheduled))
+          .call(call.work(), scheduled.timing(names::resolve));
       forgetIfOthersRun(job);
     } else if (call.isOfStart()) {
       if ((startup.holdsBack() || !job.gate.call(call.work())) && !stopping) {
@@ -177,20 +177,15 @@ public final class CommanderJobs
   private List<String> claims(Job job, ScheduledMethod method) {
     // Other instances may have the job in another bean or method.
     boolean isOnly = job.declaredSchedules.get() == 1;
-    String own = Job.lockName("cron:", isOnly ? job.name : job.name + "@" + method.name());
-    String earlier = Job.lockName("cron:", method.name());
+    String own = Job.lockName("cron:", isOnly ? job.name : job.name + "@" + method.name);
+    String earlier = Job.lockName("cron:", method.name);
     boolean isShared = !hasDeputies || meetsEarlierRelease();
     return isShared && !own.equals(earlier) ? List.of(own, earlier) : List.of(own);
   }
 
   private ScheduledJob schedule(Job job, ScheduledMethod method) {
     return new ScheduledJob(
-        () -> claims(job, method),
-        names.resolve(method.schedules().iterator().next().scheduler()),
-        CronTimes.of(method.schedules(), names::resolve),
-        swarm,
-        job.gate,
-        () -> stopping);
+        () -> claims(job, method), method.timing(names::resolve), swarm, job.gate, () -> stopping);
   }
 
   /** Earlier releases claim a cron time under a name that different services can have in common. */
@@ -375,7 +370,7 @@ public final class CommanderJobs
 
   /**
    * Starts no further scheduled run, and offers the command to the others once the running ones
-   * have finished. Otherwise nobody would run a job while this application shuts down.
+   * have finished. Otherwise nobody would run a job while this application shuts down or is paused.
    */
   public void stop() {
     if (!stopping) {
@@ -386,7 +381,7 @@ public final class CommanderJobs
           () -> {
             wakeDeputy();
             if (busy.decrementAndGet() == 0) {
-              requestRole(Role.WINGMATE);
+              announcePause();
             }
           };
       all.forEach(job -> job.gate.whenIdle(idle));
@@ -398,16 +393,21 @@ public final class CommanderJobs
   public void resume() {
     if (stopping) {
       stopping = false;
-      requestRole(Role.AUTO);
+      announcePause();
       wakeDeputy();
     }
   }
 
-  /** The request fails if no other node could command, which is no error here. */
-  private void requestRole(Role role) {
-    Role now = swarm.topology().role();
-    if (stopping == (role == Role.WINGMATE) && (now == Role.COMMANDER || now == Role.WINGMATE)) {
-      var unused = swarm.topology().requestRole(role);
+  /** Has its own lock, because it is also called under that of a gate. */
+  private void announcePause() {
+    synchronized (pauseLock) {
+      Role now = swarm.topology().role();
+      if (board != null) {
+        board.setPaused(stopping);
+      } else if (now == Role.COMMANDER || now == Role.WINGMATE) {
+        // The request fails if no other node could command, which is no error here.
+        var unused = swarm.topology().requestRole(stopping ? Role.WINGMATE : Role.AUTO);
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.HostedNode;
 import dev.starling.swarm.internal.host.JobBoard;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,9 @@ import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvis
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -43,8 +45,7 @@ public final class CommanderOnlyPostProcessor
   private final transient Map<Object, List<ScheduledMethod>> scheduled =
       Collections.synchronizedMap(new IdentityHashMap<>());
 
-  /** A method with schedules. Its name is that of the bean and that of the method. */
-  record ScheduledMethod(String name, Method method, Set<Scheduled> schedules) {}
+  private transient @Nullable ConfigurableBeanFactory beans;
 
   /**
    * A call of a method.
@@ -104,7 +105,7 @@ public final class CommanderOnlyPostProcessor
   private @Nullable ScheduledMethod job(MethodInvocation invocation) {
     for (ScheduledMethod each : scheduled.getOrDefault(invocation.getThis(), List.of())) {
       // A scheduled method has no parameters, so its name identifies it.
-      if (each.method.getName().equals(invocation.getMethod().getName()) && isCalledByScheduler()) {
+      if (each.methodName.equals(invocation.getMethod().getName()) && isCalledByScheduler()) {
         return each;
       }
     }
@@ -151,6 +152,7 @@ public final class CommanderOnlyPostProcessor
     if (!isEligible(type)) {
       return bean;
     }
+    List<ScheduledMethod> found = new ArrayList<>();
     for (Method method :
         ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
       if (AnnotationUtils.findAnnotation(method, CommanderOnly.class) != null) {
@@ -164,13 +166,30 @@ public final class CommanderOnlyPostProcessor
             AnnotatedElementUtils.getMergedRepeatableAnnotations(
                 method, Scheduled.class, Schedules.class);
         if (!schedules.isEmpty()) {
-          scheduled
-              .computeIfAbsent(bean, any -> new CopyOnWriteArrayList<>())
-              .add(new ScheduledMethod(beanName + "." + method.getName(), method, schedules));
+          found.add(new ScheduledMethod(beanName, method.getName(), schedules, this::resolve));
         }
       }
     }
+    if (!found.isEmpty()) {
+      scheduled.put(bean, found); // A refresh may also initialize the same object again.
+    }
     return bean;
+  }
+
+  @Override
+  public void setBeanFactory(BeanFactory factory) {
+    super.setBeanFactory(factory);
+    beans = factory instanceof ConfigurableBeanFactory configurable ? configurable : null;
+  }
+
+  private String resolve(String text) {
+    try {
+      return beans == null
+          ? text
+          : Objects.requireNonNullElse(beans.resolveEmbeddedValue(text), "");
+    } catch (IllegalArgumentException e) {
+      return text; // Spring reports that placeholder itself, if the application schedules at all.
+    }
   }
 
   /** Returns why a proxy cannot keep other instances from running a method; null if it can. */

@@ -35,8 +35,6 @@ final class ScheduledJob implements SchedulingAwareRunnable {
   static final Duration MAX_SKEW = Duration.ofSeconds(10);
 
   private final Supplier<List<String>> names;
-  private final String scheduler;
-  private final @Nullable CronTimes cron;
   private final Swarm swarm;
   private final JobGate gate;
   private final BooleanSupplier isStopping;
@@ -45,35 +43,37 @@ final class ScheduledJob implements SchedulingAwareRunnable {
   /** Calls of the scheduler share it, as they may overlap. A late run overlaps none of them. */
   private final ReadWriteLock turns = new ReentrantReadWriteLock();
 
+  /** That of the latest call. It changes when a refresh creates the bean again. */
+  private volatile ScheduledMethod.Timing timing;
+
   private record Run(Callable<@Nullable Object> work, CronTimes.@Nullable Due due) {}
 
   /**
    * Creates a job.
    *
    * @param names of the locks that claim a cron time; the same on all instances
-   * @param scheduler the qualifier of the scheduler that runs it
    */
   ScheduledJob(
       Supplier<List<String>> names,
-      String scheduler,
-      @Nullable CronTimes cron,
+      ScheduledMethod.Timing timing,
       Swarm swarm,
       JobGate gate,
       BooleanSupplier isStopping) {
     this.names = names;
-    this.scheduler = scheduler;
-    this.cron = cron;
+    this.timing = timing;
     this.swarm = swarm;
     this.gate = gate;
     this.isStopping = isStopping;
   }
 
   boolean hasCron() {
-    return cron != null;
+    return timing.cron() != null;
   }
 
   /** Handles a call of the scheduler. */
-  void call(Callable<@Nullable Object> work) throws Exception {
+  void call(Callable<@Nullable Object> work, ScheduledMethod.Timing timing) throws Exception {
+    this.timing = timing;
+    CronTimes cron = timing.cron();
     Run run = new Run(work, cron == null ? null : cron.latest(Instant.now()));
     turns.readLock().lock();
     try {
@@ -96,7 +96,7 @@ final class ScheduledJob implements SchedulingAwareRunnable {
 
   @Override
   public String getQualifier() {
-    return scheduler;
+    return timing.scheduler();
   }
 
   /** Runs the call that waits, if there is one and the job has a term here. */

@@ -10,6 +10,7 @@ import dev.starling.swarm.Subscription;
 import dev.starling.swarm.TaskTerm;
 import java.util.HashSet;
 import java.util.Set;
+import org.springframework.aop.scope.ScopedObject;
 import org.springframework.beans.factory.BeanNameAware;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
@@ -49,6 +50,15 @@ public final class ShardOwners extends MethodLifecycle<ShardOwner> implements Be
     method.require(
         count >= 1 && count <= ShardGroup.MAX_COUNT,
         "its count is " + count + "; accepted: 1 to " + ShardGroup.MAX_COUNT);
+    if (method.bean() instanceof ScopedObject) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "{0}.{1} has @ShardOwner, but its bean has a scope such as @RefreshScope. A refresh waits"
+              + " until the method returns, and blocks all calls of the bean meanwhile. Move the"
+              + " method to a singleton, and let it read its settings from the scoped bean",
+          method.type().getName(),
+          method.method().getName());
+    }
     dependOn(method.beanName());
   }
 

@@ -10,6 +10,15 @@ public interface JobBoard {
   /** Announces whether this node may still add jobs. While it may, no deputy begins in its term. */
   void setStarting(boolean starting);
 
+  /**
+   * Says whether the program has stopped running its jobs. While it has, this node is last in the
+   * order of candidates, also behind nodes that join later.
+   */
+  void setPaused(boolean paused);
+
+  /** Ends all tasks of the commander, of singletons and of shards, and starts no more. */
+  void endTasks();
+
   /** Announces a job, and runs its task while this node commands. */
   Subscription whileCommander(String job, CommanderTask task);
 

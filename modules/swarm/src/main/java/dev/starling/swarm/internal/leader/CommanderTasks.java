@@ -75,6 +75,7 @@ public final class CommanderTasks {
   private volatile boolean ended;
   private volatile boolean timed;
   private volatile boolean starting;
+  private volatile boolean paused;
 
   /**
    * Creates an empty set of tasks.
@@ -117,6 +118,11 @@ public final class CommanderTasks {
 
   void setStarting(boolean next) {
     starting = next;
+    changed.run();
+  }
+
+  void setPaused(boolean next) {
+    paused = next;
     changed.run();
   }
 
@@ -206,7 +212,7 @@ public final class CommanderTasks {
     Set<String> jobs = new TreeSet<>();
     // Before the jobs are read, so that a list without this mark is complete.
     Set<String> movable = new TreeSet<>(starting ? Set.of(JobView.STARTING) : Set.of());
-    boolean cannotRun = false;
+    boolean cannotRun = paused;
     for (Registration registration : registrations) {
       if (!registration.closed) {
         (registration.movable ? movable : jobs).add(registration.name);

@@ -146,6 +146,16 @@ public final class TopologyView implements Topology, JobBoard {
   }
 
   @Override
+  public void setPaused(boolean paused) {
+    tasks.setPaused(paused);
+  }
+
+  @Override
+  public void endTasks() {
+    tasks.end();
+  }
+
+  @Override
   public void watchJobs(Consumer<JobView> listener) {
     jobListeners.add(listener);
     Consumer<KnownJobs> view =
