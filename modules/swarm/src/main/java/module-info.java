@@ -15,6 +15,7 @@ module dev.starling.swarm {
   exports dev.starling.swarm.discovery;
   exports dev.starling.swarm.jackson;
   exports dev.starling.swarm.internal to
+      dev.starling.spring,
       dev.starling.testkit;
   exports dev.starling.swarm.internal.disk to
       dev.starling.testkit;

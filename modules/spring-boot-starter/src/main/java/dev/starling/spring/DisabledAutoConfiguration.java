@@ -3,12 +3,14 @@ package dev.starling.spring;
 import dev.starling.spring.internal.jobs.CommanderOnlyPostProcessor;
 import dev.starling.spring.internal.jobs.ThreadTerm;
 import dev.starling.spring.internal.locks.LocalLockProvider;
+import dev.starling.spring.internal.node.BuildNodes;
 import dev.starling.spring.internal.node.NodeShutdown;
 import dev.starling.spring.internal.node.Shutdown;
 import dev.starling.spring.internal.node.SoloNode;
 import dev.starling.spring.internal.settings.NodeEnabled;
 import dev.starling.spring.internal.shards.LocalShards;
 import dev.starling.spring.internal.shards.ShardOwners;
+import dev.starling.spring.internal.support.BuildPhase;
 import dev.starling.spring.internal.support.LocalTerm;
 import dev.starling.spring.internal.topics.TopicListeners;
 import dev.starling.swarm.Swarm;
@@ -22,6 +24,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.Ordered;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -31,7 +34,13 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @AutoConfiguration(after = {SwarmActuatorAutoConfiguration.class, SwarmHttpAutoConfiguration.class})
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 @Conditional(NodeEnabled.Not.class)
+@Import(BuiltProperties.Recorder.class)
 class DisabledAutoConfiguration {
+  @Bean
+  static BuildNodes starlingBuildNodes(ConfigurableEnvironment environment) {
+    return new BuildNodes(environment);
+  }
+
   @Bean
   static CommanderOnlyPostProcessor commanderOnlyPostProcessor(
       ObjectProvider<CommanderOnlyPostProcessor.Guard> guard) {
@@ -45,7 +54,7 @@ class DisabledAutoConfiguration {
 
   @Bean
   CommanderOnlyPostProcessor.Guard starlingGuard(LocalTerm term) {
-    return call -> ThreadTerm.callIn(term, call.work());
+    return BuildPhase.isActive() ? call -> {} : call -> ThreadTerm.callIn(term, call.work());
   }
 
   @Bean

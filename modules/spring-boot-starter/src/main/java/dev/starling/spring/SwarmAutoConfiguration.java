@@ -5,11 +5,14 @@ import dev.starling.erldist.callback.Advice;
 import dev.starling.spring.internal.jobs.CommanderJobs;
 import dev.starling.spring.internal.jobs.CommanderOnlyPostProcessor;
 import dev.starling.spring.internal.locks.SchedulerCheck;
+import dev.starling.spring.internal.node.BuildNodes;
 import dev.starling.spring.internal.node.MessageLifecycle;
 import dev.starling.spring.internal.node.NodeShutdown;
 import dev.starling.spring.internal.node.SoloNode;
 import dev.starling.spring.internal.node.SwarmLifecycle;
 import dev.starling.spring.internal.node.TagGate;
+import dev.starling.spring.internal.node.TestNode;
+import dev.starling.spring.internal.settings.AbsentValues;
 import dev.starling.spring.internal.settings.DiscoverySettings;
 import dev.starling.spring.internal.settings.NodeEnabled;
 import dev.starling.spring.internal.settings.PodSettings;
@@ -19,9 +22,11 @@ import dev.starling.spring.internal.settings.TagSettings;
 import dev.starling.spring.internal.settings.TestIsolation;
 import dev.starling.spring.internal.settings.TypedProperties;
 import dev.starling.spring.internal.shards.ShardOwners;
+import dev.starling.spring.internal.support.BuildPhase;
 import dev.starling.spring.internal.topics.TopicListeners;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
+import java.util.function.Consumer;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -31,6 +36,7 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Starts a node, publishes its events, and runs the annotated methods. */
@@ -43,6 +49,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
   HttpProperties.class,
   WorkProperties.class
 })
+@Import(BuiltProperties.Recorder.class)
 public class SwarmAutoConfiguration {
   private static final System.Logger LOG = System.getLogger("dev.starling.spring");
 
@@ -54,24 +61,27 @@ public class SwarmAutoConfiguration {
       TlsProperties tls,
       ConfigurableEnvironment environment,
       ObjectProvider<SslBundles> bundles,
-      ObjectProvider<SwarmBuilderCustomizer> customizers) {
+      ObjectProvider<SwarmBuilderCustomizer> customizers,
+      TestNode test) {
+    if (BuildPhase.isActive()) {
+      // AOT processing has no BuildNodes, and creates the beans that a post-processor needs.
+      return new SoloNode().start(environment);
+    }
+    boolean isTest = TestIsolation.isActive(environment);
     SwarmBuilder builder = Swarm.builder();
     DiscoverySettings discovery = new DiscoverySettings(properties.discovery(), environment);
     PropertyCheck check = new PropertyCheck(environment, discovery);
     PodSettings pod = new PodSettings(environment, discovery);
     check.unknown().forEach(SwarmAutoConfiguration::warn);
     // A customizer may supply what a property needs, and a test takes it away on purpose.
-    if (customizers.stream().findAny().isEmpty() && !TestIsolation.isActive(environment)) {
+    if (customizers.stream().findAny().isEmpty() && !isTest) {
       check.ineffective().forEach(SwarmAutoConfiguration::warn);
       pod.warning().ifPresent(SwarmAutoConfiguration::warn);
     }
     PropertyAdvice advice = new PropertyAdvice(check.names());
     Advice.reword(advice);
     try {
-      if (TestIsolation.isActive(environment) && discovery.isOff()) {
-        builder.discoveryGrace(SoloNode.NO_GRACE);
-      }
-      if (TestIsolation.isActive(environment)) {
+      if (isTest) {
         builder.quorum(Quorum.ONE); // In place of the voters that the test has taken away.
       }
       node.applyTo(builder);
@@ -81,16 +91,33 @@ public class SwarmAutoConfiguration {
       if (!pod.discoversByLease()) {
         discovery.applyTo(builder);
       }
+      if (isTest) {
+        boolean durableAcks = Boolean.TRUE.equals(node.durableAcks());
+        test.complete(builder, !discovery.isOff(), properties.dataDirectory(), durableAcks);
+      }
       customizers.orderedStream().forEach(each -> each.customize(builder));
-      return builder.start();
+      return isTest ? test.start(builder, Boolean.TRUE.equals(node.leaf())) : builder.start();
     } catch (RuntimeException e) {
       throw advice.explain(e);
     }
   }
 
   @Bean
-  static ConfigurationPropertiesBindHandlerAdvisor swarmPropertyForms() {
-    return parent -> new TypedProperties(parent, SwarmAutoConfiguration::warn);
+  TestNode starlingTestNode(ConfigurableEnvironment environment) {
+    return new TestNode(environment);
+  }
+
+  @Bean
+  static BuildNodes starlingBuildNodes(ConfigurableEnvironment environment) {
+    return new BuildNodes(environment);
+  }
+
+  @Bean
+  static ConfigurationPropertiesBindHandlerAdvisor swarmPropertyForms(
+      ConfigurableEnvironment environment) {
+    // A build uses none of the values.
+    Consumer<String> warnings = BuildPhase.isActive() ? text -> {} : SwarmAutoConfiguration::warn;
+    return parent -> new TypedProperties(new AbsentValues(parent, environment), warnings);
   }
 
   private static void warn(String text) {

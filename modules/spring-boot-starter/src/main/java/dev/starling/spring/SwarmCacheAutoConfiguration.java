@@ -16,6 +16,7 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.transaction.TransactionExecutionListener;
 
@@ -43,8 +44,11 @@ class SwarmCacheAutoConfiguration {
   static final class Wanted implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      String value =
-          Binder.get(context.getEnvironment()).bind(CacheSettings.SWITCH, String.class).orElse("");
+      return by(context.getEnvironment());
+    }
+
+    static boolean by(Environment environment) {
+      String value = Binder.get(environment).bind(CacheSettings.SWITCH, String.class).orElse("");
       return value != null && !value.isEmpty() && TypedValues.flag(value).orElse(true);
     }
   }

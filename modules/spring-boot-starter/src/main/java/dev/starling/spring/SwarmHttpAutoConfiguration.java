@@ -3,6 +3,7 @@ package dev.starling.spring;
 import dev.starling.server.SwarmServer;
 import dev.starling.server.SwarmServerBuilder;
 import dev.starling.spring.internal.node.SwarmLifecycle;
+import dev.starling.spring.internal.settings.HttpAddress;
 import dev.starling.spring.internal.settings.Settings;
 import dev.starling.swarm.Swarm;
 import java.util.Objects;
@@ -10,15 +11,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 
 /** Serves the dashboard and HTTP API of the node if {@code starling.http.address} is set. */
 @AutoConfiguration(after = SwarmAutoConfiguration.class)
 @ConditionalOnClass(SwarmServer.class)
 @ConditionalOnBean(Swarm.class)
-@ConditionalOnProperty("starling.http.address")
+@Conditional(HttpAddress.class)
 public class SwarmHttpAutoConfiguration {
   @Bean
   SmartLifecycle swarmHttpServer(Swarm swarm, SwarmProperties properties, HttpProperties more) {

@@ -22,37 +22,56 @@ import org.springframework.util.ReflectionUtils;
  */
 public final class Boot3Health implements ImportBeanDefinitionRegistrar {
   public static final String PACKAGE = "org.springframework.boot.actuate.health.";
+  private static final String INDICATOR = "HealthIndicator";
+  private static final String GROUPS = "HealthEndpointGroupsPostProcessor";
 
   private final Environment environment;
-  private final BeanFactory beans;
 
-  Boot3Health(Environment environment, BeanFactory beans) {
+  Boot3Health(Environment environment) {
     this.environment = environment;
-    this.beans = beans;
   }
 
   @Override
   public void registerBeanDefinitions(
       AnnotationMetadata metadata, BeanDefinitionRegistry registry) {
-    boolean byDefault =
-        environment.getProperty("management.health.defaults.enabled", Boolean.class, true);
-    if (!environment.getProperty("management.health.starling.enabled", Boolean.class, byDefault)) {
+    if (!NodeHealth.isEnabled(environment)) {
       return;
     }
-    boolean needsMajority = NodeHealth.needsMajority(environment);
     registry.registerBeanDefinition(
-        NodeHealth.LOOP + "HealthIndicator", indicator(NodeHealth::ofLoop));
+        NodeHealth.LOOP + "HealthIndicator", definition(INDICATOR, "loop"));
     registry.registerBeanDefinition(
-        NodeHealth.QUORUM + "HealthIndicator",
-        indicator(swarm -> NodeHealth.ofQuorum(swarm, needsMajority)));
-    registry.registerBeanDefinition(
-        "starlingHealthGroups",
-        bean("HealthEndpointGroupsPostProcessor", call -> withMembers(call.getArguments()[0])));
+        NodeHealth.QUORUM + "HealthIndicator", definition(INDICATOR, "quorum"));
+    registry.registerBeanDefinition("starlingHealthGroups", definition(GROUPS, "groups"));
   }
 
-  private RootBeanDefinition indicator(Function<Swarm, NodeHealth> check) {
+  /** With a factory method, because AOT processing cannot generate code for a supplier. */
+  private static RootBeanDefinition definition(String type, String method) {
+    RootBeanDefinition definition = new RootBeanDefinition(Boot3Health.class);
+    definition.setUniqueFactoryMethodName(method);
+    definition.setAutowireMode(RootBeanDefinition.AUTOWIRE_CONSTRUCTOR);
+    definition.setTargetType(type(type));
+    return definition;
+  }
+
+  /** Creates the indicator {@link NodeHealth#LOOP}. */
+  public static Object loop(BeanFactory beans) {
+    return indicator(beans, NodeHealth::ofLoop);
+  }
+
+  /** Creates the indicator {@link NodeHealth#QUORUM}. */
+  public static Object quorum(BeanFactory beans, Environment environment) {
+    boolean needsMajority = NodeHealth.needsMajority(environment);
+    return indicator(beans, swarm -> NodeHealth.ofQuorum(swarm, needsMajority));
+  }
+
+  /** Creates the post-processor that adds both to the probes. */
+  public static Object groups(Environment environment) {
+    return bean(GROUPS, call -> withMembers(call.getArguments()[0], environment));
+  }
+
+  private static Object indicator(BeanFactory beans, Function<Swarm, NodeHealth> check) {
     return bean(
-        "HealthIndicator",
+        INDICATOR,
         call -> {
           NodeHealth health = check.apply(beans.getBean(Swarm.class));
           Object builder = invoke(type("Health"), "status", health.status());
@@ -63,14 +82,14 @@ public final class Boot3Health implements ImportBeanDefinitionRegistrar {
         });
   }
 
-  private Object withMembers(Object groups) {
+  private static Object withMembers(Object groups, Environment environment) {
     Method get = ClassUtils.getMethod(type("HealthEndpointGroups"), "get", String.class);
     return ProbeGroups.extend(
         groups, name -> ReflectionUtils.invokeMethod(get, groups, name), environment);
   }
 
-  /** Defines a bean that answers each method of an interface with {@code implementation}. */
-  private static RootBeanDefinition bean(String type, MethodInterceptor implementation) {
+  /** Creates a bean that answers each method of an interface with {@code implementation}. */
+  private static Object bean(String type, MethodInterceptor implementation) {
     MethodInterceptor ownMethods =
         call ->
             call.getMethod().getDeclaringClass() == Object.class
@@ -78,9 +97,7 @@ public final class Boot3Health implements ImportBeanDefinitionRegistrar {
                 : implementation.invoke(call);
     ProxyFactory proxy = new ProxyFactory(type(type), ownMethods);
     proxy.setTarget(new Object());
-    RootBeanDefinition definition = new RootBeanDefinition(type(type));
-    definition.setInstanceSupplier(proxy::getProxy);
-    return definition;
+    return proxy.getProxy();
   }
 
   private static Class<?> type(String name) {

@@ -4,12 +4,15 @@ import dev.starling.core.api.Commander;
 import dev.starling.core.api.QuorumState;
 import dev.starling.core.api.Readiness;
 import dev.starling.erldist.callback.Advice;
+import dev.starling.spring.internal.settings.AbsentValues;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.HostedNode;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
@@ -17,6 +20,7 @@ import org.springframework.core.env.Environment;
 public record NodeHealth(String status, Map<String, Object> details) {
   public static final String LOOP = "starling";
   public static final String QUORUM = "starlingQuorum";
+  public static final String ENABLED = "management.health.starling.enabled";
   public static final String NEEDS_MAJORITY = "starling.ready-needs-majority";
 
   /** A restart cannot bring back a quorum, but it helps a node whose event loop is stalled. */
@@ -60,6 +64,16 @@ public record NodeHealth(String status, Map<String, Object> details) {
   }
 
   public static boolean needsMajority(Environment environment) {
-    return Binder.get(environment).bind(NEEDS_MAJORITY, Boolean.class).orElse(false);
+    BindHandler handler = new AbsentValues(BindHandler.DEFAULT, environment);
+    return Binder.get(environment)
+        .bind(NEEDS_MAJORITY, Bindable.of(Boolean.class), handler)
+        .orElse(false);
+  }
+
+  /** Returns whether the application wants the health indicators. */
+  public static boolean isEnabled(Environment environment) {
+    boolean byDefault =
+        environment.getProperty("management.health.defaults.enabled", Boolean.class, true);
+    return environment.getProperty(ENABLED, Boolean.class, byDefault);
   }
 }

@@ -1,10 +1,12 @@
 package dev.starling.spring.internal.node;
 
 import dev.starling.spring.internal.settings.TagSettings;
+import dev.starling.spring.internal.support.BuildPhase;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
+import dev.starling.swarm.internal.host.JobBoard;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +22,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * The node of an application with {@code starling.enabled=false}. It starts only if a bean asks for
- * it, and meets no other: it has a random cookie, and is registered nowhere.
+ * The node of an application with {@code starling.enabled=false}, or in a {@link BuildPhase}. It
+ * starts only if a bean asks for it, and meets no other: it has a random cookie, and is registered
+ * nowhere.
  */
 public final class SoloNode implements DisposableBean {
   /** A node that cannot meet another need not wait for one before it commands. */
@@ -65,6 +68,9 @@ public final class SoloNode implements DisposableBean {
             .handOverOnShutdown(false);
     TagSettings.read(environment).forEach(builder::tag);
     Swarm started = builder.start().awaitData(Duration.ofSeconds(30));
+    if (BuildPhase.isActive() && started.topology() instanceof JobBoard board) {
+      board.endTasks(); // It still leads, because a bean may need a lock for its start.
+    }
     swarm = started;
     waiting.forEach(Runnable::run);
     waiting.clear();

@@ -3,17 +3,29 @@ package dev.starling.spring.internal.settings;
 import dev.starling.erldist.input.TypedValues;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** Reads {@code starling.enabled}. Spring's conditions take "yes" for neither true nor false. */
 public final class NodeEnabled implements Condition {
+  public static final String ENABLED = "starling.enabled";
+  public static final String SOLO_BEAN = "starling.solo-bean";
+
   @Override
   public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-    return flag(context, "starling.enabled", false);
+    return isEnabled(context.getEnvironment());
   }
 
-  private static boolean flag(ConditionContext context, String name, boolean ifEmpty) {
-    String value = context.getEnvironment().getProperty(name, "true");
+  public static boolean isEnabled(Environment environment) {
+    return flag(environment, ENABLED, false);
+  }
+
+  public static boolean hasSoloBean(Environment environment) {
+    return flag(environment, SOLO_BEAN, true);
+  }
+
+  private static boolean flag(Environment environment, String name, boolean ifEmpty) {
+    String value = environment.getProperty(name, "true");
     return value.isEmpty()
         ? ifEmpty
         : TypedValues.flag(value)
@@ -27,7 +39,7 @@ public final class NodeEnabled implements Condition {
   public static final class SoloBean implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      return flag(context, "starling.solo-bean", true);
+      return hasSoloBean(context.getEnvironment());
     }
   }
 

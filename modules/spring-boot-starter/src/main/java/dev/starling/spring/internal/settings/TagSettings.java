@@ -49,14 +49,25 @@ public final class TagSettings {
     if (!matcher.matches()) {
       return;
     }
-    String value =
-        environment.resolveRequiredPlaceholders(String.valueOf(source.getProperty(name)));
+    String text = String.valueOf(source.getProperty(name));
+    boolean isMissing =
+        AbsentValues.isForDeployment(PROPERTY, environment) && !resolves(text, environment);
+    String value = isMissing ? "" : environment.resolveRequiredPlaceholders(text);
     String key = matcher.group(1) != null ? matcher.group(1) : matcher.group(2);
     if (key != null && !name.endsWith("[0]")) {
       tags.put(isVariable ? overridden(key, tags) : key, value);
     } else if (!value.isEmpty()) {
       throw new IllegalArgumentException(
           name + ": each tag is a property of its own, such as starling.tags.zone=eu-1");
+    }
+  }
+
+  private static boolean resolves(String text, ConfigurableEnvironment environment) {
+    try {
+      environment.resolveRequiredPlaceholders(text);
+      return true;
+    } catch (IllegalArgumentException e) {
+      return false;
     }
   }
 

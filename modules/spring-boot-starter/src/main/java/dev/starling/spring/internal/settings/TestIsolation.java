@@ -3,11 +3,20 @@ package dev.starling.spring.internal.settings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.MutablePropertySources;
+import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
@@ -63,7 +72,38 @@ public final class TestIsolation {
     }
   }
 
-  public static boolean isActive(ConfigurableEnvironment environment) {
-    return environment.getPropertySources().contains(SOURCE);
+  public static boolean isActive(Environment environment) {
+    return environment instanceof ConfigurableEnvironment configurable
+        && configurable.getPropertySources().contains(SOURCE);
+  }
+
+  /** Returns whether the test or the JVM sets a property. */
+  public static boolean isOfTest(String name, Environment environment) {
+    return first(name, sources(environment).takeWhile(each -> !isIsolation(each))).isPresent();
+  }
+
+  /** Returns whether the application has a value for a property, and the test has none. */
+  public static boolean hides(String name, Environment environment) {
+    return !isOfTest(name, environment)
+        && first(name, sources(environment).filter(each -> !isIsolation(each)))
+            .filter(property -> Settings.isSet(property.getValue()))
+            .isPresent();
+  }
+
+  private static Stream<ConfigurationPropertySource> sources(Environment environment) {
+    return StreamSupport.stream(ConfigurationPropertySources.get(environment).spliterator(), false);
+  }
+
+  private static boolean isIsolation(ConfigurationPropertySource source) {
+    return source.getUnderlyingSource() instanceof PropertySource<?> named
+        && named.getName().equals(SOURCE);
+  }
+
+  private static Optional<ConfigurationProperty> first(
+      String name, Stream<ConfigurationPropertySource> sources) {
+    ConfigurationPropertyName property = ConfigurationPropertyName.adapt(name, '.');
+    return sources
+        .flatMap(source -> Stream.ofNullable(source.getConfigurationProperty(property)))
+        .findFirst();
   }
 }

@@ -46,7 +46,7 @@ public final class TypedProperties extends AbstractBindHandler {
     return super.onSuccess(name, target, context, result);
   }
 
-  private static Optional<String> text(ConfigurationPropertyName name, BindContext context) {
+  static Optional<String> text(ConfigurationPropertyName name, BindContext context) {
     ConfigurationProperty property = context.getConfigurationProperty();
     if (property == null
         || !property.getName().equals(name)
@@ -80,6 +80,12 @@ public final class TypedProperties extends AbstractBindHandler {
   private static Optional<String> warning(String name, String text, Object value) {
     if (value instanceof Duration && text.strip().matches("[1-9]\\d?")) {
       return Optional.of(name + " has no unit, so it is " + text.strip() + " milliseconds");
+    }
+    if ((value instanceof String || value instanceof Path) && Placeholders.areIn(text)) {
+      // Without the placeholder, since a real secret can look like one.
+      return Optional.of(
+          Doubts.warning(name + ": the value", "has a variable that was not expanded")
+              + ". Define the property or variable that its placeholder names");
     }
     // A strategy parses its other options itself.
     boolean isFree = !name.startsWith("starling.discovery.") || name.contains("secret");
