@@ -12,7 +12,9 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -53,6 +55,12 @@ public final class JsonValueReader {
       Pattern.compile(
           ": enable `\\w+Feature.*| \\((not recognized as one since|consider enabling) .*"
               + "|Source: REDACTED \\([^)]*\\); ");
+
+  /** An escape, or two that form a surrogate pair. The group has the digits of a half alone. */
+  private static final Pattern ESCAPE =
+      Pattern.compile(
+          "\\\\(?:u[dD][89abAB]\\p{XDigit}{2}\\\\u[dD][c-fC-F]\\p{XDigit}{2}"
+              + "|u([dD][89a-fA-F]\\p{XDigit}{2})|.)");
 
   private final OverlayLimits limits;
   private final int maxBytes;
@@ -135,9 +143,23 @@ public final class JsonValueReader {
       throw new ValueJsonException(
           Kind.MALFORMED, "there is no JSON; send an object such as {\"label\":\"Alpha\"}");
     }
+    return parse(text, null);
+  }
+
+  /**
+   * @param hidden the first escape of half a surrogate pair, if all such were replaced in the text
+   */
+  private Value parse(String text, @Nullable MatchResult hidden) {
     try (JsonParser parser = factory.createParser(ObjectReadContext.empty(), text)) {
-      return new Reading(parser).document();
+      return new Reading(parser, hidden).document();
     } catch (JacksonException e) {
+      // Jackson takes such a half in a key for bad syntax. It must get the answer of any text.
+      MatchResult half =
+          ESCAPE.matcher(text).results().filter(it -> it.group(1) != null).findFirst().orElse(null);
+      if (half != null) {
+        return parse(
+            ESCAPE.matcher(text).replaceAll(it -> it.group(1) == null ? "$0" : "\\\\ufffd"), half);
+      }
       throw new ValueJsonException(
           Kind.MALFORMED,
           "this is not JSON: %s at %s"
@@ -181,10 +203,12 @@ public final class JsonValueReader {
   /** Parses one document. */
   private final class Reading {
     private final JsonParser parser;
+    private final @Nullable MatchResult hidden;
     private long budgetBytes = 2L * limits.maxValueBytes();
 
-    Reading(JsonParser parser) {
+    Reading(JsonParser parser, @Nullable MatchResult hidden) {
       this.parser = parser;
+      this.hidden = hidden;
     }
 
     Value document() {
@@ -314,20 +338,27 @@ public final class JsonValueReader {
     /** Rejects unpaired surrogates, which JSON escapes can express but UTF-8 cannot. */
     private String text(String text) {
       reserve(text.length());
+      if (hidden != null && parser.currentLocation().getCharOffset() >= hidden.end()) {
+        throw halfOfAPair(Integer.parseInt(hidden.group(1), 16));
+      }
       for (int i = 0; i < text.length(); i++) {
         char c = text.charAt(i);
         if (Character.isSurrogate(c)) {
           if (Character.isLowSurrogate(c)
               || i + 1 == text.length()
               || !Character.isLowSurrogate(text.charAt(i + 1))) {
-            throw fault(
-                Kind.NOT_ACCEPTED,
-                "text is Unicode; \\u%04x is half of a surrogate pair".formatted((int) c));
+            throw halfOfAPair(c);
           }
           i++;
         }
       }
       return text;
+    }
+
+    private ValueJsonException halfOfAPair(int half) {
+      return fault(
+          Kind.NOT_ACCEPTED,
+          "text is Unicode; \\u%04x is half of a surrogate pair".formatted(half));
     }
 
     private ValueJsonException fault(Kind kind, String what) {

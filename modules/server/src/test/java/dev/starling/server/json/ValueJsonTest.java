@@ -137,6 +137,8 @@ class ValueJsonTest {
         "`{/**/}`                | MALFORMED    | line 1",
         "`{\"a\":\"\t\"}`        | MALFORMED    | line 1",
         "`{\"a\":`               | MALFORMED    | line 1",
+        "`{\"\\ud800\" 1}`       | MALFORMED    | colon",
+        "`{1,\"\\ud800\":1}`     | MALFORMED    | column 2",
         "` `                     | MALFORMED    | there is no JSON",
         "`{\"a\":1,\"\\u0061\":2}` | NOT_ACCEPTED | the key \"a\" is given twice",
         "`{\"x\":{\"\":1,\"\":1}}` | NOT_ACCEPTED | is given twice",
@@ -162,6 +164,28 @@ class ValueJsonTest {
 
     assertEquals(kind, refusal.kind(), refusal.getMessage());
     assertTrue(String.valueOf(refusal.getMessage()).contains(words), refusal.getMessage());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "`{\"\\uD800\":1}`                     | d800 | 2",
+        "`{\"a\\ud800\\u0041\":1}`             | d800 | 2",
+        "`{\"\\ud800\\ud83d\\ude00\":1}`       | d800 | 2",
+        "`{\"\\ud83d\\ude00\":{\"\\udc00\":1}}` | dc00 | 18",
+        "`{\"\\\\ud800\":1,\"\\udc01\\udc02\":2}` | dc01 | 14",
+        "`{\"a\":\"\\ud801\",\"\\ud802\":1}`     | d801 | 6",
+      })
+  void namesTheFirstHalfOfASurrogatePairAndItsText(String json, String half, int column) {
+    ValueJsonException refusal = refusal(json);
+
+    assertEquals(Kind.NOT_ACCEPTED, refusal.kind());
+    assertEquals(
+        "text is Unicode; \\u%s is half of a surrogate pair, at line 1, column %d"
+            .formatted(half, column),
+        refusal.getMessage());
   }
 
   @Test
