@@ -16,12 +16,15 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -236,6 +239,53 @@ class RaxolSharerBeamTest {
     Await.until("y has it", SOON, () -> y.eval(overlay + ".view() |> elem(1)").contains("camp"));
     y.eval(overlay + ".cast({:remove_waypoint, :camp})");
     Await.until("x lacks it", SOON, () -> x.eval(overlay + ".view() |> elem(1)").equals("[]"));
+  }
+
+  /** Raxol nodes send their whole state to their peers once a minute; here the test does that. */
+  @Test
+  void linkedOverlaysWithASharerEachKeepOneEntryForATextAndAnAtom() throws IOException {
+    String overlay = "Raxol.Swarm.TacticalOverlay";
+    Elixir x = raxol("x");
+    Elixir y = raxol("y");
+    x.eval(overlay + ".cast({:set_peers, [:\"y@127.0.0.1\"]})");
+    y.eval(overlay + ".cast({:set_peers, [:\"x@127.0.0.1\"]})");
+    Swarm a = node("a", it -> it.hidden(true), "x");
+    Swarm b = node("b", it -> it.hidden(true), "a", "y");
+    awaitSharer("a", x, b);
+    awaitSharer("b", y, a);
+    Function<String, String> ids =
+        field ->
+            Stream.of(x, y)
+                .map(
+                    it ->
+                        it.eval(
+                            "for {id, _} <- :sys.get_state(%s).%s, \"#{id}\" == \"u\", do: id"
+                                .formatted(overlay, field)))
+                .collect(Collectors.joining(" "));
+
+    a.overlay().updateEntity("u", Map.of("heading", 1));
+    a.overlay().addAnnotation("u", Value.map(Map.of()));
+    for (String field : List.of("entities", "annotations")) {
+      Await.until("the text ids", SOON, () -> ids.apply(field).equals("[\"u\"] [\"u\"]"));
+    }
+    x.eval(overlay + ".cast({:add_annotation, :u, %{text: 2}})");
+    x.eval(overlay + ".cast({:update_entity, :u, %{heading: 2}})");
+    Await.until("one entity", SOON, () -> ids.apply("entities").equals("[:u] [:u]"));
+
+    // An annotation does not contain its id, so b has sent it to y as "u" again.
+    Await.until("the copy", SOON, () -> ids.apply("annotations").equals("[:u] [:u, \"u\"]"));
+    for (Elixir raxol : List.of(y, x, y)) {
+      raxol.eval(
+          """
+          state = :sys.get_state(Overlay)
+          whole = Map.take(state, [:entities, :waypoints, :annotations])
+          for peer <- state.peers, do: :rpc.cast(peer, Overlay, :receive_full_state, [Overlay, node(), whole])
+          Process.sleep(1000)
+          """
+              .replace("Overlay", overlay));
+    }
+    Await.until("one annotation", SOON, () -> ids.apply("annotations").equals("[:u] [:u]"));
+    assertEquals("[:u] [:u]", ids.apply("entities"));
   }
 
   @Test

@@ -13,14 +13,15 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Deletes a register of an overlay, for which Raxol has no request. The node evaluates a fixed
  * expression, which gets the id as a variable:
  *
  * <pre>
- * is_map(sys:replace_state(Server, fun(S) ->
- *     maps:update(Field, maps:remove(Id, maps:get(Field, S)), S) end))
+ * maps:get(peers, sys:replace_state(Server, fun(S) ->
+ *     maps:update(Field, maps:remove(Id, maps:get(Field, S)), S) end), [])
  * </pre>
  */
 final class RaxolEraser {
@@ -30,7 +31,11 @@ final class RaxolEraser {
 
   private RaxolEraser() {}
 
-  static void erase(ErlNode node, String beam, OverlayKind kind, Term id) {
+  /**
+   * @param alsoAt selects the peers of the overlay, to which its node passes the request on
+   */
+  static void erase(
+      ErlNode node, String beam, OverlayKind kind, Term id, Predicate<String> alsoAt) {
     Atom field = Atom.of(kind == OverlayKind.ENTITY ? "entities" : "annotations");
     // Bindings are sorted by name.
     Term bindings =
@@ -38,13 +43,33 @@ final class RaxolEraser {
             TupleTerm.of(Atom.of("Field"), field),
             TupleTerm.of(Atom.of("Id"), id),
             TupleTerm.of(Atom.of("Server"), Atom.of(RaxolOverlays.MODULE)));
-    node.rpc(beam, "erl_eval", "expr", List.of(EXPRESSION, bindings), TIMEOUT)
+    List<Term> arguments = List.of(EXPRESSION, bindings);
+    node.rpc(beam, "erl_eval", "expr", arguments, TIMEOUT)
+        .thenAccept(
+            result -> {
+              for (Term peer : peers(result)) {
+                if (peer instanceof Atom name && alsoAt.test(name.name())) {
+                  List<Term> call =
+                      List.of(peer, Atom.of("erl_eval"), Atom.of("expr"), new ListTerm(arguments));
+                  var unused = node.rpc(beam, "rpc", "cast", call, TIMEOUT);
+                }
+              }
+            })
         .exceptionally(
             failure -> {
               String cause = Causes.describe(failure);
               LOG.log(Level.WARNING, "{0} keeps the duplicate {1}: {2}", beam, "" + id, cause);
-              return Atom.OK;
+              return null;
             });
+  }
+
+  /** Reads the result of {@code erl_eval}: {@code {value, Peers, Bindings}}. */
+  private static List<Term> peers(Term result) {
+    return result instanceof TupleTerm tuple
+            && tuple.arity() == 3
+            && tuple.get(1) instanceof ListTerm peers
+        ? peers.elements()
+        : List.of();
   }
 
   private static Term expression() {
@@ -54,8 +79,8 @@ final class RaxolEraser {
     Term body = ListTerm.of(call("maps", "update", field, rest, state));
     Term clause = form("clause", ListTerm.of(state), ListTerm.EMPTY, body);
     Term fun = form("fun", TupleTerm.of(Atom.of("clauses"), ListTerm.of(clause)));
-    // The result would otherwise be the whole state.
-    return call("erlang", "is_map", call("sys", "replace_state", variable("Server"), fun));
+    Term replaced = call("sys", "replace_state", variable("Server"), fun);
+    return call("maps", "get", form("atom", Atom.of("peers")), replaced, form("nil"));
   }
 
   private static Term variable(String name) {

@@ -1,13 +1,13 @@
 package dev.starling.swarm.internal.raxol;
 
 import dev.starling.core.api.OverlayKey;
+import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.Term;
 import dev.starling.swarm.internal.raxol.RaxolState.Register;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
 
 /**
  * The ids of entities and annotations on Raxol nodes. There {@code :unit} and {@code "unit"} are
@@ -17,12 +17,17 @@ import java.util.function.BiConsumer;
 final class RaxolIds {
   private final Map<OverlayKey, Set<Term>> ofRaxol = new HashMap<>();
   private final Map<OverlayKey, Term> ofStarling = new HashMap<>();
-  private final BiConsumer<OverlayKey, Term> replaced;
+  private final Replaced replaced;
 
-  /**
-   * @param replaced receives each id that overlays must delete
-   */
-  RaxolIds(BiConsumer<OverlayKey, Term> replaced) {
+  /** Receives each id that overlays must delete. */
+  interface Replaced {
+    /**
+     * @param hasReturned whether an overlay has it again, although Raxol has written another one
+     */
+    void accept(OverlayKey key, Term id, boolean hasReturned);
+  }
+
+  RaxolIds(Replaced replaced) {
     this.replaced = replaced;
   }
 
@@ -32,15 +37,26 @@ final class RaxolIds {
       ofRaxol.computeIfAbsent(key, any -> new LinkedHashSet<>()).add(id);
       Term own = ofStarling.remove(key);
       if (own != null && !own.equals(id)) {
-        replaced.accept(key, own);
+        replaced.accept(key, own, false);
       }
       return true;
     }
     boolean isInUse = of(key, id).contains(id);
     if (!isInUse) {
-      replaced.accept(key, id);
+      replaced.accept(key, id, ofRaxol.containsKey(key));
     }
     return isInUse;
+  }
+
+  /**
+   * Notes the id in a value of the shared state. An atom replaces a text that only Starling has:
+   * the node that shares another overlay may have had it from Raxol.
+   */
+  void noteShared(OverlayKey key, Term id) {
+    Term own = id instanceof Atom ? ofStarling.replace(key, id) : null;
+    if (own != null && !own.equals(id)) {
+      replaced.accept(key, own, false);
+    }
   }
 
   /** Returns the ids of an entry. If it has none yet, it gets {@code proposal}. */

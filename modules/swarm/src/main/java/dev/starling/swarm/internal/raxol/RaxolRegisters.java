@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The newest register of each entity and annotation that Raxol nodes have. */
@@ -34,10 +33,7 @@ final class RaxolRegisters {
   /** A register, and when its value was written, since the epoch. */
   private record Known(Register register, long atMillis) {}
 
-  /**
-   * @param replaced receives each id that overlays must delete
-   */
-  RaxolRegisters(Atom self, BiConsumer<OverlayKey, Term> replaced) {
+  RaxolRegisters(Atom self, RaxolIds.Replaced replaced) {
     this.self = self;
     this.ids = new RaxolIds(replaced);
   }
@@ -100,6 +96,7 @@ final class RaxolRegisters {
 
   /** Same as {@link #replace}, for a value of the shared state, which may state its own time. */
   void replace(OverlayKey key, Value.Dictionary value, long atMillis) {
+    ids.noteShared(key, RaxolRecords.id(key.id(), value));
     MapTerm record = RaxolRecords.of(key, value);
     long stated =
         record.get("last_updated") instanceof IntegerTerm time && time.isLong() ? time.small() : 0;

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,11 +68,17 @@ final class RaxolSync implements ProcessHandler {
     Atom self = Atom.of(swarm.self());
     this.overlays = new RaxolOverlays(node.spawn(this).permanent(), self);
     this.registers =
-        new RaxolRegisters(
-            self,
-            (key, id) ->
-                overlays.nodes().forEach(beam -> RaxolEraser.erase(node, beam, key.kind(), id)));
+        new RaxolRegisters(self, (key, id, hasReturned) -> erase(node, key, id, hasReturned));
     this.waypoints = new RaxolWaypoints(overlays, writer);
+  }
+
+  /**
+   * Deletes an id from all overlays. One that has returned also goes from their other peers: linked
+   * overlays with different sharers would hand it back and forth with their whole states.
+   */
+  private void erase(ErlNode node, OverlayKey key, Term id, boolean hasReturned) {
+    Predicate<String> peers = peer -> hasReturned && !overlays.contains(peer) && !isStarling(peer);
+    overlays.nodes().forEach(beam -> RaxolEraser.erase(node, beam, key.kind(), id, peers));
   }
 
   /** Starts to look for overlays. */
@@ -356,13 +363,12 @@ final class RaxolSync implements ProcessHandler {
 
   /** Returns whether a Raxol node was the last to write an entity. Raxol adds its name. */
   private boolean isOfRaxol(Value.Dictionary entity) {
-    return entity.entries().get(NODE) instanceof Value.Symbol writer
-        && !writer.name().equals(swarm.self())
-        && swarm
-            .monitor()
-            .health(writer.name())
-            .filter(health -> health.kind() == PeerKind.STARLING)
-            .isEmpty();
+    return entity.entries().get(NODE) instanceof Value.Symbol writer && !isStarling(writer.name());
+  }
+
+  private boolean isStarling(String node) {
+    return node.equals(swarm.self())
+        || swarm.monitor().health(node).filter(it -> it.kind() == PeerKind.STARLING).isPresent();
   }
 
   // --- changes of the shared state
