@@ -95,7 +95,8 @@ filtered_mvn() {
   return "$code"
 }
 
-# Succeeds if Erlang and the named OTP application are installed.
+# Succeeds if Erlang and the named OTP application are installed. Its folder alone may hold only sources, as from Debian's erlang-src.
 has_erlang_application() {
-  erl -noshell -eval "halt(case code:lib_dir($1) of {error, _} -> 1; _ -> 0 end)" >/dev/null 2>&1
+  erl -noshell -eval "Folder = code:lib_dir($1),
+    halt(case is_list(Folder) andalso filelib:wildcard(\"ebin/*.beam\", Folder) of [_ | _] -> 0; _ -> 1 end)" >/dev/null 2>&1
 }
