@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Tests install.sh: deploys the last commit to a folder, and runs the first program of the README against the version that it prints.
+# Tests install.sh: deploys the last commit to a folder, and runs the first program of the README against the version that it prints,
+# with Maven and with Gradle.
 set -euo pipefail
 # Sort order and messages of other programs must not depend on the machine.
 export LC_ALL=C.UTF-8 LANGUAGE=
@@ -26,6 +27,7 @@ git checkout -q README.md
 
 version=$(scripts/install.sh --deploy "file://$work/repository" | sed -n 's/.*<version>\(.*\)<.*/\1/p')
 [[ $version = *-g$(git rev-parse HEAD | cut -c 1-8) ]] || fail "the version '$version' does not name the commit"
+[ "$version" = "$(scripts/install.sh --print)" ] || fail "--print does not give the installed version $version"
 [ -z "$(git status --porcelain --ignored)" ] || fail "install.sh has changed the clone"
 ! grep -rl --include='*.pom' SNAPSHOT "$work/repository" >&2 || fail "these files refer to a snapshot"
 while read -r artifact; do
@@ -35,5 +37,13 @@ while read -r artifact; do
 done < <(sed -n 's/.*<artifactId>\(starling.*\)<.*/\1/p' modules/bom/pom.xml)
 
 set_version "$version"
+mkdir -p "$work/gradle/src/main/java"
+readme_block kotlin >"$work/gradle/build.gradle.kts"
+readme_block java >"$work/gradle/src/main/java/Hello.java"
 try_first_program "$work/repository" "$work"
+
+say "running it with Gradle"
+"$root/scripts/gradle.sh" --project-dir "$work/gradle" "-Dmaven.repo.local=$work/repository" run --args=gradle@127.0.0.1 <<<'' |
+  tee "$work/output" >&2 || fail "the program fails with Gradle"
+grep -q 'Type a text' "$work/output" || fail "Gradle has not run the program"
 say "$version works"

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Builds the checked-out commit under a fixed version that names it, such as 0.1.0-g0123abcd, and prints the dependency.
+# Builds the checked-out commit under a fixed version that names it, such as 0.9.12-g0123abcd, and prints the dependency.
 #   scripts/install.sh                installs it in the local Maven repository
 #   scripts/install.sh --deploy URL   uploads it to a team's repository, with the server "starling" of settings.xml as its login
+#   scripts/install.sh --print        prints only the version, and builds nothing
 # Maven reads further options from MAVEN_OPTS, such as -Dmaven.repo.local=/FOLDER. docs/operations/upgrades.md has the details.
 set -euo pipefail
 # Sort order and messages of other programs must not depend on the machine.
@@ -13,7 +14,7 @@ root=$(CDPATH='' cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 . "$root/scripts/toolchain.sh"
 . "$root/scripts/versioned-build.sh"
 
-usage='usage: scripts/install.sh [--deploy URL], where URL is such as https://repository.example/releases or file:///srv/maven'
+usage='usage: scripts/install.sh [--deploy URL | --print], where URL is such as https://repository.example/releases or file:///srv/maven'
 if [ $# = 0 ]; then
   goal=(install)
   place='the local Maven repository'
@@ -21,6 +22,8 @@ elif [[ $# = 2 && $1 = --deploy && $2 =~ ^(https?://.|file:/) ]]; then
   # Nothing is uploaded unless all modules were built.
   goal=(package org.apache.maven.plugins:maven-deploy-plugin:3.1.4:deploy -DdeployAtEnd "-DaltDeploymentRepository=starling::$2")
   place='the repository'
+elif [[ $# = 1 && $1 = --print ]]; then
+  place=
 elif [[ $# = 1 && ($1 = --help || $1 = -h) ]]; then
   echo "$usage"
   exit
@@ -28,11 +31,39 @@ else
   fail "$usage"
 fi
 
+command -v git >/dev/null || install_packages git || exit 1
+[ -e "$root/.git" ] || fail "$root is not a clone, so no commit names these sources; get Starling with git clone"
+commit=$(git -C "$root" rev-parse HEAD)
+# Without the letter, Maven and Gradle would take a commit that has only digits for a number.
+suffix=-g${commit:0:8}
+
+# Prints 0.R.N for the Nth commit after release R - 1, so that versions sort by age. Fails and says why if it cannot count.
+count_version() {
+  local releases last
+  releases=$(git -C "$root" show "$commit:tests/compat/releases.txt" 2>/dev/null | awk NF) || true
+  last=${releases##*$'\n'}
+  if [ "$(git -C "$root" rev-parse --is-shallow-repository)" = true ]; then
+    say "a shallow clone cannot count its commits for the version; complete it with: git fetch --unshallow"
+  elif [ -z "$last" ]; then
+    say "this commit lists no release in tests/compat/releases.txt, so there is none to count from"
+  elif ! git -C "$root" merge-base --is-ancestor "$last" "$commit" 2>/dev/null; then
+    say "this commit does not descend from the release ${last:0:8}, so there is none to count from; use a clone with the original history"
+  else
+    echo "0.$(($(wc -l <<<"$releases") + 1)).$(git -C "$root" rev-list --count "$last..$commit")"
+    return
+  fi
+  return 1
+}
+
+if [ -z "$place" ]; then
+  numbers=$(count_version) || exit 1
+  echo "$numbers$suffix"
+  exit
+fi
+
 # The build runs in a temporary folder, and a relative repository would vanish with it.
 [[ ! ${MAVEN_OPTS:-} =~ -Dmaven\.repo\.local=[^/] ]] || fail "maven.repo.local in MAVEN_OPTS must be an absolute path"
 need_java && need_maven || exit 1
-command -v git >/dev/null || install_packages git || exit 1
-[ -e "$root/.git" ] || fail "$root is not a clone, so no commit names these sources; get Starling with git clone"
 [ -z "$(git -C "$root" status --porcelain --untracked-files=no)" ] ||
   fail "there are changes that are not committed; the version names a commit, so commit or stash them"
 
@@ -40,22 +71,23 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
 install() {
-  local commit snapshot version
-  commit=$(git -C "$root" rev-parse HEAD)
+  local numbers version
+  if ! numbers=$(count_version); then
+    numbers=0.1.0
+    say "warning: the version will be $numbers$suffix, which does not sort by age"
+  fi
+  version=$numbers$suffix
   # A copy, so that the clone keeps its snapshot version and its build.
   git clone -q --shared --no-checkout "$root" "$work/source"
   cd "$work/source"
   git checkout -q --detach "$commit"
-  snapshot=$(snapshot_version HEAD)
-  # Without the letter, Maven and Gradle would take a commit that has only digits for a number.
-  version=${snapshot%-SNAPSHOT}-g${commit:0:8}
   set_version "$version"
   say "building $version; this takes a few minutes"
   # The sources let an IDE show the Javadoc. Their plugin is named here, so that earlier releases get them, too.
   mvn -B -q -P-errorprone -pl "$unpublished" -DskipTests -Dspotless.check.skip \
     org.apache.maven.plugins:maven-source-plugin:3.4.0:jar-no-fork "${goal[@]}" >&2 ||
     fail "Maven could not put $version into $place; see above"
-  say "$version is in $place. Depend on it with:"
+  say "$version is in $place. In Gradle, depend on it with implementation(\"dev.starling:starling:$version\"), and in Maven with:"
   cat <<XML
 <dependency>
   <groupId>dev.starling</groupId>

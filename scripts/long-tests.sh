@@ -117,7 +117,10 @@ part_packages() {
   fi
 }
 
-part_install() { scripts/check-install.sh || status=1; }
+part_install() {
+  scripts/check-versions.sh || status=1
+  scripts/check-install.sh || status=1
+}
 
 part_fuzz() { scripts/fuzz.sh --seconds 20 || status=1; }
 

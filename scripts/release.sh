@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds a release from the last commit, signs it, and stages it in a local repository and in a bundle for Maven Central.
-#   scripts/release.sh 0.1.0           signs with the default key of gpg, and tags the release as v0.1.0
-#   scripts/release.sh --trial 0.1.0   signs with a temporary key, and sets no tag
+#   scripts/release.sh 1.0.0           signs with the default key of gpg, and tags the release as v1.0.0
+#   scripts/release.sh --trial 1.0.0   signs with a temporary key, and sets no tag
 # The result is in target/release/VERSION. docs/reference/releasing.md describes what to do before and afterwards.
 set -euo pipefail
 # Sort order and messages of other programs must not depend on the machine.
@@ -16,7 +16,7 @@ root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 trial=false
 if [ "${1:-}" = --trial ]; then trial=true; shift; fi
 [[ $# = 1 && $1 =~ ^[0-9]+\.[0-9]+\.[0-9]+(-[A-Za-z0-9.]+)?$ && $1 != *-SNAPSHOT ]] ||
-  fail "usage: scripts/release.sh [--trial] VERSION, for example 0.1.0 or 0.1.0-rc1"
+  fail "usage: scripts/release.sh [--trial] VERSION, for example 1.0.0 or 1.0.0-rc1"
 version=$1
 out=$root/target/release/$version
 staged=$out/repository

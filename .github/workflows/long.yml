@@ -37,7 +37,7 @@ jobs:
           distribution: temurin
           java-version: "17"
           cache: maven
-      - if: matrix.part == 'platforms'
+      - if: matrix.part == 'install' || matrix.part == 'platforms'
         uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
