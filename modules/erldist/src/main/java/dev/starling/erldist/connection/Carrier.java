@@ -8,6 +8,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -173,8 +174,11 @@ final class Carrier extends ChannelInboundHandlerAdapter {
     turns = null;
     try {
       if (!isAbandoned()) {
-        channel.config().setAutoRead(!connection.isDecoding());
+        // The bytes first, because a socket that fails to resume ends the connection.
         connection.handleRead(bytes);
+        if (!isAbandoned() && !connection.hasEnded()) {
+          channel.config().setAutoRead(!connection.isDecoding());
+        }
       }
     } catch (Throwable e) {
       // As Netty does. If an error ended the turn, no other leaf would ever get one again.
@@ -236,7 +240,7 @@ final class Carrier extends ChannelInboundHandlerAdapter {
       connection.handleSocketFailed(CloseReason.RESET);
     } else if (TlsFailures.isTls(cause)) {
       connection.end(CloseReason.UNREACHABLE);
-    } else if (cause instanceof IOException) {
+    } else if (cause instanceof IOException || cause instanceof UncheckedIOException) {
       connection.handleSocketFailed(CloseReason.UNREACHABLE);
     } else {
       failParsing(cause);

@@ -1,6 +1,7 @@
 package dev.starling.erldist.connection;
 
 import io.netty.channel.IoEventLoopGroup;
+import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.SingleThreadIoEventLoop;
 import java.util.concurrent.Executor;
@@ -31,12 +32,17 @@ final class NodeEventLoop extends SingleThreadIoEventLoop {
       Executor executor,
       IoHandlerFactory handlers,
       @Nullable BusyPoll polling) {
-    super(group, executor, handlers);
+    super(group, executor, FreshEvents.of(handlers));
     this.polling = polling;
   }
 
   boolean polls() {
     return polling != null;
+  }
+
+  @Override
+  public boolean isIoType(Class<? extends IoHandler> type) {
+    return ((FreshEvents) ioHandler()).type().equals(type);
   }
 
   @Override
