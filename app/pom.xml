@@ -15,6 +15,8 @@
   <properties>
     <!-- "write" writes docs/reference/cli.md instead of checking it. -->
     <starling.docs>check</starling.docs>
+    <!-- With a new version, take the files in deploy/licenses from it and from its AWS-LC again. -->
+    <corretto.version>2.5.0</corretto.version>
     <!-- More than the cores: these tests mostly wait. -->
     <test.forks>3</test.forks>
     <test.threads>8</test.threads>
@@ -133,6 +135,34 @@
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <execution>
+            <!-- Not a dependency, so that it is on no class path. CorrettoLoader loads it. -->
+            <id>native</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>software.amazon.cryptools</groupId>
+                  <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+                  <version>${corretto.version}</version>
+                  <classifier>linux-x86_64</classifier>
+                  <outputDirectory>${project.build.directory}/native/linux-x86_64</outputDirectory>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>software.amazon.cryptools</groupId>
+                  <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+                  <version>${corretto.version}</version>
+                  <classifier>linux-aarch_64</classifier>
+                  <outputDirectory>${project.build.directory}/native/linux-aarch_64</outputDirectory>
+                </artifactItem>
+              </artifactItems>
+              <includes>com/**</includes>
+              <markersDirectory>${project.build.directory}/native/markers</markersDirectory>
+            </configuration>
+          </execution>
           <execution>
             <id>lib</id>
             <phase>package</phase>

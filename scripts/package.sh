@@ -38,6 +38,15 @@ tree=$packages/starling-$version-linux-$(uname -m)
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git -C "$root" log -1 --format=%ct 2>/dev/null || date +%s)}
 export SOURCE_DATE_EPOCH
 
+# Only that of this platform. Nodes on a platform without one use the cryptography of the JDK.
+copy_native_provider() {
+  local platform
+  platform=linux-$(uname -m | sed s/aarch64/aarch_64/)
+  case $platform in linux-x86_64 | linux-aarch_64) ;; *) return 0 ;; esac
+  mkdir "$tree/app/native"
+  cp -r "$root/app/target/native/$platform" "$root"/deploy/licenses/* "$tree/app/native/"
+}
+
 write_tree() {
   local available
   available=$("$java" --list-modules | cut -d @ -f 1 | grep -xE "$modules" | paste -sd ,)
@@ -48,6 +57,7 @@ write_tree() {
   install -m 755 "$root/deploy/starling.sh" "$tree/bin/starling"
   cp "$root"/{LICENSE,CHANGELOG.md} "$tree/"
   cp "$root/app/src/main/resources/META-INF/LICENSE-jline.txt" "$tree/app/lib/"
+  copy_native_provider
   "$tree/runtime/bin/java" -cp "$tree/app/starling-app.jar" dev.starling.app.ManPages "$tree/share/man/man1"
   # Without the first line, because shells read this file and do not run it.
   "$tree/runtime/bin/java" -jar "$tree/app/starling-app.jar" generate-completion |
@@ -81,7 +91,8 @@ write_debian_files() {
 write_control() {
   local binaries libraries
   mkdir "$1"/{DEBIAN,debian}
-  mapfile -t binaries < <(find "$1/usr/lib/starling/runtime" -type f \( -name '*.so' -o -path '*/bin/*' -o -perm -u+x \))
+  mapfile -t binaries < <(find "$1/usr/lib/starling/runtime" -type f \( -name '*.so' -o -path '*/bin/*' -o -perm -u+x \)
+    find "$1/usr/lib/starling/app" -name '*.so')
   strip --strip-unneeded "${binaries[@]}"
   # dpkg-shlibdeps prints the packages with the libraries that the Java runtime needs. It requires this file, and warns of
   # the libraries in the runtime itself.

@@ -1,6 +1,7 @@
 package dev.starling.app;
 
 import dev.starling.app.cli.Cli;
+import dev.starling.app.crypto.NativeCrypto;
 import dev.starling.app.demo.NodeWithParent;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
@@ -37,6 +38,8 @@ public final class WarmUp {
   private WarmUp() {}
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
+    // The provider has a class loader of its own, whose classes do not belong in the archive.
+    System.setProperty(NativeCrypto.PROPERTY, "false");
     String http = freeHttpAddress();
     String gossipPort = freeUdpPort();
     startHere(() -> Main.main(node("first@127.0.0.1", gossipPort, http)));

@@ -4,6 +4,7 @@ import dev.starling.app.cli.log.LogOptions;
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.cli.text.StandardOutput;
+import dev.starling.app.crypto.NativeCrypto;
 import dev.starling.server.HttpAddressException;
 import dev.starling.server.SwarmServer;
 import dev.starling.server.SwarmServerBuilder;
@@ -69,6 +70,7 @@ public final class NodeCommand extends AppCommand {
   public Integer call() throws InterruptedException {
     StandardOutput.ignoreFailures();
     log.apply();
+    NativeCrypto.useForCallers();
     NodeProcess process;
     try {
       process = start();

@@ -2,6 +2,7 @@ package dev.starling.erldist.connection;
 
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.FirstTlsCaller;
 import dev.starling.erldist.internal.HostPort;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -318,6 +319,7 @@ final class TlsHandlers {
         context.pipeline().remove(this);
       } else if (!hasAsked) {
         hasAsked = true;
+        FirstTlsCaller.handleCaller();
         handshake.useTls();
         turn.execute(() -> begin(context));
       } else if (in.readableBytes() > MAX_FIRST_BYTES) {
