@@ -2,20 +2,28 @@ package dev.starling.app.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.tls.PemFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509CRL;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code starling certs} with many names. */
 @Tag("slow")
@@ -73,6 +81,55 @@ final class CertsNameListTest {
     succeeds("--revoke", from("a@fleet\nb@fleet"));
     assertEquals(List.of("revoked", "revoked", "valid"), states());
     assertEquals(List.of("valid", "revoked"), states(from("c@fleet\na@fleet")));
+  }
+
+  @Test
+  void signsAListOnceAndConfirmsNoNameOfOneThatFails() throws IOException {
+    succeeds("a@fleet", "b@fleet", "c@fleet");
+    Files.writeString(folder.resolve("certs/c@fleet.pem"), "damaged");
+    Run failed = certs("--revoke", from("a@fleet\nb@fleet\nc@fleet"));
+    assertEquals(1, failed.exitCode());
+    assertEquals("", failed.out());
+    assertEquals(List.of("valid", "valid", "unreadable"), states());
+
+    assertEquals(2, succeeds("--revoke", from("a@fleet\nb@fleet")).lines().count());
+    X509CRL list = PemFiles.revocationLists(folder.resolve("certs/ca.pem")).get(0);
+    assertEquals(2, list.getRevokedCertificates().size());
+    assertEquals("0403020101", HexFormat.of().formatHex(list.getExtensionValue("2.5.29.20")));
+  }
+
+  /** The lines of a file are separated by slashes here. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '>',
+      value = {
+        "a@fleet/b.c-d_e@fleet/10.0.0.1/depot.test/::1/localhost >",
+        "web1/web2/db.test >",
+        "workshop >",
+        "Fleet/a@fleet > 1",
+        "# trucks/Name/a@fleet/b > 2 4",
+        "Host/10.0.0.1/depot.test > 1",
+        "17,a@fleet/18;b@fleet/19|c@fleet/d@fleet > 1 2 3",
+      })
+  void namesTheLinesThatLookLikeASpreadsheet(String names, @Nullable String lines)
+      throws IOException {
+    Run run = certs(from(names.replace('/', '\n')));
+    assertEquals(0, run.exitCode(), run.err());
+    assertEquals(
+        lines == null ? List.of() : List.of(lines.split(" ", -1)),
+        run.err()
+            .lines()
+            .map(it -> it.replaceFirst(".*warning: .*, line (\\d+): .*", "$1"))
+            .toList());
+  }
+
+  @Test
+  void countsTheDoubtfulLinesBeyondTen() throws IOException {
+    String names = IntStream.range(0, 12).mapToObj(i -> i + ",a@fleet\n").collect(joining());
+    List<String> warnings = certs(from(names)).err().lines().toList();
+    assertEquals(
+        List.of("starling certs: warning: further such lines: 2"),
+        warnings.stream().skip(10).toList());
   }
 
   @Test

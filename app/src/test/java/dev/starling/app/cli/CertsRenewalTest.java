@@ -10,6 +10,7 @@ import dev.starling.app.cli.options.ExitCode;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.tls.PemFiles;
 import dev.starling.erldist.tls.TlsFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,6 +122,58 @@ class CertsRenewalTest {
     load(old.resolve(TRUCK + "-key.pem"));
   }
 
+  /** Returns the names of the files that a renewal says to copy, and checks its warning. */
+  private String toCopy(String name, String warning) {
+    Run run = certs("--keep-key", name);
+    assertEquals(warning.isEmpty(), run.err().isEmpty(), run.err());
+    assertTrue(inFolder(run.err()).contains(warning), run.err());
+    return inFolder(run.out()).strip().replaceFirst(".*; copy ", "");
+  }
+
+  private String inFolder(String text) {
+    return text.replace(certs + File.separator, "");
+  }
+
+  @Test
+  void bothCommandsWarnWhileAVehicleMayHaveAnotherKey() throws IOException {
+    for (int round = 0; round < 2; round++) {
+      assertEquals("only truck@fleet.pem", toCopy(TRUCK, ""));
+      byte[] onTruck = Files.readAllBytes(certs.resolve(TRUCK + ".pem"));
+      Path names = Files.writeString(folder.resolve("names"), TRUCK + "\nnew" + round + "@fleet");
+      String warning = inFolder(succeed("--names-from=" + names));
+      assertEquals(1, warning.lines().count(), warning);
+      assertTrue(warning.contains("copy both truck@fleet-key.pem and truck@fleet.pem"), warning);
+      for (int renewal = 0; renewal < 2; renewal++) {
+        assertEquals(
+            "truck@fleet-key.pem and truck@fleet.pem",
+            toCopy(TRUCK, "unless you also copy truck@fleet-key.pem"));
+      }
+
+      // The key file of the office would now break a vehicle that works.
+      Files.write(certs.resolve(TRUCK + ".pem"), onTruck);
+      assertEquals("truck@fleet.pem", toCopy(TRUCK, "The right key is not in"));
+
+      succeed("--revoke", TRUCK);
+      assertEquals("", succeed(TRUCK));
+    }
+  }
+
+  @Test
+  void aRenewalNamesTheAuthorityUntilItsChangeHasEnded() throws IOException {
+    Path old = certs;
+    certs = folder.resolve("next");
+    succeed("base@depot");
+    String onlyNext = Files.readString(certs.resolve("ca.pem"));
+    Files.writeString(certs.resolve("ca.pem"), onlyNext + Files.readString(old.resolve("ca.pem")));
+    Files.copy(old.resolve(TRUCK + ".pem"), certs.resolve(TRUCK + ".pem"));
+    for (int round = 0; round < 2; round++) {
+      assertEquals("ca.pem and truck@fleet.pem", toCopy(TRUCK, "copied ca.pem first"));
+    }
+    assertEquals("only base@depot.pem", toCopy("base@depot", ""));
+    Files.writeString(certs.resolve("ca.pem"), onlyNext);
+    assertEquals("only truck@fleet.pem", toCopy(TRUCK, ""));
+  }
+
   @Test
   void keepsNoKeyBesideAnotherAction() {
     assertRefused("excludes", "--keep-key", "--revoke", TRUCK);
@@ -129,15 +182,15 @@ class CertsRenewalTest {
 
   @Test
   void warnsOnceIfTheDefaultShortensLifetimes() {
-    assertEquals("", succeed(TRUCK, VAN));
-    assertEquals("", succeed(TRUCK, "--days", "3650"));
-    assertEquals("", succeed(VAN, "--days", "366"));
+    assertEquals("", succeed("--keep-key", TRUCK, VAN));
+    assertEquals("", succeed("--keep-key", TRUCK, "--days", "3650"));
+    assertEquals("", succeed("--keep-key", VAN, "--days", "366"));
     String warning = succeed("--keep-key", TRUCK, VAN);
     assertEquals(1, warning.lines().count(), warning);
     assertTrue(warning.contains("2 names") && warning.endsWith("--days 3650\n"), warning);
 
     succeed(TRUCK, "--days", "1825");
     assertTrue(succeed(TRUCK).endsWith("--days 1825\n"));
-    assertEquals("", succeed(TRUCK, "--days", "30"));
+    assertFalse(succeed(TRUCK, "--days", "30").contains("--days"));
   }
 }

@@ -1,10 +1,10 @@
 package dev.starling.app.cli.admin;
 
 import dev.starling.app.cli.text.TextTable;
+import dev.starling.erldist.internal.CertificateSubject;
 import dev.starling.erldist.internal.CertifiedNames;
 import dev.starling.erldist.internal.Revocations;
 import dev.starling.erldist.tls.PemFiles;
-import dev.starling.erldist.tls.PrivateAuthority;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +53,10 @@ final class CertificateList {
 
   private static List<Path> files(Path directory, List<String> names) throws IOException {
     if (!names.isEmpty()) {
-      return names.stream().map(PrivateAuthority.open(directory)::certificate).toList();
+      return names.stream()
+          .map(CertificateSubject::certificateFile)
+          .map(directory::resolve)
+          .toList();
     }
     try (Stream<Path> all = Files.list(directory)) {
       return all.filter(file -> file.toString().endsWith(".pem") && !file.endsWith("ca.pem"))

@@ -7,6 +7,7 @@ import dev.starling.app.cli.text.ProgressLine;
 import dev.starling.erldist.internal.AuthorityAccess;
 import dev.starling.erldist.internal.CertificateSubject;
 import dev.starling.erldist.internal.CertifiedNames;
+import dev.starling.erldist.internal.DirectoryLock;
 import dev.starling.erldist.tls.PemFiles;
 import dev.starling.erldist.tls.PrivateAuthority;
 import java.io.IOException;
@@ -118,35 +119,15 @@ public final class CertsCommand extends AppCommand {
         return ExitCode.DONE;
       }
       check(given);
-      PrivateAuthority authority = PrivateAuthority.open(directory);
-      if (keepKey) {
-        given.requireRenewable(AuthorityAccess.of(authority));
-      }
-      Lifetimes lifetimes = new Lifetimes(days);
-      // Whoever names the days has chosen them.
-      boolean mayShorten = !revoke && !commandLine().getParseResult().hasMatchedOption("--days");
-      var lists = PemFiles.revocationLists(authority.certificate());
-      ProgressLine progress = new ProgressLine(err(), System::nanoTime);
-      for (int i = 0; i < names.size(); i++) {
-        String name = names.get(i);
-        if (mayShorten) {
-          lifetimes.noteReplaced(name, authority.certificate(name));
+      Files.createDirectories(directory);
+      // Only now, since the names may come from a pipe that another run fills.
+      DirectoryLock lock = DirectoryLock.take(directory, this::tell);
+      try (lock) {
+        if (revoke) {
+          revokeAll();
+        } else {
+          issueAll(given);
         }
-        out().println(name + ": " + (revoke ? revoke(authority, name) : issue(authority, name)));
-        int done = i + 1;
-        progress.report(() -> (revoke ? "revoked " : "made ") + done + " of " + names.size());
-      }
-      out().flush();
-      if (!revoke) {
-        lifetimes
-            .warnings(AuthorityAccess.of(authority).firstToEnd(), Instant.now())
-            .forEach(this::tell);
-      }
-      if (!revoke && !lists.equals(PemFiles.revocationLists(authority.certificate()))) {
-        tell(
-            "the revocation list was extended; copy "
-                + authority.certificate()
-                + " to all nodes that check its date, such as Erlang nodes with crl_check");
       }
       return ExitCode.DONE;
     } catch (IllegalArgumentException e) {
@@ -165,12 +146,60 @@ public final class CertsCommand extends AppCommand {
     }
     if (!revoke) {
       given.requireIssuable();
-      for (String name : names) {
-        CertificateSubject.of(name, hostsFor(name));
-      }
+      CertificateSubject.of(names.get(0), moreHosts);
+      given.doubts().forEach(this::tell);
     } else if (namesFile != null) {
-      // Arguments are revoked up to the first unknown one, on which a script may rely.
       given.requireRevocable(directory);
+    }
+  }
+
+  private void revokeAll() throws IOException {
+    PrivateAuthority authority = PrivateAuthority.open(directory);
+    if (namesFile != null) {
+      AuthorityAccess.of(authority).revoke(names);
+    }
+    ProgressLine progress = new ProgressLine(err(), System::nanoTime);
+    for (int i = 0; i < names.size(); i++) {
+      if (namesFile == null) {
+        // Arguments are revoked up to the first unknown one, on which a script may rely.
+        authority.revoke(names.get(i));
+      }
+      out().println(names.get(i) + ": revoked; copy " + authority.certificate() + " to all nodes");
+      int done = i + 1;
+      progress.report(() -> "revoked " + done + " of " + names.size());
+    }
+    out().flush();
+  }
+
+  private void issueAll(NameList given) throws IOException {
+    names.forEach(name -> CertificateSubject.of(name, hostsFor(name)));
+    PrivateAuthority authority = PrivateAuthority.open(directory);
+    if (keepKey) {
+      given.requireRenewable(AuthorityAccess.of(authority));
+    }
+    Lifetimes lifetimes = new Lifetimes(days);
+    // Whoever names the days has chosen them.
+    boolean mayShorten = !commandLine().getParseResult().hasMatchedOption("--days");
+    var lists = PemFiles.revocationLists(authority.certificate());
+    ProgressLine progress = new ProgressLine(err(), System::nanoTime);
+    for (int i = 0; i < names.size(); i++) {
+      String name = names.get(i);
+      if (mayShorten) {
+        lifetimes.noteReplaced(name, authority.certificate(name));
+      }
+      out().println(name + ": " + issue(authority, name));
+      int done = i + 1;
+      progress.report(() -> "made " + done + " of " + names.size());
+    }
+    out().flush();
+    lifetimes
+        .warnings(AuthorityAccess.of(authority).firstToEnd(), Instant.now())
+        .forEach(this::tell);
+    if (!lists.equals(PemFiles.revocationLists(authority.certificate()))) {
+      tell(
+          "the revocation list was extended; copy "
+              + authority.certificate()
+              + " to all nodes that check its date, such as Erlang nodes with crl_check");
     }
   }
 
@@ -185,14 +214,13 @@ public final class CertsCommand extends AppCommand {
   private String issue(PrivateAuthority authority, String name) throws IOException {
     List<String> before = earlierHosts(name);
     List<String> hosts = hostsFor(name);
-    if (keepKey) {
-      AuthorityAccess.of(authority).renew(name, hosts, Duration.ofDays(days));
-    } else {
-      authority.issue(name, hosts, Duration.ofDays(days));
-    }
+    AuthorityAccess.Missing missing =
+        AuthorityAccess.of(authority).issue(name, hosts, Duration.ofDays(days), keepKey);
+    FilesToCopy files = new FilesToCopy(authority, name, keepKey, missing);
+    files.warnings().forEach(this::tell);
     explainHosts(name, before, hosts.isEmpty() ? hosts : furtherHosts(name));
     if (keepKey) {
-      return "renewed for the same key; copy only " + authority.certificate(name);
+      return "renewed for the same key; copy " + files.list();
     }
     return "--tls-cert %s --tls-key %s --tls-ca %s"
         .formatted(authority.certificate(name), authority.key(name), authority.certificate());
@@ -252,10 +280,5 @@ public final class CertsCommand extends AppCommand {
   private void tell(String text) {
     err().println("starling certs: " + text);
     err().flush();
-  }
-
-  private static String revoke(PrivateAuthority authority, String name) throws IOException {
-    authority.revoke(name);
-    return "revoked; copy " + authority.certificate() + " to all nodes";
   }
 }

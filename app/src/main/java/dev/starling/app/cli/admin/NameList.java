@@ -1,5 +1,6 @@
 package dev.starling.app.cli.admin;
 
+import dev.starling.app.cli.text.Printable;
 import dev.starling.erldist.input.TextFile;
 import dev.starling.erldist.internal.AuthorityAccess;
 import dev.starling.erldist.internal.CertificateSubject;
@@ -11,7 +12,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +23,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class NameList {
   private static final int MAX_BYTES = 16 << 20;
+  private static final int MAX_DOUBTS = 10;
+
+  /** A node may have such a name, but it is more likely the rest of another column. */
+  private static final Pattern ODD_NAME = Pattern.compile(".*[,;:|'=].*@.*");
+
+  private static final Pattern SINGLE_WORD = Pattern.compile("(?!(?i:localhost)$)[^@.:]+");
 
   private record Entry(String name, TextFile.@Nullable Line line) {}
 
@@ -67,6 +76,37 @@ final class NameList {
             }
           }
         });
+  }
+
+  /** Returns warnings of the lines that look like the heading or the columns of a spreadsheet. */
+  List<String> doubts() {
+    List<TextFile.Line> lines = entries.stream().map(Entry::line).filter(Objects::nonNull).toList();
+    boolean hasNodes = entries.stream().anyMatch(entry -> entry.name().contains("@"));
+    // Hosts may be single words, so among hosts only a first line that is unlike the rest counts.
+    boolean isRestQualified =
+        lines.size() > 1
+            && lines.stream().skip(1).noneMatch(line -> SINGLE_WORD.matcher(line.text()).matches());
+    List<String> doubts = new ArrayList<>();
+    for (TextFile.Line line : lines) {
+      if (ODD_NAME.matcher(line.text()).matches()) {
+        doubts.add(doubt(line, "looks like several columns, and all of it becomes one name"));
+      } else if ((hasNodes || isRestQualified) && SINGLE_WORD.matcher(line.text()).matches()) {
+        doubts.add(
+            doubt(
+                line,
+                "looks like a heading, and its certificate is valid for every node on that host"));
+      }
+    }
+    if (doubts.size() > MAX_DOUBTS) {
+      doubts.set(MAX_DOUBTS, "warning: further such lines: " + (doubts.size() - MAX_DOUBTS));
+      return doubts.subList(0, MAX_DOUBTS + 1);
+    }
+    return doubts;
+  }
+
+  private static String doubt(TextFile.Line line, String why) {
+    return "warning: %s: \"%s\" %s; if that is a mistake, correct the list, and revoke this name"
+        .formatted(line.origin(), Printable.of(line.text()), why);
   }
 
   /** Checks that each name has had a certificate in this directory. */

@@ -31,9 +31,24 @@ public abstract class AuthorityAccess {
    */
   public abstract void requireRenewable(String name) throws IOException;
 
-  /** Like {@code issue}, for the present key. It is checked as by {@link #requireRenewable}. */
-  public abstract void renew(String name, List<String> moreHosts, Duration validity)
-      throws IOException;
+  /**
+   * What a node that still uses an earlier, unrevoked certificate of its name may lack.
+   *
+   * @param key the key of the new certificate
+   * @param authority the authority of the new certificate
+   */
+  public record Missing(boolean key, boolean authority) {}
+
+  /**
+   * Like the public {@code issue}.
+   *
+   * @param keepsKey certifies the present key, which is checked as by {@link #requireRenewable}
+   */
+  public abstract Missing issue(
+      String name, List<String> moreHosts, Duration validity, boolean keepsKey) throws IOException;
+
+  /** Revokes all of these names with one signature and one write, or none. */
+  public abstract void revoke(List<String> names) throws IOException;
 
   /** Returns the certificate that expires first, of the authority and those above it. */
   public abstract X509Certificate firstToEnd() throws IOException;

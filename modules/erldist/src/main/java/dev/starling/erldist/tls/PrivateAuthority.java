@@ -5,6 +5,7 @@ import dev.starling.erldist.internal.AuthorityAccess;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.CertificateSubject;
 import dev.starling.erldist.internal.CertifiedNames;
+import dev.starling.erldist.internal.DirectoryLock;
 import dev.starling.erldist.internal.NominalStart;
 import dev.starling.erldist.internal.Revocations;
 import dev.starling.erldist.internal.UnloadableNetty;
@@ -25,6 +26,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  * with {@code NAME-key.pem}. Only the owner can read the keys. {@code NAME.conf} has the same
  * settings for {@code erl -proto_dist inet_tls -ssl_dist_optfile NAME.conf}. {@code NAME.replaced}
  * keeps the last 500 earlier certificates, so that they can be revoked.
+ *
+ * <p>Threads and processes take turns when they create the authority or revoke a name. The file
+ * {@code .lock} exists meanwhile.
  */
 public final class PrivateAuthority {
   static {
@@ -97,6 +102,15 @@ public final class PrivateAuthority {
       trusted = file.certificates();
     }
 
+    /** A change of the authority has ended when the former one is no longer in the file. */
+    boolean isOfFormerAuthority(X509Certificate issued) {
+      return trusted.stream()
+          .anyMatch(
+              each ->
+                  !each.getPublicKey().equals(own.getPublicKey())
+                      && PemFiles.hasIssued(each, issued));
+    }
+
     boolean isIn(Path certificate, Path key) throws IOException {
       return Arrays.equals(certificateFile, TextFile.bytes(certificate, TextFile.MAX_BYTES))
           && Arrays.equals(keyFile, TextFile.bytes(key, TextFile.MAX_BYTES));
@@ -116,10 +130,23 @@ public final class PrivateAuthority {
     Files.createDirectories(directory);
     PrivateAuthority authority = new PrivateAuthority(directory);
     if (!Files.exists(authority.certificate(AUTHORITY))) {
-      WholeFiles.syncName(directory);
-      authority.create();
+      authority.exclusively(authority::create);
     }
     return authority;
+  }
+
+  private interface Change {
+    void run() throws IOException;
+  }
+
+  private void exclusively(Change change) throws IOException {
+    DirectoryLock lock =
+        DirectoryLock.take(
+            directory,
+            notice -> System.getLogger("dev.starling.tls").log(System.Logger.Level.INFO, notice));
+    try (lock) {
+      change.run();
+    }
   }
 
   /** The certificate of the authority, which all nodes have to trust. */
@@ -180,7 +207,7 @@ public final class PrivateAuthority {
     }
     writeErlangOptions(name);
     if (!issuer.equals(last)) {
-      extendList();
+      exclusively(this::extendList);
       lastIssuer = issuer;
     }
   }
@@ -207,7 +234,7 @@ public final class PrivateAuthority {
     List<X509Certificate> chain = PemFiles.certificates(file);
     PublicKey key = chain.get(0).getPublicKey();
     if (issuer.revocations.include(chain.toArray(X509Certificate[]::new))
-        || replacedOrNone(name).stream()
+        || readable(replaced(name)).stream()
             .anyMatch(old -> old.getPublicKey().equals(key) && issuer.revocations.include(old))) {
       throw new IllegalArgumentException(
           "the certificate of " + name + " was revoked, so that name needs a new key");
@@ -220,9 +247,9 @@ public final class PrivateAuthority {
     return key;
   }
 
-  private List<X509Certificate> replacedOrNone(String name) {
+  private static List<X509Certificate> readable(Path file) {
     try {
-      return Files.exists(replaced(name)) ? PemFiles.certificates(replaced(name)) : List.of();
+      return Files.exists(file) ? PemFiles.certificates(file) : List.of();
     } catch (IOException e) {
       return List.of(); // As in keepReplaced.
     }
@@ -235,8 +262,26 @@ public final class PrivateAuthority {
     }
 
     @Override
-    public void renew(String name, List<String> moreHosts, Duration validity) throws IOException {
-      issue(name, moreHosts, validity, true);
+    public Missing issue(String name, List<String> moreHosts, Duration validity, boolean keepsKey)
+        throws IOException {
+      List<X509Certificate> earlier =
+          new ArrayList<>(readable(certificate(name)).stream().limit(1).toList());
+      earlier.addAll(readable(replaced(name)));
+      PrivateAuthority.this.issue(name, moreHosts, validity, keepsKey);
+      if (earlier.isEmpty()) {
+        return new Missing(false, false);
+      }
+      Issuer issuer = Objects.requireNonNull(lastIssuer);
+      earlier.removeIf(issuer.revocations::include);
+      PublicKey key = PemFiles.certificates(certificate(name)).get(0).getPublicKey();
+      return new Missing(
+          earlier.stream().anyMatch(old -> !old.getPublicKey().equals(key)),
+          earlier.stream().anyMatch(issuer::isOfFormerAuthority));
+    }
+
+    @Override
+    public void revoke(List<String> names) throws IOException {
+      exclusively(() -> revokeAll(names));
     }
 
     @Override
@@ -266,6 +311,37 @@ public final class PrivateAuthority {
    * @throws IOException if the files cannot be read or written
    */
   public void revoke(String name) throws IOException {
+    exclusively(() -> revokeAll(List.of(name)));
+  }
+
+  private void revokeAll(List<String> names) throws IOException {
+    List<X509Certificate> all = new ArrayList<>();
+    Map<String, Instant> earliestStarts = new HashMap<>();
+    for (String name : names) {
+      List<X509Certificate> known = revocable(name);
+      // Certificates whose files are lost, or of another authority, started before this time.
+      Instant lastStart = Instant.now().minus(USUAL_HEAD_START).truncatedTo(ChronoUnit.SECONDS);
+      for (X509Certificate issued : known) {
+        lastStart = Revocations.later(lastStart, NominalStart.of(issued));
+      }
+      String certified = Objects.requireNonNullElse(CertifiedNames.commonName(known.get(0)), name);
+      earliestStarts.merge(certified, lastStart.plusSeconds(1), Revocations::later);
+      all.addAll(known);
+    }
+    PemFile file = new PemFile(certificate());
+    try {
+      Revocations before = file.revocations();
+      Revocations after =
+          new Revocations(withSerials(before.lists(), all), before.names())
+              .and(new Revocations(Set.of(), earliestStarts));
+      writeRevocations(file, after);
+    } catch (GeneralSecurityException e) {
+      String what = names.size() == 1 ? names.get(0) : names.size() + " names";
+      throw new IOException("no revocation of " + what + ": " + Causes.describe(e), e);
+    }
+  }
+
+  private List<X509Certificate> revocable(String name) throws IOException {
     CertificateSubject.requireNoAuthority(name);
     List<X509Certificate> known = known(name);
     if (known.isEmpty()) {
@@ -273,22 +349,7 @@ public final class PrivateAuthority {
           certificate(name)
               + " does not exist; if the name is right, make a certificate for it, and revoke again");
     }
-    // Certificates whose files are lost, or of another authority, started before this time.
-    Instant lastStart = Instant.now().minus(USUAL_HEAD_START).truncatedTo(ChronoUnit.SECONDS);
-    for (X509Certificate issued : known) {
-      lastStart = Revocations.later(lastStart, NominalStart.of(issued));
-    }
-    PemFile file = new PemFile(certificate());
-    try {
-      String certified = Objects.requireNonNullElse(CertifiedNames.commonName(known.get(0)), name);
-      Revocations before = file.revocations();
-      Revocations after =
-          new Revocations(withSerials(before.lists(), known), before.names())
-              .and(new Revocations(Set.of(), Map.of(certified, lastStart.plusSeconds(1))));
-      writeRevocations(file, after);
-    } catch (GeneralSecurityException e) {
-      throw new IOException("no revocation of " + name + ": " + Causes.describe(e), e);
-    }
+    return known;
   }
 
   private void writeRevocations(PemFile file, Revocations revoked)
@@ -399,6 +460,10 @@ public final class PrivateAuthority {
   }
 
   private void create() throws IOException {
+    if (Files.exists(certificate())) {
+      return; // Another run has had its turn first.
+    }
+    WholeFiles.syncName(directory);
     awaitNextSecond();
     String name = "Starling CA of " + Instant.now().truncatedTo(ChronoUnit.SECONDS);
     try {
