@@ -17,8 +17,14 @@ import java.security.cert.X509Certificate;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** A vehicle that installs the certificate that the office has put into the map {@code certs}. */
+/**
+ * A vehicle that installs the certificate that the office has put into the map {@code certs}, and
+ * reports the result in the tag {@code renewal}.
+ */
 public class Renewal {
+  /** The register keeps only the tags that fit into its entry. */
+  private static final int MAX_REASON = 160;
+
   private final NodeName name;
   private final Path certificate;
   private final Path key;
@@ -48,22 +54,30 @@ public class Renewal {
             .dataDirectory(folder.resolve("data"))
             .tls(vehicle.certificate, vehicle.key, vehicle.authority)
             .start()) {
-      vehicle.follow(swarm.map("certs", String.class, String.class));
+      vehicle.follow(swarm);
     }
   }
 
   /** Looks at each change, and hourly, since a wrong clock or a full disk may have recovered. */
-  void follow(SharedMap<String, String> certs) throws InterruptedException {
+  void follow(Swarm swarm) throws InterruptedException {
+    SharedMap<String, String> certs = swarm.map("certs", String.class, String.class);
     Semaphore changes = new Semaphore(0);
     certs.subscribe(change -> changes.release(), missed -> changes.release());
     while (true) {
       String offered = certs.get(name.alive()).orElse(null);
       try {
-        if (offered != null && install(offered)) {
-          System.out.println("installed a new certificate");
+        if (offered != null) {
+          if (install(offered)) {
+            System.out.println("installed a new certificate");
+          }
+          // Also if nothing has changed, since a tag ends with its process.
+          var end = PemFiles.certificates(certificate).get(0).getNotAfter().toInstant();
+          swarm.setTag("renewal", "installed, expires " + end);
         }
       } catch (IOException e) {
         System.out.println("kept the present certificate: " + e.getMessage());
+        String why = String.valueOf(e.getMessage()).replace(certificate.getParent() + "/", "");
+        swarm.setTag("renewal", "refused: " + why.substring(0, Math.min(why.length(), MAX_REASON)));
       }
       changes.tryAcquire(1, TimeUnit.HOURS);
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Rights;
 import dev.starling.erldist.support.Ports;
+import dev.starling.erldist.tls.PemFiles;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
@@ -52,11 +53,15 @@ class RenewalExampleTest {
 
           certs(office, "--keep-key", TRUCK);
           String renewed = read(office.resolve(TRUCK + ".pem"));
+          awaitTag(base, "refused: .*not trusted here.*");
           offer(map, renewed, "installed");
+          var end = PemFiles.certificates(office.resolve(TRUCK + ".pem")).get(0).getNotAfter();
+          awaitTag(base, "installed, expires " + end.toInstant());
           assertEquals(renewed, read(vehicle.resolve(TRUCK + ".pem")));
         }
         certs(office, TRUCK);
         offer(map, read(office.resolve(TRUCK + ".pem")), "is not the key of the certificate");
+        awaitTag(base, "refused: truck1@fleet-key.pem is not the key .*");
       } finally {
         truck.destroyForcibly().waitFor();
       }
@@ -117,6 +122,12 @@ class RenewalExampleTest {
     assertTrue(output().get(reports - 1).contains(expected), output().toString());
   }
 
+  private static void awaitTag(Swarm base, String pattern) throws Exception {
+    Await.until(
+        "the tag is " + pattern,
+        () -> base.monitor().tags(TRUCK).getOrDefault("renewal", "").matches(pattern));
+  }
+
   private List<String> output() {
     String text = read(folder.resolve("output"));
     return text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
@@ -131,7 +142,7 @@ class RenewalExampleTest {
         .leaveTimeout(Duration.ofSeconds(1))
         .rights(
             Rights.parse(
-                "unlisted refuse\nbase@* all\ntruck*@fleet restricted read:maps/certs/{name}"))
+                "unlisted refuse\nbase@* all\ntruck*@fleet restricted read:maps/certs/{name} tag:renewal"))
         .tls(
             office.resolve("127.0.0.1.pem"),
             office.resolve("127.0.0.1-key.pem"),
