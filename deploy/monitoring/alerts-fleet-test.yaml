@@ -128,6 +128,33 @@ tests:
           - {labels: '{alertname="StarlingDiskHanging", instance="a"}', value: 1}
           - {labels: '{alertname="StarlingLeafProblem"}', value: 1}
 
+  - name: vehicles are due, and the certificates of some bases end, too
+    interval: 1m
+    input_series:
+      - {series: 'starling_problems{job="fleet", instance="few-due", kind="certificate"}', values: 3x20}
+      - {series: 'starling_leaf_certificates_due{job="fleet", instance="few-due"}', values: 3x20}
+      - {series: 'starling_problems{job="fleet", instance="many-due", kind="certificate"}', values: 64x20}
+      - {series: 'starling_leaf_certificates_due{job="fleet", instance="many-due"}', values: 500x20}
+      - {series: 'starling_problems{job="fleet", instance="few-due-and-own", kind="certificate"}', values: 4x20}
+      - {series: 'starling_leaf_certificates_due{job="fleet", instance="few-due-and-own"}', values: 3x20}
+      - {series: 'starling_problems{job="fleet", instance="many-due-and-own", kind="certificate"}', values: 65x20}
+      - {series: 'starling_leaf_certificates_due{job="fleet", instance="many-due-and-own"}', values: 500x20}
+      - {series: 'starling_problems{job="fleet", instance="only-own", kind="certificate"}', values: 1x20}
+      - {series: 'starling_leaf_certificates_due{job="fleet", instance="only-own"}', values: 0x20}
+      - {series: 'starling_problems{job="fleet", instance="no-register", kind="certificate"}', values: 1x20}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{alertname="StarlingCertificateExpires"}', value: 6}
+          - {labels: '{alertname="StarlingCertificateProblem"}', value: 3}
+      - expr: count by (instance) (ALERTS{alertstate="firing", alertname="StarlingCertificateProblem"})
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{instance="few-due-and-own"}', value: 1}
+          - {labels: '{instance="many-due-and-own"}', value: 1}
+          - {labels: '{instance="only-own"}', value: 1}
+
   - name: ordinary nodes that are not scraped lose pings or die, and so does a base
     interval: 1m
     input_series:

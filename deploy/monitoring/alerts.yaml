@@ -243,6 +243,16 @@ groups:
           summary: The certificate of {{ $labels.instance }} expires soon, or its files are unusable.
           runbook: docs/operations/alerts.md#starlingcertificateexpires
 
+      # In a large fleet, due vehicles keep the alert above firing. They cause at most 64 problems.
+      - alert: StarlingCertificateProblem
+        expr: starling_problems{kind="certificate"} > ignoring (kind) clamp_max(starling_leaf_certificates_due, 64)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has a problem with a certificate, other than a vehicle that is due for renewal."
+          runbook: docs/operations/alerts.md#starlingcertificateproblem
+
       # Candidates are left out: nodes of others on the same network can be among them.
       # Overloaded links count as problems of the kind peer, but have their own alert.
       - alert: StarlingProblem

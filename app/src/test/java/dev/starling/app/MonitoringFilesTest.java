@@ -64,7 +64,12 @@ class MonitoringFilesTest {
     swarm.strategies = List.of(new StrategyStatus("gossip", 1_000, null));
     readMetrics(new PrometheusText(swarm).read());
     try (Swarm node =
-        Swarm.builder().name("monitored@127.0.0.1").cookie("x").epmd(EpmdMode.NONE).start()) {
+        Swarm.builder()
+            .name("monitored@127.0.0.1")
+            .cookie("x")
+            .epmd(EpmdMode.NONE)
+            .register("vehicles")
+            .start()) {
       readMetrics(new PrometheusText(node).read());
     }
   }
