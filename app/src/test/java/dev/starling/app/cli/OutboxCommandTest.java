@@ -102,6 +102,23 @@ class OutboxCommandTest {
   }
 
   @Test
+  void cancelingForAMistypedNameNamesTheSimilarOne() {
+    run("outbox send truck1@fleet 1");
+    run("outbox send truck10@fleet \"truck1\"");
+    for (String typed : List.of("truck1", "Truck1@fleet", "truck1@flete", "truk01@fleet")) {
+      assertEquals(
+          new Run(
+              0,
+              "0 canceled, 0 may have arrived\n",
+              "warning: no message is pending for exactly "
+                  + (typed + ", but some are for truck1@fleet\n")),
+          run("outbox cancel --receiver " + typed));
+    }
+    assertEquals("", run("outbox cancel --receiver truck2@fleet").err());
+    assertEquals(2, server.swarm().outbox().pending().size());
+  }
+
+  @Test
   void findsAnOrderAndPrintsItsBodyOnRequest() {
     String id = run("outbox send off@127.0.0.3 {\"go\":1.0} --key a&b").out().strip();
     run("outbox send other@127.0.0.3 2");

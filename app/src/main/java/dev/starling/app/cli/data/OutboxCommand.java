@@ -417,6 +417,9 @@ public final class OutboxCommand extends CommandGroup {
                 messages.forEach(message -> ids.push(message.path("id").asString()));
                 return messages.size();
               });
+      if (ids.isEmpty()) {
+        SimilarReceivers.warn(node, PATH, to, err());
+      }
       ProgressLine progress = new ProgressLine(err(), System::nanoTime);
       int canceled = 0;
       int arrived = 0;

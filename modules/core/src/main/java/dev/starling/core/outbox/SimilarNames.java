@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the known node that an unknown name was probably meant for. The nodes of a fleet differ in
  * a number or in a letter at the end, so such a difference is no sign of a mistake.
  */
-final class SimilarNames {
+public final class SimilarNames {
   /** A number without its leading zeros, a word, or the separator of the host. */
   private static final Pattern PART = Pattern.compile("0*(\\d+)|\\p{Lu}*\\p{Ll}+|\\p{L}+|@");
 
@@ -67,7 +67,7 @@ final class SimilarNames {
   private final Map<Integer, List<Name>> byNumbers = new HashMap<>();
   private final Map<Integer, List<Name>> byNameWithoutHost = new HashMap<>();
 
-  SimilarNames(String self, Collection<String> others) {
+  public SimilarNames(String self, Collection<String> others) {
     this.self = self;
     others.forEach(this::add);
     add(self);
@@ -100,7 +100,7 @@ final class SimilarNames {
     return hash;
   }
 
-  Optional<String> meantBy(String unknown) {
+  public Optional<String> meantBy(String unknown) {
     Name name = new Name(unknown);
     return Optional.ofNullable(byLowerCase.get(lower(unknown)))
         .or(() -> withoutTypo(name))

@@ -57,6 +57,7 @@ import dev.starling.swarm.internal.events.ChangeLog;
 import dev.starling.swarm.internal.events.StartEvents;
 import dev.starling.swarm.internal.host.Build;
 import dev.starling.swarm.internal.host.HostedNode;
+import dev.starling.swarm.internal.host.Mirroring;
 import dev.starling.swarm.internal.host.NetworkDiagnosis;
 import dev.starling.swarm.internal.host.TagHold;
 import dev.starling.swarm.internal.host.WatchedFile;
@@ -66,6 +67,7 @@ import dev.starling.swarm.internal.outbox.OutboxThread;
 import dev.starling.swarm.internal.security.CertificateWatch;
 import dev.starling.swarm.internal.security.CookieInFile;
 import dev.starling.swarm.internal.security.ForeignSyntax;
+import dev.starling.swarm.internal.security.MistypedSuspensions;
 import dev.starling.swarm.internal.security.RegisterGrants;
 import dev.starling.swarm.internal.security.RightsInFile;
 import dev.starling.swarm.internal.wire.ValueCodec;
@@ -215,6 +217,11 @@ public final class SwarmNode implements Swarm, HostedNode {
     } else {
       ForeignSyntax.warnOf(settings.security().rights());
     }
+    if (!settings.identity().leaf()
+        && (rights != null
+            || !RightsAccess.of(settings.security().rights()).suspensions().isEmpty())) {
+      watchSuspensions();
+    }
     if (parts.certificates != null) {
       new CertificateWatch(parts.certificates, loop, settings.strict())
           .start(parts.node.eventLoop());
@@ -326,6 +333,11 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   @Override
+  public boolean suspends(String node) {
+    return RightsAccess.of(parts.permissions.rights()).suspends(node);
+  }
+
+  @Override
   public boolean mayCall() {
     return parts.permissions.allow(parts.node.name(), Right.CALL);
   }
@@ -427,6 +439,20 @@ public final class SwarmNode implements Swarm, HostedNode {
     loop.input((core, now) -> core.sessions().handleRights(rights));
   }
 
+  private void watchSuspensions() {
+    String register = registerMap();
+    MistypedSuspensions mistyped =
+        new MistypedSuspensions(
+            parts.node.name(),
+            () -> loop.nodes().stream().map(NodeHealth::node).toList(),
+            () ->
+                register == null
+                    ? List.of()
+                    : Mirroring.read(() -> map(register, String.class, Value.class).entries())
+                        .keySet());
+    repeat(() -> mistyped.check(parts.permissions.rights()));
+  }
+
   private void checkProofOfNames(Rights rights) {
     boolean plain =
         settings.security().tls() == null || settings.security().tls().mode() == TlsMode.PREFER;
@@ -447,11 +473,14 @@ public final class SwarmNode implements Swarm, HostedNode {
 
   /** Reads a file regularly. */
   private void watch(WatchedFile file, Runnable read, Supplier<@Nullable String> failure) {
-    Runnable refresh =
+    repeat(
         () -> {
           read.run();
           showFailure(file, failure.get());
-        };
+        });
+  }
+
+  private void repeat(Runnable refresh) {
     long seconds = CookieInFile.CHECK_INTERVAL.toSeconds();
     var unused =
         parts

@@ -93,6 +93,11 @@ public interface HostedNode {
   /** Returns the name of the map that is the register of leaves; null if this node keeps none. */
   @Nullable String registerMap();
 
+  /** Returns whether a line {@code refuse} in the rights of this node matches a name. */
+  default boolean suspends(String node) {
+    return false;
+  }
+
   /** Returns whether this node is a restricted leaf. */
   default boolean isRestricted() {
     return false;
