@@ -13,6 +13,7 @@ import dev.starling.erldist.internal.RefusedCertificate;
 import dev.starling.erldist.internal.RefusedCertificate.Fault;
 import dev.starling.erldist.internal.TlsAccess;
 import dev.starling.erldist.support.Ports;
+import dev.starling.erldist.tls.PemFiles;
 import dev.starling.erldist.tls.PrivateAuthority;
 import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.swarm.EpmdMode;
@@ -39,6 +40,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node says about certificates that keep a node out, now or soon. */
 @Tag("full")
@@ -370,6 +373,43 @@ class CertificateProblemsTest {
       Files.move(joined("root list"), trusted, StandardCopyOption.ATOMIC_MOVE);
       awaitProblems(base);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aVehicleIsDueWithItsIntermediateButNotWithAnUnneededOne(boolean registers) throws Exception {
+    String name = "base@" + HOST;
+    String due = "truck@" + HOST;
+    String fine = "van@" + HOST;
+    openssl("root", "root", "root", 900);
+    openssl("former", "former", "former", 900);
+    openssl("root-crossed", "root", "former", 2);
+    openssl("ending", "ending", "root", 3);
+    openssl("middle", "middle", "root", 800);
+    openssl(name, name, "root", 300);
+    openssl(due, due, "ending", 300);
+    openssl(fine, fine, "middle", 300);
+    SwarmBuilder settings =
+        node(name).distPort(port).tls(joined(name), folder.resolve(name + ".key"), joined("root"));
+    try (Swarm base = (registers ? settings.register("vehicles") : settings).start();
+        Swarm van = leafBelow(fine, "middle root-crossed")) {
+      awaitMember(base, van.self().name());
+      try (Swarm truck = leafBelow(due, "ending")) {
+        awaitProblems(base, "CERTIFICATE " + truck.self().name() + " [leaf-certificate]");
+      }
+      Instant end = PemFiles.certificates(joined("ending")).get(0).getNotAfter().toInstant();
+      String text = base.problems().get(0).text();
+      assertTrue(
+          text.startsWith("an intermediate authority of its certificate expires at " + end), text);
+    }
+  }
+
+  private Swarm leafBelow(String name, String issuers) throws IOException {
+    return node(name)
+        .leaf(true)
+        .bases(HOST + ":" + port)
+        .tls(joined(name + " " + issuers), folder.resolve(name + ".key"), joined("root"))
+        .start();
   }
 
   @Test

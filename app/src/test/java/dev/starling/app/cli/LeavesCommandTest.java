@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Rights;
 import dev.starling.core.api.Value;
 import dev.starling.erldist.support.Ports;
 import dev.starling.server.SwarmServer;
@@ -44,15 +45,21 @@ class LeavesCommandTest {
   }
 
   private static void park(SwarmServer base, String name, int silentDays, int leftDays) {
+    park(base, name, silentDays, leftDays, Map.of());
+  }
+
+  private static void park(
+      SwarmServer base, String name, int silentDays, int leftDays, Map<String, Object> chain) {
     long now = System.currentTimeMillis();
     Map<String, Object> entry = new HashMap<>();
     entry.putAll(Map.of("lastContactAt", now - silentDays * DAY_MILLIS, "connectedAt", 1));
     entry.putAll(Map.of("base", "b@h", "version", "1", "problems", List.of("disk", "clock")));
     entry.putAll(Map.of("tags", Map.of("note", "a\u001b[2J\nb"), "moreTags", 2, "later", true));
     long end = now + leftDays * DAY_MILLIS;
-    entry.put(
-        "certificate",
+    Map<String, Object> certificate = new HashMap<>(chain);
+    certificate.putAll(
         Map.of("name", name, "issuer", "CN=ca", "serial", "1", "issuedAt", 0, "expiresAt", end));
+    entry.put("certificate", certificate);
     put(base, name, Value.from(entry));
   }
 
@@ -90,6 +97,20 @@ class LeavesCommandTest {
       assertFalse(table.get(1).contains("\u001b"));
       assertTrue(table.get(4).matches("truck@127.0.0.1 +connected .*"), table.get(4));
       assertTrue(leaves(truck, "").err().contains("the node is a leaf"));
+    }
+  }
+
+  @Test
+  void showsASuspensionAndTheEndOfAChain() {
+    Rights rights = Rights.ALL.refuse("out@f");
+    try (SwarmServer base = start("base", it -> it.register("vehicles").rights(rights))) {
+      park(base, "out@f", 2, 300);
+      park(base, "due@f", 1, 300, Map.of("chainIssuedAt", 0, "chainExpiresAt", DAY_MILLIS));
+
+      assertEquals(List.of("due@f"), names(base, "--expires-within 60d"));
+      List<String> table = leaves(base, "").out().lines().toList();
+      assertTrue(table.get(1).matches("out@f +suspended .*"), table.get(1));
+      assertTrue(table.get(2).matches("due@f +absent .* 1970-01-02T00:00:00Z .*"), table.get(2));
     }
   }
 

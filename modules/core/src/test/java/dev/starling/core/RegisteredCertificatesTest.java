@@ -64,6 +64,24 @@ class RegisteredCertificatesTest {
     }
   }
 
+  private Vehicle addBelow(int lifetimeDays, double leftDays) {
+    LeafCertificate dates = issue("middle", lifetimeDays, leftDays);
+    String name = "truck" + depot.vehicles.size() + "@fleet";
+    var middle = new LeafCertificate.Intermediate(dates.issuedMillis(), dates.expiresMillis());
+    depot.certificates.put(name, issue(name, 365, 364.9).below(middle));
+    return depot.addVehicle(first);
+  }
+
+  @Test
+  void countsFromTheEndOfTheChainWithTheNoticeOfItsAuthority() {
+    List<Vehicle> named = List.of(addBelow(1_825, 59.9), addBelow(1, 0.1));
+    addBelow(1_825, 60.1);
+    addBelow(1, 0.3);
+    depot.run(20);
+    assertEquals(named.stream().map(vehicle -> vehicle.name).toList(), due(second));
+    assertTrue(second.core.problems().all().get(0).text().startsWith("an intermediate authority"));
+  }
+
   @Test
   void namesTheMostUrgentAndCountsAll() {
     for (int i = 0; i < 200; i++) {

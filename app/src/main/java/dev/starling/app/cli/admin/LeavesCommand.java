@@ -87,7 +87,9 @@ public final class LeavesCommand extends AppCommand {
         new TextTable(
             ansi(), "LEAF", "STATUS", "CONTACT", "BASE", "COMMIT", "EXPIRES", "PROBLEMS", "TAGS");
     for (JsonNode row : rows) {
-      boolean isConnected = row.path("connected").asBoolean();
+      boolean isSuspended = row.path("suspended").asBoolean(false);
+      boolean isConnected = !isSuspended && row.path("connected").asBoolean();
+      JsonNode certificate = row.path("certificate");
       String problems =
           row.path("problems")
               .valueStream()
@@ -96,11 +98,12 @@ public final class LeavesCommand extends AppCommand {
       long moreTags = row.path("moreTags").asLong();
       table.row(
           row.path("node").asString(),
-          isConnected ? "connected" : "absent",
+          isSuspended ? "suspended" : isConnected ? "connected" : "absent",
           time(row.path("lastContactAt")),
           row.path("base").asString(),
           row.path(row.has("commit") ? "commit" : "version").asString(),
-          time(row.path("certificate").path("expiresAt")),
+          time(
+              certificate.path(certificate.has("chainExpiresAt") ? "chainExpiresAt" : "expiresAt")),
           problems.isEmpty() ? "-" : problems,
           TagFilter.text(row.path("tags")) + (moreTags > 0 ? " (" + moreTags + " more)" : ""));
       if (isConnected) {

@@ -53,7 +53,7 @@ final class RegisterWatch {
     boolean demandsRenewal(Now now, String node, LeafCertificate listed);
   }
 
-  private record Due(long expiresMillis, String node) {}
+  private record Due(long expiresMillis, String node, boolean isOfChain) {}
 
   private final String prefix;
   private final String subject;
@@ -162,7 +162,7 @@ final class RegisterWatch {
       LeafCertificate certificate = Objects.requireNonNull(certificates.get(node));
       if (isDue(certificate, now.epochMillis()) && judge.demandsRenewal(now, node, certificate)) {
         found++;
-        urgent.add(new Due(certificate.expiresMillis(), node));
+        urgent.add(new Due(certificate.endMillis(), node, certificate.intermediate() != null));
         if (urgent.size() > MAX_NAMED) {
           urgent.pollLast();
         }
@@ -174,9 +174,9 @@ final class RegisterWatch {
   }
 
   private static boolean isDue(LeafCertificate certificate, long nowMillis) {
-    long endMillis = certificate.expiresMillis();
+    long endMillis = certificate.endMillis();
     long noticeMillis =
-        Math.min(MAX_NOTICE_MILLIS, (endMillis - certificate.issuedMillis()) / SHARE_OF_LIFETIME);
+        Math.min(MAX_NOTICE_MILLIS, certificate.shortestLifetimeMillis() / SHARE_OF_LIFETIME);
     return nowMillis > endMillis - noticeMillis && nowMillis < endMillis + AFTER_EXPIRY_MILLIS;
   }
 
@@ -200,10 +200,12 @@ final class RegisterWatch {
 
   private static String describe(Due due, Now now) {
     Instant end = Instant.ofEpochMilli(due.expiresMillis);
+    String what =
+        due.isOfChain ? "an intermediate authority of its certificate" : "its certificate";
     return due.expiresMillis < now.epochMillis()
-        ? ("its certificate has expired at " + end)
+        ? (what + " has expired at " + end)
             + ", so this leaf cannot connect any more; bring it a new one, or revoke this one"
-        : ("its certificate expires at " + end)
+        : (what + " expires at " + end)
             + "; renew it before, or this leaf cannot connect any more. A new one is seen here"
             + " when the leaf connects again";
   }

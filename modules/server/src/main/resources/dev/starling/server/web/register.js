@@ -8,6 +8,7 @@ import { store } from "./store.js";
 /**
  * @typedef {object} Leaf
  * @property {string} node
+ * @property {boolean} [suspended]
  * @property {number} lastContactAt
  * @property {string} base
  * @property {string} version
@@ -15,7 +16,7 @@ import { store } from "./store.js";
  * @property {Record<string, string>} tags
  * @property {number} moreTags
  * @property {string[]} problems
- * @property {{issuer: string, expiresAt: number}} [certificate]
+ * @property {{issuer: string, expiresAt: number, chainExpiresAt?: number}} [certificate]
  */
 /** @typedef {{count: number, matches: number, rows: Leaf[]}} Register */
 
@@ -49,14 +50,15 @@ function describe(register) {
 /** @param {Leaf} leaf */
 function rowOf(leaf) {
   const { node, lastContactAt, certificate } = leaf;
-  const leftMs = certificate ? certificate.expiresAt - store.now() : Infinity;
+  const endsAt = certificate?.chainExpiresAt ?? certificate?.expiresAt ?? Infinity;
+  const leftMs = endsAt - store.now();
   const ends = leftMs < 0 ? `expired ${age(-leftMs)} ago` : `in ${age(leftMs)}`;
   return {
     key: node,
     cells: [
-      node,
+      leaf.suspended ? `${node} (suspended)` : node,
       { text: `${age(store.now() - lastContactAt)} ago`, title: `${date(lastContactAt)}, at ${leaf.base}` },
-      certificate ? { text: ends, title: `${date(certificate.expiresAt)}, issued by ${certificate.issuer}` } : "–",
+      certificate ? { text: ends, title: `${date(endsAt)}, issued by ${certificate.issuer}` } : "–",
       { text: leaf.commit ?? leaf.version, title: leaf.version },
       leaf.problems.join(", ") || "–",
       [...tagTexts(leaf), ...(leaf.moreTags > 0 ? [`${leaf.moreTags} more`] : [])].join(", ") || "–",

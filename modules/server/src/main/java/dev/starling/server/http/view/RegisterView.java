@@ -39,7 +39,7 @@ public record RegisterView(
                   && Math.max(0, nowMillis - row.contactMillis) >= silentForMillis))
           && (expiresWithinMillis == null
               || (certificate != null
-                  && certificate.expiresMillis() - nowMillis <= expiresWithinMillis));
+                  && certificate.endMillis() - nowMillis <= expiresWithinMillis));
     }
   }
 
@@ -56,10 +56,11 @@ public record RegisterView(
     }
 
     /** Also passes on the fields that a base of a later release has written. */
-    Map<String, Object> fields() {
+    Map<String, Object> fields(boolean isSuspended) {
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("node", node);
       fields.put("connected", isConnected);
+      fields.put("suspended", isSuspended);
       fields.put("lastContactAt", contactMillis);
       entry.asMap(Value.class).forEach(fields::putIfAbsent);
       return fields;
@@ -69,7 +70,10 @@ public record RegisterView(
   /** Returns null if the node keeps no register. */
   public static @Nullable RegisterView of(
       Swarm swarm, long nowMillis, @Nullable Selection selection) {
-    String map = swarm instanceof HostedNode node ? node.registerMap() : null;
+    if (!(swarm instanceof HostedNode base)) {
+      return null;
+    }
+    String map = base.registerMap();
     if (map == null) {
       return null;
     } else if (selection == null) {
@@ -99,6 +103,10 @@ public record RegisterView(
         map,
         Optional.of(count),
         Optional.of(matches.size()),
-        Optional.of(matches.stream().limit(selection.rows()).map(Row::fields).toList()));
+        Optional.of(
+            matches.stream()
+                .limit(selection.rows())
+                .map(row -> row.fields(base.suspends(row.node)))
+                .toList()));
   }
 }

@@ -100,12 +100,13 @@ public final class CertificateWatch {
           && core.register() == null
           && (reported.size() < MAX_REPORTED || reported.contains(node))
           && time.isAfter(shown.renewal)
-          && time.isBefore(shown.end.plus(AFTER_EXPIRY))
+          && time.isBefore(shown.endOfChain().plus(AFTER_EXPIRY))
           && !certificates.isRevoked(shown)) {
         due.add(node);
         reported.add(node);
         String text =
-            ("its certificate expires at " + shown.end)
+            (shown.ending == null ? "" : "an intermediate authority of ")
+                + ("its certificate expires at " + shown.endOfChain())
                 + "; renew it before, or this leaf cannot connect any more. A new one is seen"
                 + " here when the leaf connects again";
         core.problems().report(now.epochMillis(), OF_LEAF, node, text);

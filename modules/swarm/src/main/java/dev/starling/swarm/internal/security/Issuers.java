@@ -5,9 +5,11 @@ import dev.starling.erldist.internal.TlsAccess;
 import java.nio.ByteBuffer;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,9 @@ final class Issuers {
     private List<X509Certificate> checked = List.of();
     private boolean isTrusted;
 
+    /** Null until it is needed, since it costs a check of each signature. */
+    private @Nullable List<X509Certificate> intermediates;
+
     private Issuer(Certificate[] chain) {
       sample = Stream.of(chain).map(X509Certificate.class::cast).toList();
     }
@@ -62,6 +67,28 @@ final class Issuers {
       }
       checked = authorities; // The next comparison then meets the same object.
       return isTrusted;
+    }
+
+    /**
+     * Returns the first intermediate authority to expire, if that is before a certificate. Those
+     * that the peer has not sent, or that its path does not need, end no access.
+     */
+    @Nullable X509Certificate endingBefore(
+        X509Certificate issued, List<X509Certificate> authorities) {
+      Predicate<X509Certificate> isEarlier =
+          each -> each.getNotAfter().before(issued.getNotAfter());
+      if (intermediates == null && sample.stream().skip(1).anyMatch(isEarlier)) {
+        intermediates =
+            TlsAccess.issuers(sample, authorities).stream()
+                .filter(sample::contains)
+                .filter(
+                    each -> !each.getSubjectX500Principal().equals(each.getIssuerX500Principal()))
+                .sorted(Comparator.comparing(X509Certificate::getNotAfter))
+                .toList();
+      }
+      return intermediates == null
+          ? null
+          : intermediates.stream().filter(isEarlier).findFirst().orElse(null);
     }
 
     boolean isRevokedBy(Revocations revoked) {

@@ -23,11 +23,16 @@ public final class RegisteredCertificates implements LeafCertificate.Source {
     return shown == null
         ? null
         : LeafCertificate.of(
-            Objects.requireNonNullElse(shown.commonName, ""),
-            shown.issuer.name().getName(),
-            shown.serial.toString(16),
-            shown.start.toEpochMilli(),
-            shown.end.toEpochMilli());
+                Objects.requireNonNullElse(shown.commonName, ""),
+                shown.issuer.name().getName(),
+                shown.serial.toString(16),
+                shown.start.toEpochMilli(),
+                shown.end.toEpochMilli())
+            .below(
+                shown.ending == null
+                    ? null
+                    : new LeafCertificate.Intermediate(
+                        shown.ending.issued().toEpochMilli(), shown.ending.end().toEpochMilli()));
   }
 
   @Override

@@ -12,8 +12,11 @@ import java.math.BigInteger;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -38,6 +41,10 @@ public final class WatchedIdentity implements TlsIdentity {
   static final class Shown {
     final Instant renewal;
     final Instant end;
+
+    /** The intermediate authority that expires before it, if there is one. */
+    final OwnPath.@Nullable Dates ending;
+
     final Issuers.Issuer issuer;
     final BigInteger serial;
     final Instant start;
@@ -49,15 +56,28 @@ public final class WatchedIdentity implements TlsIdentity {
     /** Stays true when a parked leaf is no member any more. */
     boolean isOfLeaf;
 
-    Shown(X509Certificate certificate, Issuers.Issuer issuer) {
+    Shown(X509Certificate certificate, Issuers.Issuer issuer, List<X509Certificate> authorities) {
       String node = CertifiedNames.of(certificate).node();
       this.issuer = issuer;
       this.serial = certificate.getSerialNumber();
       this.start = NominalStart.of(certificate);
       this.commonName = node != null ? node : CertifiedNames.commonName(certificate);
       this.end = certificate.getNotAfter().toInstant();
-      this.renewal = OwnPath.renewal(start, end);
+      X509Certificate first = issuer.endingBefore(certificate, authorities);
+      this.ending = first == null ? null : OwnPath.Dates.of(first);
+      // As in the register, the shorter of the two lifetimes decides the notice.
+      this.renewal =
+          ending == null
+              ? OwnPath.renewal(start, end)
+              : Collections.max(
+                  List.of(
+                      OwnPath.renewal(ending.issued(), ending.end()),
+                      OwnPath.renewal(start, end).minus(Duration.between(ending.end(), end))));
       this.bindsName = node != null;
+    }
+
+    Instant endOfChain() {
+      return ending == null ? end : ending.end();
     }
   }
 
@@ -71,7 +91,9 @@ public final class WatchedIdentity implements TlsIdentity {
     try {
       Certificate[] chain = session.getPeerCertificates();
       peers.remove(peer.toString());
-      peers.put(peer.toString(), new Shown((X509Certificate) chain[0], issuers.of(chain)));
+      peers.put(
+          peer.toString(),
+          new Shown((X509Certificate) chain[0], issuers.of(chain), TlsAccess.authorities(files)));
     } catch (SSLPeerUnverifiedException e) {
       throw new CertificateException(e);
     }
