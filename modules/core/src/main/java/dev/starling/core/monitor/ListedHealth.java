@@ -95,16 +95,21 @@ public final class ListedHealth {
   }
 
   /**
-   * A process with a lower incarnation is the later one if its clock was set back. Probes name no
-   * process, so its answers to helpers would keep the earlier one healthy.
+   * Probes name no process, so the answers of a later one to helpers would keep the earlier one
+   * healthy, and its dead connection open. A connection that answers is kept, since it may be that
+   * of a twin.
    */
   private static boolean replaces(RosterEntry entry, MonitoredNode known) {
-    return known.creation != entry.creation()
-        && !known.isConnected()
-        && entry.state() == RosterEntry.State.HEALTHY
-        && (known.status() != NodeStatus.HEALTHY
-            || (known.via() != null && !known.hasPath())
-            || isHigher(entry, known));
+    if (known.creation == entry.creation() || entry.state() != RosterEntry.State.HEALTHY) {
+      return false;
+    }
+    if (known.isConnected()) {
+      return known.isUnanswered() && isHigher(entry, known);
+    }
+    // A process with a lower incarnation is the later one if its clock was set back.
+    return known.status() != NodeStatus.HEALTHY
+        || (known.via() != null && !known.hasPath())
+        || isHigher(entry, known);
   }
 
   private static boolean isHigher(RosterEntry entry, MonitoredNode known) {

@@ -42,6 +42,11 @@ final class RandomFleet {
     int startSeconds = random.nextBoolean() ? 1 : 30;
     fleet.names().forEach(name -> after(random.nextInt(startSeconds), () -> start(name)));
     after(FAULTS_FROM_SECOND, this::fault);
+    for (String name : fleet.names()) {
+      if (fleet.unit(name).isLeaf() && fleet.neighbors(name).size() > 1 && random.nextBoolean()) {
+        after(random.nextInt(FAULTS_FROM_SECOND, FAULTS_UNTIL_SECOND), () -> rebootElsewhere(name));
+      }
+    }
     for (; second < LAST_SECOND; second++) {
       agenda.getOrDefault(second, List.of()).forEach(Runnable::run);
       work();
@@ -102,6 +107,25 @@ final class RandomFleet {
     fleet.log("--- " + kind + " " + name);
     fleet.end(name, end);
     after(seconds, () -> start(name));
+  }
+
+  /** A load balancer gives a leaf another base after a power cut, of which nobody is told. */
+  private void rebootElsewhere(String leaf) {
+    if (!fleet.runs(leaf)) {
+      return;
+    }
+    String former = any(fleet.neighbors(leaf));
+    int seconds = random.nextInt(1, 5);
+    checker.expectFaults();
+    reboot("power cut", leaf, fleet.swarm::cutPower, seconds);
+    outage(leaf, List.of(former), 2 * LONGEST_FAULT_SECONDS);
+    after(
+        seconds + random.nextInt(10),
+        () -> {
+          if (fleet.runs(former)) {
+            checker.sendOrder(former, leaf);
+          }
+        });
   }
 
   /** Mostly backwards, as on a host without a clock battery. */
