@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -125,10 +126,24 @@ class ClearCommandTest {
     }
   }
 
+  @Test
+  @Tag("full")
+  void showsItsProgressOnASlowNode() throws Exception {
+    try (GrowingSet server = new GrowingSet(/* closesConnections= */ false)) {
+      server.pageTime = Duration.ofMillis(2_100);
+      List<String> lines =
+          Run.of("set", "clear", "s", "--yes", "--url", server.url()).err().lines().toList();
+      assertEquals("counting: 200 entries", lines.get(0));
+      assertTrue(lines.get(1).matches("removing: \\d+ of 200 entries"), lines::toString);
+    }
+  }
+
   /** Has 200 elements, of which one expires. After the first reading, its pages never end. */
   private static final class GrowingSet implements AutoCloseable {
     /** The clients of all removals. */
     final Set<Integer> ports = ConcurrentHashMap.newKeySet();
+
+    volatile Duration pageTime = Duration.ZERO;
 
     private final AtomicInteger pages = new AtomicInteger();
     private final boolean closesConnections;
@@ -158,6 +173,11 @@ class ClearCommandTest {
     }
 
     private void list(HttpExchange exchange) throws IOException {
+      try {
+        Thread.sleep(pageTime.toMillis());
+      } catch (InterruptedException e) {
+        throw new IOException(e);
+      }
       int page = pages.getAndIncrement();
       if (page > 0 && page < 5) {
         exchange.getResponseHeaders().set("Link", "<?after=" + page + ">; rel=\"next\"");

@@ -85,7 +85,7 @@ class UsageErrorsTest {
   @Test
   void reportsMissingAndUnknownArguments() {
     assertUsageError(
-        "starling: a command is missing: node, demo, sim, certs, nodes, leaves, topology, links, events, top, doctor, connect, forget, tag, voters, promote, map, set, counter, overlay, entity, waypoint, annotation, lock, locks, shards, send, outbox, topic, backup, restore, recover, generate-completion; see starling --help",
+        "starling: a command is missing: node, demo, sim, certs, nodes, leaves, topology, links, events, top, doctor, connect, forget, tag, voters, promote, map, set, counter, overlay, entity, waypoint, annotation, lock, locks, shards, send, outbox, topic, backup, inspect, restore, recover, generate-completion; see starling --help",
         Run.of());
     assertUsageError(
         "starling: Unmatched argument at index 0: 'nodez'; did you mean node or nodes or demo?",
