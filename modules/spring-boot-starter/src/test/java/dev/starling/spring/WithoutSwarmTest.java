@@ -58,6 +58,17 @@ class WithoutSwarmTest {
   }
 
   @Test
+  void thatNodeUpdatesAndWatchesAMap() {
+    var context =
+        contexts.start("off", all -> all.register(Service.class), "starling.enabled=false");
+    var stock = context.getBean(Service.class).swarm().map("stock", String.class, Integer.class);
+    assertEquals(1, stock.update("bolts", old -> old.orElse(0) + 1));
+    List<String> keys = new CopyOnWriteArrayList<>();
+    stock.watch(change -> keys.add(change.key())).loaded().toCompletableFuture().join();
+    assertEquals(List.of("bolts"), keys);
+  }
+
+  @Test
   void thatNodeStartsOnlyWhenItIsAskedFor() {
     var context =
         contexts.start("off", all -> all.register(Listener.class), "starling.enabled=false");

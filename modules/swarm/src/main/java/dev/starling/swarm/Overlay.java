@@ -25,7 +25,7 @@ import java.util.function.Function;
  * record Truck(String driver, double speed) {}
  *
  * swarm.overlay().updateEntity("truck-7", new Truck("Ada", 82.5));
- * swarm.overlay().snapshot().entities().forEach((id, truck) ->
+ * swarm.overlay().entities().forEach((id, truck) ->
  *     System.out.println(id + ": " + truck.number("speed") + " km/h"));
  * }</pre>
  *
@@ -124,6 +124,21 @@ public interface Overlay {
 
   /** Returns the current state. The snapshot is immutable and cheap to take. */
   OverlaySnapshot snapshot();
+
+  /** Returns a copy of all entities by id, as {@link OverlaySnapshot#entities} does. */
+  default Map<String, Value.Dictionary> entities() {
+    return snapshot().entities();
+  }
+
+  /** Returns a copy of all waypoints by id, as {@link OverlaySnapshot#waypoints} does. */
+  default Map<String, Value.Dictionary> waypoints() {
+    return snapshot().waypoints();
+  }
+
+  /** Returns a copy of all annotations by id, as {@link OverlaySnapshot#annotations} does. */
+  default Map<String, Value.Dictionary> annotations() {
+    return snapshot().annotations();
+  }
 
   /** Returns some entries of a kind, by id. The time depends on the page, not on their number. */
   default Page<Map.Entry<String, Value.Dictionary>> page(OverlayKind kind, PageQuery query) {

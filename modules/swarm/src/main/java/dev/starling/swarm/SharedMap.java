@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * SharedMap<String, Price> prices = swarm.map("prices", String.class, Price.class);
  * prices.put("ACME", new Price("EUR", 1250), Duration.ofMinutes(5)); // expires on all nodes
  * prices.get("ACME").ifPresent(price -> System.out.println(price.cents()));
- * prices.subscribe(change -> System.out.println(change.key() + " is now " + change.after()));
+ * prices.watch(change -> System.out.println(change.key() + " is now " + change.after()));
  * }</pre>
  *
  * <p>Of several concurrent writes of a key, the one with the latest timestamp is visible. A
@@ -109,7 +110,7 @@ public interface SharedMap<K, V> {
    * java.util.ConcurrentModificationException}, and may or may not show later changes.
    *
    * <p>Methods such as {@code putIfAbsent} and {@code merge} read and then write. They are not
-   * atomic, neither among threads nor among nodes.
+   * atomic, neither among threads nor among nodes; {@link #update(Object, Function) update} is.
    *
    * @throws IllegalStateException if this is a view that waits for other nodes
    */
@@ -129,8 +130,79 @@ public interface SharedMap<K, V> {
    */
   CompletionStage<Void> put(K key, V value, Duration ttl);
 
+  /** Same as {@link #update(Object, Duration, Function)}, and waits 30 s for the lock. */
+  default V update(K key, Function<Optional<V>, V> change) {
+    return update(key, SharedData.UPDATE_WAIT, change);
+  }
+
+  /**
+   * Replaces the value of a key under a lock for that key, and returns the new value. Blocks until
+   * the next update is sure to see it; on a {@link #withAck} view, also until that acknowledgement.
+   *
+   * <pre>{@code
+   * int bolts = stock.update("bolts", old -> old.orElse(0) + 1);
+   * }</pre>
+   *
+   * <p>With voters, the updates of one key run one at a time, and each sees all that have succeeded
+   * before, provided that only this method writes that key. It excludes neither {@link #put} nor
+   * the holders of other locks. To survive a power cut of all nodes, updates need {@link
+   * SwarmBuilder#durableAcks}. With {@link dev.starling.core.api.Quorum#ONE} or a lease store, each
+   * side of a partition can lose the updates of the other.
+   *
+   * <p>An entry with a time to live gets the same time again. An interrupt ends only the wait for
+   * the lock, and stays set. Every exception but {@code OutcomeUnknownException} means that this
+   * call has written nothing.
+   *
+   * @param wait how long to wait for the lock, as in {@link NamedLock#acquire}
+   * @param change gets the present value, and returns the next one, which must not be null. It runs
+   *     at most once, on the calling thread. Its exceptions pass through
+   * @throws dev.starling.core.api.LockException if the lock was not granted, or was lost before the
+   *     write. The reason is {@code NOT_ALLOWED} if the swarm has no voters and this node has not
+   *     chosen a {@link SwarmBuilder#quorum}, on a restricted leaf, and with {@code
+   *     grantsCarryData(false)}
+   * @throws dev.starling.core.api.OutcomeUnknownException if the write may or may not count. It can
+   *     still appear after a read has shown the old value
+   * @throws dev.starling.core.api.OverlayException if the node refuses the write. It also does if
+   *     the lease of a {@link #guardedBy(Lease) guardedBy} view has ended, or that of a lock or job
+   *     of the calling thread
+   * @throws dev.starling.core.api.ValueException if the old or the new value does not fit the type
+   * @throws IllegalStateException if {@code change} updates the same key
+   * @throws SwarmException if the node is closed
+   */
+  default V update(K key, Duration wait, Function<Optional<V>, V> change) {
+    throw SharedData.unsupported(this, "atomic updates");
+  }
+
   /** Removes a key. Completes with false if it has no value. */
   CompletionStage<Boolean> remove(K key);
+
+  /**
+   * Calls {@code listener} for each present entry, and then for the changes. A program that applies
+   * them to an empty map ends up with what {@link #entries} returns, however slow the listener is.
+   *
+   * <pre>{@code
+   * Map<String, Price> copy = new ConcurrentHashMap<>();
+   * Watch watch = prices.watch(change -> {
+   *   if (change.isRemoval()) {
+   *     copy.remove(change.key());
+   *   } else {
+   *     copy.put(change.key(), change.after());
+   *   }
+   * });
+   * watch.loaded().toCompletableFuture().join();
+   * }</pre>
+   *
+   * <p>{@link Change#before} is what this listener last got for that key. Changes of one key may be
+   * combined, an equal value is no change, and there is no order between keys. An entry that no
+   * longer fits the type is reported as removed. A write of this node is reported once it is
+   * stored.
+   *
+   * <p>The listener gets one change at a time, on the threads that {@link Swarm} describes, perhaps
+   * before this call returns. If it throws, that is logged, and it gets the next change.
+   */
+  default Watch watch(Consumer<? super Change<K, V>> listener) {
+    throw SharedData.unsupported(this, "watches");
+  }
 
   /** Same as {@link #subscribe(Consumer, Consumer)}, without notice of lost changes. */
   default Subscription subscribe(Consumer<? super Change<K, V>> listener) {
@@ -139,7 +211,8 @@ public interface SharedMap<K, V> {
 
   /**
    * Calls {@code listener} for every change from now on, including local ones, and {@code missed}
-   * when changes were lost because the listener is too slow. Read {@link #entries} then.
+   * when changes were lost because the listener is too slow. To keep a copy or an index, use {@link
+   * #watch} instead.
    */
   Subscription subscribe(
       Consumer<? super Change<K, V>> listener, Consumer<? super EventsMissed> missed);
@@ -151,6 +224,11 @@ public interface SharedMap<K, V> {
    * @param after the new value; null if the entry was removed or has expired
    */
   record Change<K, V>(K key, @Nullable V before, @Nullable V after) {
+    /** Returns whether the entry is gone, so that {@link #after} is null. */
+    public boolean isRemoval() {
+      return after == null;
+    }
+
     @Override
     public String toString() {
       return "Change[key=%s, before=%s, after=%s]"

@@ -89,6 +89,15 @@ public interface SharedSet<E> {
   /** Removes an element. Completes with false if it is not there. */
   CompletionStage<Boolean> remove(E element);
 
+  /**
+   * Calls {@code listener} for each present element, and then for the changes, as {@link
+   * SharedMap#watch} describes. A program that applies them to an empty set ends up with what
+   * {@link #elements} returns. The additions and removals of one element alternate.
+   */
+  default Watch watch(Consumer<? super Change<E>> listener) {
+    throw SharedData.unsupported(this, "watches");
+  }
+
   /** Same as {@link #subscribe(Consumer, Consumer)}, without notice of lost changes. */
   default Subscription subscribe(Consumer<? super Change<E>> listener) {
     return subscribe(listener, missed -> {});
@@ -96,7 +105,8 @@ public interface SharedSet<E> {
 
   /**
    * Calls {@code listener} for every change from now on, including local ones, and {@code missed}
-   * when changes were lost because the listener is too slow. Read {@link #elements} then.
+   * when changes were lost because the listener is too slow. To keep a copy or an index, use {@link
+   * #watch} instead.
    */
   Subscription subscribe(
       Consumer<? super Change<E>> listener, Consumer<? super EventsMissed> missed);

@@ -28,13 +28,17 @@ import java.util.function.Consumer;
  * <pre>{@code
  * try (Swarm swarm =
  *     Swarm.builder()
+ *         .strict()
+ *         .quorum(Quorum.majorityOf(3))
  *         .name("app@10.0.0.5")
  *         .cookie("our-shared-secret")
  *         .discovery(Gossip.defaults())
  *         .start()) {
- *   swarm.monitor().subscribe(event -> System.out.println(event));
- *   swarm.overlay().updateEntity("truck-7", Value.map(Map.of("speed", Value.of(80))));
- *   swarm.comms().send("ops@10.0.0.6", Value.of("on my way"), Priority.HIGH);
+ *   SharedMap<String, Integer> stock = swarm.map("stock", String.class, Integer.class);
+ *   stock.watch(change -> System.out.println(change.key() + ": " + change.after()));
+ *   stock.update("bolts", old -> old.orElse(0) + 1);
+ *   swarm.overlay().updateEntity("truck-7", Map.of("speed", 80));
+ *   swarm.comms().send("ops@10.0.0.6", "on my way", Priority.HIGH);
  * }
  * }</pre>
  *
@@ -42,7 +46,8 @@ import java.util.function.Consumer;
  * in order, one at a time. If a listener throws, the exception is logged and counted, and the
  * listener receives the next event. A slow listener does not delay others. If more than 10,000
  * events wait for it, or they exceed its share of {@link SwarmBuilder#bufferMemory}, it loses
- * events and receives one {@link SwarmEvent.EventsMissed} in their place.
+ * events and receives one {@link SwarmEvent.EventsMissed} in their place. The listener of a {@link
+ * SharedMap#watch watch} gets the latest values instead.
  *
  * <p><b>Completion stages</b> run dependent functions on the same executor, or on the calling
  * thread if the stage is already complete. User code never runs on the event loop of the node, so
@@ -52,8 +57,8 @@ import java.util.function.Consumer;
  * <p><b>Calls</b> that read never wait, with one exception in {@link Outbox}. Those that return a
  * stage wait only if the thread writes or sends faster than the node or its disk can follow. These
  * wait for other nodes: taking, extending and closing a {@link NamedLock lock} in the forms without
- * a stage, {@link Topic#subscribe}, {@link #awaitReady}, {@link #awaitData}, {@link #leave} and
- * {@link #close}.
+ * a stage, {@link SharedMap#update update}, {@link Topic#subscribe}, {@link #awaitReady}, {@link
+ * #awaitData}, {@link #leave} and {@link #close}.
  *
  * <p><b>Failures</b> of the swarm are a {@link dev.starling.core.api.StarlingException}. A refused
  * write is an {@link dev.starling.core.api.OverlayException}.

@@ -75,10 +75,11 @@ final class EventHubs {
 
     Listeners(SimulatedProcess process, EventHubs hubs, Runnable forget) {
       this.process = process;
+      ProcessAccess access = new ProcessAccess(process, hubs, shared);
       MessageInbox.Host host =
           new MessageInbox.Host(
               this::after,
-              new InboxProblems(new ProcessAccess(process, hubs)::input),
+              new InboxProblems(access::input),
               process.has(settings -> settings.messaging().redeliverOnFailure()));
       this.inbox =
           new MessageInbox(
@@ -92,7 +93,7 @@ final class EventHubs {
           new CommanderTasks(
               () -> process.core().topology().snapshot(process.now()),
               () -> now().nanos(),
-              new ProcessAccess(process, hubs)::input,
+              access::input,
               // Not at once, because the caller holds a lock that the task may need.
               task -> due.add(() -> TaskThread.begin(task, process, taskThreads)),
               Runnable::run,
@@ -103,31 +104,26 @@ final class EventHubs {
       process.core().comms().whenRelayed(RecordNotes.VIA::put);
       this.labels =
           new Labels(
-              new ProcessAccess(process, hubs),
+              access,
               process.core().labels(),
               hubs.startTagsOf(process),
               process.has(SwarmSettings::awaitsData) ? new TagHold(() -> 0) : null,
               process.now());
       this.topics =
           new Topics(
-              new ProcessAccess(process, hubs),
+              access,
               new TopicHub(process.core().topics(), labels, Integer.MAX_VALUE),
               due::add,
               writes,
               this::advanceUntilDone);
       this.locks =
-          new Locks(
-              process.config().node(),
-              new ProcessAccess(process, hubs),
-              this::now,
-              writes,
-              this::advanceUntilDone);
+          new Locks(process.config().node(), access, this::now, writes, this::advanceUntilDone);
       this.shards = new ShardGroups(locks, tasks, line -> {});
       Handlers handlers =
           inbox.takeStored(() -> process.now().elapsedNanos(), due::add, this::concluded);
       this.outbox =
           new OutboxView(
-              new ProcessAccess(process, hubs),
+              access,
               process.world().disks().startOutbox(process, handlers),
               writes,
               name -> NodeName.isValid(name) || NodeName.isValid(name + "@host"),
@@ -231,6 +227,7 @@ final class EventHubs {
       calls.end();
       writes.end();
       locks.end();
+      events.watches.closeAll();
       shared.close();
     }
   }

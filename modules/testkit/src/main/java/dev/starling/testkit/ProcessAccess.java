@@ -17,8 +17,17 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Passes the calls of an application to a simulated process. */
-record ProcessAccess(SimulatedProcess process, EventHubs hubs) implements CoreAccess {
+/**
+ * Passes the calls of an application to a simulated process.
+ *
+ * @param shared outlasts the process, whose leases the application may still close
+ */
+record ProcessAccess(SimulatedProcess process, EventHubs hubs, SharedIndex shared)
+    implements CoreAccess {
+  ProcessAccess(SimulatedProcess process, EventHubs hubs) {
+    this(process, hubs, hubs.sharedOf(process));
+  }
+
   @Override
   public boolean input(BiConsumer<SwarmCore, Now> input) {
     process.input(CoreInput.of(CoreInput.Kind.WRITE, process.node()), input);
@@ -43,11 +52,6 @@ record ProcessAccess(SimulatedProcess process, EventHubs hubs) implements CoreAc
   @Override
   public @Nullable String strictRefusal() {
     return process.core().topology().mandate(process.now()).strictRefusal();
-  }
-
-  @Override
-  public SharedIndex shared() {
-    return hubs.sharedOf(process);
   }
 
   @Override

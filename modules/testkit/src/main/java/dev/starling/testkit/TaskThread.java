@@ -22,6 +22,7 @@ final class TaskThread extends Thread implements VirtualSleep {
   /** A task that asks this often in one turn whether it commands has a loop without a pause. */
   private static final int MAX_CLOCK_READINGS = 100_000;
 
+  private static final Duration POLL = Duration.ofMillis(1);
   private static final long MAX_SLEEP_NANOS = Long.MAX_VALUE / 2;
   private static final long PAUSED_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -32,6 +33,10 @@ final class TaskThread extends Thread implements VirtualSleep {
   private final Semaphore othersTurn = new Semaphore(0);
   private long sleeps;
   private boolean sleeping;
+
+  /** What {@link #sleepUntil} waits for. The simulation checks it, which saves changing threads. */
+  private BooleanSupplier awaited = () -> true;
+
   private volatile int clockReadings;
   private volatile boolean waitsForTask;
   private volatile boolean ended;
@@ -101,13 +106,15 @@ final class TaskThread extends Thread implements VirtualSleep {
   /** Lets virtual time pass until a condition holds. An interrupt stays pending. */
   void sleepUntil(BooleanSupplier condition) {
     boolean interrupted = false;
+    awaited = condition;
     while (!condition.getAsBoolean()) {
       try {
-        sleepFor(Duration.ofMillis(1));
+        sleepFor(POLL);
       } catch (InterruptedException e) {
         interrupted = true;
       }
     }
+    awaited = () -> true;
     if (interrupted) {
       super.interrupt();
     }
@@ -139,8 +146,10 @@ final class TaskThread extends Thread implements VirtualSleep {
     }
     if (process.isPaused()) {
       wakeAfter(PAUSED_CHECK_NANOS, sleep);
-    } else {
+    } else if (isInterrupted() || awaited.getAsBoolean()) {
       giveTurn();
+    } else {
+      wakeAfter(POLL.toNanos(), sleep);
     }
   }
 

@@ -31,6 +31,7 @@ import dev.starling.swarm.Topic;
 import dev.starling.swarm.Topology;
 import dev.starling.swarm.internal.StartWatch;
 import dev.starling.swarm.internal.SwarmSettings;
+import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.label.MonitorView;
 import dev.starling.swarm.internal.label.Tags;
 import dev.starling.swarm.internal.leader.TopologyView;
@@ -179,9 +180,14 @@ public final class VirtualNode implements Swarm {
   }
 
   private SharedData shared() {
+    return shared(hubs.of(process()));
+  }
+
+  /** Returns the collections for listeners that run on another executor. */
+  SharedData shared(EventHub events) {
     SimulatedProcess process = process();
     return new SharedData(
-        new ProcessAccess(process, hubs), hubs.of(process), hubs.writesOf(process));
+        new ProcessAccess(process, hubs), events, hubs.writesOf(process), hubs.locksOf(process));
   }
 
   /**

@@ -109,6 +109,34 @@ class FirstWarningsTest {
     assertEquals(List.of(), take(EARLY));
   }
 
+  @Test
+  void aWatchReadsTooEarlyOnlyIfItsProgramWaitsForTheLoad() throws Exception {
+    put("a");
+    List<String> keys = new CopyOnWriteArrayList<>();
+    var unused = restart().map("m", String.class, Integer.class).watch(it -> keys.add(it.key()));
+    assertEquals(List.of(), take(EARLY));
+    assertEquals(List.of("k"), keys);
+
+    restart()
+        .map("m", String.class, Integer.class)
+        .watch(it -> {})
+        .loaded()
+        .toCompletableFuture()
+        .join();
+    assertOne(EARLY, "map m .*strict");
+  }
+
+  @Test
+  void locksWithoutVotersWarnUnlessTheProgramHasChosenThat() throws Exception {
+    swarm.node("a").lock("n").acquire(ofSeconds(10)).close();
+    assertOne("no voters", "each side of a partition");
+
+    swarm.configure("b", node -> node.quorum(Quorum.ONE));
+    restart().lock("n").acquire(ofSeconds(10)).close();
+    swarm.node("b").map("m", String.class, Integer.class).update("k", old -> 1);
+    assertEquals(List.of(), take("voters"));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"own", "disk"})
   void aReadAfterWhichNothingArrivesHasMissedNothing(String source) throws Exception {

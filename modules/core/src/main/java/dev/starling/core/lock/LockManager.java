@@ -219,6 +219,11 @@ public final class LockManager implements Protocol, LockKeeper {
     clients(now).data().turnOff();
   }
 
+  /** Returns false after {@link #carryNoData}. */
+  public boolean carriesData(Now now) {
+    return clients(now).data().isOn();
+  }
+
   /** Returns what makes the shared data follow the command. */
   public JobData jobData(Now now) {
     return clients(now).jobData();

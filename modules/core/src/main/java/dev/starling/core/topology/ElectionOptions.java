@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param joinOnly whether this node refuses to help found a swarm
  * @param discovers whether discovery may still find other nodes after the start
  * @param leases keeps the commander's lease instead of voters; null if there is no such store
- * @param needsQuorum whether this node refuses what is unsafe in a swarm without voters or a store
+ * @param strict whether this node refuses risks that its program has not accepted
+ * @param choseQuorum false if the quorum is only the default
  * @param awaitsData whether its start should rather fail than end without the data of a member
  */
 public record ElectionOptions(
@@ -19,8 +20,14 @@ public record ElectionOptions(
     boolean joinOnly,
     boolean discovers,
     @Nullable LeasePort leases,
-    boolean needsQuorum,
+    boolean strict,
+    boolean choseQuorum,
     boolean awaitsData) {
   public static final ElectionOptions DEFAULT =
-      new ElectionOptions(null, false, true, null, false, false);
+      new ElectionOptions(null, false, true, null, false, false, false);
+
+  /** Returns whether this node refuses what is unsafe in a swarm without voters or a store. */
+  public boolean needsQuorum() {
+    return strict && !choseQuorum;
+  }
 }

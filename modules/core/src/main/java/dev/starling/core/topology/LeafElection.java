@@ -165,7 +165,7 @@ final class LeafElection implements Election {
 
   @Override
   public @Nullable String whyLocksAreUnsafe() {
-    return hasLease() || peers.all().isEmpty()
+    return hasLease() || peers.all().isEmpty() || electorate.options.choseQuorum()
         ? null
         : "the bases have no voters, so each side of a partition grants the same lock";
   }

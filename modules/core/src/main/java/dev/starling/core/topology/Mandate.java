@@ -62,16 +62,32 @@ public final class Mandate {
     return election.storesLocks();
   }
 
-  /** Returns how two nodes can get the same lock with these settings; null if they cannot. */
+  /**
+   * Returns how two nodes can get the same lock with these settings; null if they cannot, or if the
+   * program has chosen to go without voters.
+   */
   public @Nullable String whyLocksAreUnsafe() {
     return election.whyLocksAreUnsafe();
   }
 
   /** Returns why a strict node refuses work that relies on one commander; otherwise null. */
   public @Nullable String strictRefusal() {
-    return electorate.options.needsQuorum() && isKnownToLackVoters()
-        ? "a strict node refuses locks, the commander's jobs, shards and Ack.MAJORITY in a swarm"
-            + " without voters, where each side of a partition has its own commander. Set"
+    return electorate.options.needsQuorum()
+        ? refusalWithoutQuorum(
+            "a strict node refuses locks, the commander's jobs, shards and Ack.MAJORITY")
+        : null;
+  }
+
+  /**
+   * Returns a refusal if the swarm has no voters, and the program has not chosen that; otherwise
+   * null.
+   *
+   * @param refused the start of its first sentence
+   */
+  public @Nullable String refusalWithoutQuorum(String refused) {
+    return !electorate.options.choseQuorum() && isKnownToLackVoters()
+        ? refused
+            + " in a swarm without voters, where each side of a partition has its own commander. Set"
             + " Quorum.majorityOf (--voters) or a lease store (--leases) on all nodes but leaves, or"
             + " accept that risk on this node with Quorum.ONE (--quorum-size=1)"
         : null;

@@ -69,8 +69,10 @@ final class SeniorityElection implements Election {
   }
 
   @Override
-  public String whyLocksAreUnsafe() {
-    return "this swarm has no voters, so each side of a partition grants the same lock";
+  public @Nullable String whyLocksAreUnsafe() {
+    return electorate.options.choseQuorum()
+        ? null
+        : "this swarm has no voters, so each side of a partition grants the same lock";
   }
 
   @Override

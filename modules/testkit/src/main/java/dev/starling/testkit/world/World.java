@@ -196,7 +196,13 @@ public final class World {
 
   ElectionOptions electionOptions(SimulatedProcess process) {
     return new ElectionOptions(
-        lease, joinOnly, true, leases == null ? null : leases.portOf(process), false, false);
+        lease,
+        joinOnly,
+        true,
+        leases == null ? null : leases.portOf(process),
+        false,
+        setups.choseQuorum,
+        false);
   }
 
   /** Sets the lease of processes that start from now on. */

@@ -76,6 +76,20 @@ abstract class SharedDataContract {
   }
 
   @Test
+  void theOverlayListsEachKindAsItsSnapshotDoes() {
+    Swarm node = start("a");
+    Overlay overlay = node.overlay();
+    node.map("map", String.class, Integer.class).put("k", 1);
+    overlay.updateEntity("truck", speed(1));
+    String waypoint = await(overlay.addWaypoint(speed(2)));
+    overlay.addAnnotation("note", speed(3));
+
+    assertEquals(Map.of("truck", speed(1)), overlay.entities());
+    assertEquals(Set.of(waypoint), overlay.waypoints().keySet());
+    assertEquals(Map.of("note", speed(3)), overlay.annotations());
+  }
+
+  @Test
   void aThreadReadsItsOwnWrites() {
     Swarm node = start("a");
     SharedMap<String, Integer> map = node.map("map", String.class, Integer.class);

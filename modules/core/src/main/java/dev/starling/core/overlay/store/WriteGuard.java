@@ -96,6 +96,12 @@ public final class WriteGuard {
     return new Seen(replica.staged().vector(), replica.removals().position());
   }
 
+  /** Returns whether a write that is made now would not be late. */
+  public boolean lasts(Now now) {
+    readLease(now);
+    return !hasEnded();
+  }
+
   /** The lease may have been renewed. */
   public void refresh(Now now) {
     readLease(now);

@@ -1,5 +1,6 @@
 package dev.starling.spring.internal.node;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.spring.internal.settings.TagSettings;
 import dev.starling.spring.internal.support.BuildPhase;
 import dev.starling.swarm.EpmdMode;
@@ -64,6 +65,7 @@ public final class SoloNode implements DisposableBean {
             .name("solo@127.0.0.1")
             .cookie(UUID.randomUUID().toString())
             .epmd(EpmdMode.NONE)
+            .quorum(Quorum.ONE)
             .discoveryGrace(NO_GRACE)
             .handOverOnShutdown(false);
     TagSettings.read(environment).forEach(builder::tag);

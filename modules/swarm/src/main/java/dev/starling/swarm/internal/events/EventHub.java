@@ -26,7 +26,7 @@ public final class EventHub {
 
   private static final Logger LOG = BackgroundLogger.of("dev.starling.events");
 
-  /** The listeners that follow a {@linkplain #coalescing signal}. */
+  /** The listeners that follow a {@linkplain #coalescing signal}, or have their own runner. */
   public final Subscriptions watches = new Subscriptions();
 
   private final Executor executor;
@@ -78,7 +78,15 @@ public final class EventHub {
   /** Subscribes to the events that {@code wanted} accepts, and to {@link EventsMissed}. */
   public Subscription subscribe(
       Predicate<SwarmEvent> wanted, Consumer<? super SwarmEvent> listener) {
-    Subscriber subscriber = new Subscriber(wanted, listener);
+    return subscribe(wanted, listener, listener.getClass().getName());
+  }
+
+  /**
+   * The same with the text that ends the warning about lost events: who loses them, and the cure.
+   */
+  public Subscription subscribe(
+      Predicate<SwarmEvent> wanted, Consumer<? super SwarmEvent> listener, String description) {
+    Subscriber subscriber = new Subscriber(wanted, listener, description);
     subscribers.add(subscriber);
     return subscriber;
   }
@@ -106,7 +114,13 @@ public final class EventHub {
     };
   }
 
-  private void call(Runnable listener) {
+  /** Returns the threads of the listeners. */
+  public Executor executor() {
+    return executor;
+  }
+
+  /** Runs a listener on the calling thread, and logs and counts what it throws. */
+  public void call(Runnable listener) {
     try {
       listener.run();
     } catch (Throwable t) {
@@ -152,14 +166,17 @@ public final class EventHub {
   private final class Subscriber extends SerialQueue<Entry> implements Subscription {
     private final Predicate<SwarmEvent> wanted;
     private final Consumer<? super SwarmEvent> listener;
+    private final String description;
     private final AtomicLong messagesDone = new AtomicLong();
     private long messagesAdded;
     private volatile boolean closed;
 
-    Subscriber(Predicate<SwarmEvent> wanted, Consumer<? super SwarmEvent> listener) {
+    Subscriber(
+        Predicate<SwarmEvent> wanted, Consumer<? super SwarmEvent> listener, String description) {
       super(executor, MAX_WAITING, maxBytes);
       this.wanted = wanted;
       this.listener = listener;
+      this.description = description;
     }
 
     void add(Waiting waiting) {
@@ -171,7 +188,7 @@ public final class EventHub {
             Level.WARNING,
             "a listener is too slow and loses events; {0} events are waiting: {1}",
             size(),
-            listener.getClass().getName());
+            description);
       }
       if (!wake()) {
         close(); // The swarm has closed, so nobody receives its last events.

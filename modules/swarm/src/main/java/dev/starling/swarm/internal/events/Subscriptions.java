@@ -15,6 +15,11 @@ public final class Subscriptions {
     return () -> close(subscription);
   }
 
+  /** A subscription has closed itself. */
+  public void forget(Subscription subscription) {
+    open.remove(subscription);
+  }
+
   public boolean isEmpty() {
     return open.isEmpty();
   }

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.host;
 
 import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.swarm.Lease;
+import dev.starling.swarm.TaskTerm;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -10,10 +11,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param node the shared data of the node that has the lease, as its identity
  * @param keys null unless the guard narrows when its holder learns of the loss
+ * @param term null unless a thread works in this term, which can end before the lease
  */
-public record Guard(Object node, WriteGuard writeGuard, @Nullable GuardedKeys keys) {
+public record Guard(
+    Object node, WriteGuard writeGuard, @Nullable GuardedKeys keys, @Nullable TaskTerm term) {
   public Guard(Object node, WriteGuard writeGuard) {
-    this(node, writeGuard, null);
+    this(node, writeGuard, null, null);
   }
 
   /** Returns where the holder's reads are to be noted; null if nowhere. */

@@ -42,12 +42,15 @@ public final class LeaseScope implements AutoCloseable {
   /** The same for a holder whose guard can narrow. */
   public static LeaseScope enter(Lease lease, GuardedKeys keys) {
     Guard guard = Guard.of(lease);
-    return new LeaseScope(guard == null ? null : new Guard(guard.node(), guard.writeGuard(), keys));
+    return new LeaseScope(
+        guard == null ? null : new Guard(guard.node(), guard.writeGuard(), keys, null));
   }
 
   /** The same for a term. Has no effect unless it stems from a node. */
   public static LeaseScope enter(TaskTerm term) {
-    return new LeaseScope(Guard.of(term));
+    Guard guard = Guard.of(term);
+    return new LeaseScope(
+        guard == null ? null : new Guard(guard.node(), guard.writeGuard(), null, term));
   }
 
   /** Returns the guards of the calling thread, on all nodes of this process. */

@@ -66,6 +66,9 @@ public final class Locks {
   /** What threads hold through {@link NamedLock#asLock}. Each changes only its own entries. */
   final Map<ThreadLock.Key, ThreadLock.Hold> holds = new ConcurrentHashMap<>();
 
+  /** The {@link KeyLock}s that threads hold or wait for. */
+  final Set<ThreadLock.Key> updating = ConcurrentHashMap.newKeySet();
+
   final Waits waits;
   final LongAdder grants = new LongAdder();
   final LongAdder losses = new LongAdder();

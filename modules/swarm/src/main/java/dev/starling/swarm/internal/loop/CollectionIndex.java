@@ -53,7 +53,13 @@ final class CollectionIndex {
     return table == null ? null : valueOf(table.get(key));
   }
 
-  private static @Nullable Value valueOf(Value.@Nullable Dictionary stored) {
+  /** Returns the whole {@link SharedEntry}. */
+  Value.@Nullable Dictionary entry(SharedKind kind, String collection, String key) {
+    TextTable<Value.Dictionary> table = tables(kind).get(collection);
+    return table == null ? null : table.get(key);
+  }
+
+  static @Nullable Value valueOf(Value.@Nullable Dictionary stored) {
     return stored == null ? null : stored.entries().get(VALUE);
   }
 

@@ -53,7 +53,7 @@ public final class EarlyReads {
   }
 
   /** The program reads a collection. Any thread may call this. */
-  void note(Enum<?> kind, String name) {
+  public void note(Enum<?> kind, String name) {
     if (!arrived && isEarly() && reads.size() < MAX_COLLECTIONS) {
       reads.putIfAbsent(new Read(kind, name), shown.get());
     }

@@ -5,6 +5,7 @@ import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
+import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.SwarmEvent;
@@ -23,10 +24,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -43,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Changes of the overlay and of counters become visible together at the end of an input. Readers
  * therefore never see half of {@code updateEntities}, or an amount both as a draft and as stored.
  *
- * <p>Writers and the event loop hold the monitor of this object briefly. Readers do not take it.
+ * <p>Writers and the event loop hold the monitor of this object briefly. Readers do not take it,
+ * apart from a {@link Follower}, which reads the stored values behind the drafts.
  */
 public final class SharedIndex {
   /** So many changes enter a sorted tree faster in order. */
@@ -80,6 +84,7 @@ public final class SharedIndex {
   private final EarlyReads early = new EarlyReads(() -> overlay.stored().vector());
   private final FirstDataWatch firstData = new FirstDataWatch();
   private final DataUse use = new DataUse(this);
+  private final Followers followers = new Followers();
 
   /**
    * Gives drafts the order in which their writes reach the event loop. Taken before the monitor.
@@ -129,6 +134,7 @@ public final class SharedIndex {
   /** Shows what an input has changed. Only for the event loop. */
   public void afterInput(SwarmCore core, Now now) {
     showChanges(core);
+    followers.afterInput();
     faults.advance(core.problems(), now);
     firstData.afterInput(core, now);
     if (core.lifecycle().knowsSwarm() != early.hasArrived()) {
@@ -343,6 +349,12 @@ public final class SharedIndex {
       if (wasVisible && differs) {
         setVisible(key, visible);
       }
+      if (followers.any) {
+        if (value == null && place.stored != null) {
+          followers.mark(key, true); // This removal may have hidden the entry from a listing.
+        }
+        followers.handleDropped(this);
+      }
     }
   }
 
@@ -352,6 +364,9 @@ public final class SharedIndex {
       setVisible(key, value);
     } else {
       place.stored = value;
+    }
+    if (followers.any) {
+      followers.mark(key, CollectionIndex.valueOf(value) != null);
     }
   }
 
@@ -388,6 +403,53 @@ public final class SharedIndex {
       use.noteKey(OverlayKind.ANNOTATION, SharedKey.prefix(kind, collection) + key);
     }
     return collections.get(kind, collection, key);
+  }
+
+  /** The same as {@link #get}, with the time to live. */
+  public @Nullable SharedEntry getEntry(SharedKey place) {
+    OverlayKey key = place.toOverlayKey();
+    if (use.noteRead()) {
+      use.noteKey(key.kind(), key.id());
+    }
+    return SharedEntry.of(collections.entry(place.kind(), place.collection(), place.key()));
+  }
+
+  public synchronized void follow(Follower follower) {
+    followers.add(follower);
+  }
+
+  public synchronized void unfollow(Follower follower) {
+    followers.remove(follower);
+  }
+
+  /**
+   * Returns the ids of a map or set, in no order. Each stored entry that is missing will be marked
+   * for a follower that had begun before. Does not hold up the event loop.
+   */
+  public List<String> ids(SharedKind kind, String collection) {
+    TextTable<Value.Dictionary> table = collections.tables(kind).get(collection);
+    return table == null ? List.of() : table.ids();
+  }
+
+  /** Tells a follower once the present drafts of its collection are stored or refused. */
+  public synchronized void awaitDrafts(Follower follower) {
+    Set<Draft> drafts = new HashSet<>();
+    hidden.forEach(
+        (key, place) -> {
+          if (SharedKey.isShared(key) && key.id().startsWith(follower.prefix())) {
+            drafts.addAll(place.drafts);
+          }
+        });
+    followers.await(follower, drafts);
+  }
+
+  /** Returns the value of a key without the writes that are not stored yet. */
+  public synchronized @Nullable Value getStored(
+      SharedKind kind, String collection, String key, String id) {
+    Hidden place = hidden.isEmpty() ? null : hidden.get(new OverlayKey(OverlayKind.ANNOTATION, id));
+    return place == null
+        ? collections.get(kind, collection, key)
+        : CollectionIndex.valueOf(place.stored);
   }
 
   /** Returns the keys of a map or the elements of a set. */

@@ -87,6 +87,13 @@ final class TextTable<V> {
     return keys;
   }
 
+  /** Returns at least the ids that exist from the start of this call to its end, in no order. */
+  List<String> ids() {
+    List<String> ids = new ArrayList<>(size);
+    values.forEach((id, value) -> ids.add(id));
+    return ids;
+  }
+
   private void sort() {
     synchronized (sorting) {
       List<String> due = takeChanged();

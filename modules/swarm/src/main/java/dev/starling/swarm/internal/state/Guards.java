@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.state;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.overlay.store.WriteGuard;
+import dev.starling.swarm.TaskTerm;
 import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.host.GuardedKeys;
 import dev.starling.swarm.internal.host.LeaseScope;
@@ -13,11 +14,12 @@ import java.util.List;
  * The leases under which a view writes.
  *
  * @param named those of {@code guardedBy}
+ * @param terms those among them that are terms, which can end before their lease
  * @param scoped whether those of the writing thread count, too
  */
-record Guards(List<WriteGuard> named, boolean scoped) {
-  static final Guards OF_THREAD = new Guards(List.of(), true);
-  static final Guards NONE = new Guards(List.of(), false);
+record Guards(List<WriteGuard> named, List<TaskTerm> terms, boolean scoped) {
+  static final Guards OF_THREAD = new Guards(List.of(), List.of(), true);
+  static final Guards NONE = new Guards(List.of(), List.of(), false);
 
   /** Tells its keys, which most writes are never asked for. */
   interface Write {
@@ -35,7 +37,24 @@ record Guards(List<WriteGuard> named, boolean scoped) {
       return this;
     }
     guard.writeGuard().markUsed(); // Perhaps on another thread.
-    return new Guards(with(named, guard), scoped);
+    List<TaskTerm> allTerms = terms;
+    if (lease instanceof TaskTerm term) {
+      allTerms = new ArrayList<>(terms);
+      allTerms.add(term);
+    }
+    return new Guards(with(named, guard), allTerms, scoped);
+  }
+
+  /** Returns the guards that a write of the calling thread has now, for a write that follows. */
+  Guards fix(SharedIndex node, OverlayKey key) {
+    List<TaskTerm> allTerms = new ArrayList<>(terms);
+    for (Guard guard : LeaseScope.guards()) {
+      TaskTerm term = guard.term();
+      if (term != null && guard.node().equals(node)) {
+        allTerms.add(term);
+      }
+    }
+    return new Guards(present(node, () -> List.of(key)), allTerms, false);
   }
 
   /** Returns the leases of a write that the calling thread makes now, and notes its keys. */

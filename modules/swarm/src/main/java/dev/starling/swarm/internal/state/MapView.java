@@ -15,6 +15,7 @@ import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.TaskTerm;
+import dev.starling.swarm.Watch;
 import dev.starling.swarm.internal.host.Conversions;
 import java.time.Duration;
 import java.util.Collections;
@@ -24,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link SharedMap}: converts keys and values. */
@@ -69,11 +71,14 @@ final class MapView<K, V> implements SharedMap<K, V> {
   @Override
   public Optional<V> get(K key) {
     String text = SharedKey.textOf(key);
-    Value value = data.get(text);
+    return read(text, data.get(text));
+  }
+
+  private Optional<V> read(String key, @Nullable Value value) {
     try {
       return value == null ? Optional.empty() : Optional.of(decode(value));
     } catch (RuntimeException e) {
-      throw data.unreadable(text, e);
+      throw data.unreadable(key, e);
     }
   }
 
@@ -129,6 +134,20 @@ final class MapView<K, V> implements SharedMap<K, V> {
     return data.put(text, SharedEntry.expiring(encode(text, value), ttl));
   }
 
+  @Override
+  public V update(K key, Duration wait, Function<Optional<V>, V> change) {
+    Objects.requireNonNull(change, "change");
+    String text = SharedKey.textOf(key);
+    try (KeyUpdate update = KeyUpdate.begin(data, text, wait)) {
+      V next = update.compute(old -> change.apply(read(text, old)));
+      Objects.requireNonNull(
+          next, "the function has returned null, but update cannot remove a key");
+      // Unlike put, it refuses a value that the next update could not read.
+      update.commit(encodeReadably(text, next));
+      return next;
+    }
+  }
+
   private Value encode(String key, V value) {
     try {
       return encodeReadably(key, value);
@@ -162,6 +181,12 @@ final class MapView<K, V> implements SharedMap<K, V> {
   @Override
   public CompletionStage<Boolean> remove(K key) {
     return data.remove(SharedKey.textOf(key));
+  }
+
+  @Override
+  public Watch watch(Consumer<? super Change<K, V>> listener) {
+    Objects.requireNonNull(listener, "listener");
+    return CollectionWatch.begin(data, new TypedCopy<>(data, keyType, this::decode, listener));
   }
 
   @Override

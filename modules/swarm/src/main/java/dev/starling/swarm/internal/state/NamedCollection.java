@@ -14,6 +14,7 @@ import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import java.time.Duration;
@@ -31,6 +32,7 @@ record NamedCollection(
     CoreAccess loop,
     SharedIndex index,
     EventHub events,
+    Locks locks,
     OverlayWrites writes) {
 
   static String describe(SharedKind kind, String name) {
@@ -41,12 +43,17 @@ record NamedCollection(
     };
   }
 
+  String describe() {
+    return describe(kind, name);
+  }
+
   NamedCollection withAck(Ack ack, Duration timeout) {
-    return new NamedCollection(kind, name, loop, index, events, writes.withAck(ack, timeout));
+    return new NamedCollection(
+        kind, name, loop, index, events, locks, writes.withAck(ack, timeout));
   }
 
   NamedCollection guardedBy(Object lease) {
-    return new NamedCollection(kind, name, loop, index, events, writes.guardedBy(lease));
+    return new NamedCollection(kind, name, loop, index, events, locks, writes.guardedBy(lease));
   }
 
   /** Refuses a view whose methods could not tell the outcome that its writes wait for. */
@@ -99,7 +106,7 @@ record NamedCollection(
     ValueException why =
         cause instanceof ValueException known ? known : new ValueException(cause.toString(), cause);
     why = why.under(key).under(name);
-    index.faults().entryUnreadable(loop, describe(kind, name), why);
+    index.faults().entryUnreadable(loop, describe(), why);
     return why;
   }
 
@@ -125,6 +132,11 @@ record NamedCollection(
           } else if (event instanceof EventsMissed gap) {
             missed.accept(gap);
           }
-        });
+        },
+        "a subscriber of "
+            + describe()
+            + (kind == SharedKind.COUNTER
+                ? ""
+                : ". To keep a copy or an index, use watch, which always ends with the latest values"));
   }
 }

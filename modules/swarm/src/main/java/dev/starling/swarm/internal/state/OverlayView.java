@@ -161,7 +161,8 @@ public final class OverlayView implements Overlay {
           } else if (event instanceof EventsMissed gap) {
             missed.accept(gap);
           }
-        });
+        },
+        "a subscriber of the overlay. With subscribe(listener, missed), it is told of each gap, and can read snapshot() then");
   }
 
   private CompletionStage<Void> put(OverlayKind kind, String id, Value.Dictionary value) {

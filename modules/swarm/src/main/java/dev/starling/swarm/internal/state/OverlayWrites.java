@@ -94,12 +94,24 @@ final class OverlayWrites {
 
   /** Returns an instance whose writes are also under a lease or a term. */
   OverlayWrites guardedBy(Object lease) {
-    return new OverlayWrites(loop, index, calls, target, ack, timeout, guards.and(lease, index));
+    return under(guards.and(lease, index));
   }
 
   /** Returns an instance whose writes are under no lease. */
   OverlayWrites unguarded() {
-    return new OverlayWrites(loop, index, calls, target, ack, timeout, Guards.NONE);
+    return under(Guards.NONE);
+  }
+
+  OverlayWrites under(Guards other) {
+    return new OverlayWrites(loop, index, calls, target, ack, timeout, other);
+  }
+
+  Guards guards() {
+    return guards;
+  }
+
+  PendingCalls calls() {
+    return calls;
   }
 
   boolean waitsForOthers() {
@@ -124,6 +136,14 @@ final class OverlayWrites {
    */
   <T> CompletionStage<T> write(long bytes, List<Draft> drafts, Action<T> action) {
     return new AnyWrite<>(bytes, drafts, action).submit();
+  }
+
+  /** Same as {@link #write(long, Action)} for a caller that waits, and itself throws a failure. */
+  CompletableFuture<Void> writeAwaited(long bytes, Action<Void> action) {
+    AnyWrite<Void> write = new AnyWrite<>(bytes, List.of(), action);
+    write.outcome.written.markRead();
+    var unused = write.submit();
+    return write.outcome.written;
   }
 
   /** Same as {@link #write(long, Action)} for one value. The write may become part of a group. */

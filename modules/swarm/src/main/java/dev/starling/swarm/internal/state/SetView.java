@@ -11,9 +11,11 @@ import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.SharedSet;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.TaskTerm;
+import dev.starling.swarm.Watch;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -99,6 +101,22 @@ final class SetView<E> implements SharedSet<E> {
   @Override
   public CompletionStage<Boolean> remove(E element) {
     return data.remove(SharedKey.textOf(element));
+  }
+
+  @Override
+  public Watch watch(Consumer<? super Change<E>> listener) {
+    Objects.requireNonNull(listener, "listener");
+    return CollectionWatch.begin(
+        data,
+        new TypedCopy<>(
+            data,
+            type,
+            value -> true,
+            change -> {
+              if (change.before() == null || change.isRemoval()) {
+                listener.accept(new Change<>(change.key(), !change.isRemoval()));
+              }
+            }));
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.starling.swarm.SharedCounter;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SharedSet;
 import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.loop.SharedIndex;
@@ -23,11 +24,15 @@ public final class SharedData {
   /** How long a write waits for other nodes unless the program says otherwise. */
   public static final Duration ACK_TIMEOUT = Duration.ofSeconds(10);
 
+  /** How long an update waits for its lock unless the program says otherwise. */
+  public static final Duration UPDATE_WAIT = Duration.ofSeconds(30);
+
   private static final Codec<Value> VALUES = Codec.of(Value.class);
 
   private final CoreAccess loop;
   private final SharedIndex index;
   private final EventHub events;
+  private final Locks locks;
   private final OverlayWrites writes;
 
   /**
@@ -35,10 +40,11 @@ public final class SharedData {
    *
    * @param calls tracks writes until they are complete
    */
-  public SharedData(CoreAccess loop, EventHub events, PendingCalls calls) {
+  public SharedData(CoreAccess loop, EventHub events, PendingCalls calls, Locks locks) {
     this.loop = loop;
     this.index = loop.shared();
     this.events = events;
+    this.locks = locks;
     this.writes = new OverlayWrites(loop, calls, "a collection");
   }
 
@@ -86,7 +92,7 @@ public final class SharedData {
     OverlayWrites own = writes.to(NamedCollection.describe(kind, name));
     // Additions to a counter hide nothing.
     return new NamedCollection(
-        kind, name, loop, index, events, kind == SharedKind.COUNTER ? own.unguarded() : own);
+        kind, name, loop, index, events, locks, kind == SharedKind.COUNTER ? own.unguarded() : own);
   }
 
   public SortedSet<String> names(SharedKind kind) {

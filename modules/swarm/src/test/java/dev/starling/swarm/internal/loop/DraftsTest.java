@@ -16,6 +16,7 @@ import dev.starling.swarm.SharedCounter;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.state.SharedData;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import java.util.List;
@@ -33,7 +34,12 @@ class DraftsTest {
   private final CoreLoop loop = LoneCore.on(executor, Rights.ALL, new SilentDisk(), event -> {});
   private final PendingCalls calls =
       new PendingCalls(() -> new SwarmException("closed"), Runnable::run);
-  private final SharedData data = new SharedData(loop, new EventHub(Runnable::run, 1), calls);
+  private final SharedData data =
+      new SharedData(
+          loop,
+          new EventHub(Runnable::run, 1),
+          calls,
+          new Locks("a@host", loop, CoreLoop::now, calls, Locks.Waiting.REAL));
   private final SharedMap<String, String> map = data.map("m", String.class, String.class);
   private final SharedCounter counter = data.counter("c");
 

@@ -1,0 +1,203 @@
+package dev.starling.swarm.internal.lock;
+
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.LockException;
+import dev.starling.core.api.LockException.Reason;
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.Right;
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.lock.client.LockTerms;
+import dev.starling.core.port.Now;
+import dev.starling.erldist.callback.Advice;
+import dev.starling.swarm.Lease;
+import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.internal.host.Guard;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+
+/** The lock under which one thread updates one key of a map. */
+public final class KeyLock implements AutoCloseable {
+  private static final int HASH_BYTES = 16;
+  private static final int MAX_DESCRIPTION_BYTES = 128;
+  private static final String CUT = "...";
+
+  private final Locks locks;
+  private final ThreadLock.Key holder;
+  private final String description;
+  private final HeldLease lease;
+  private boolean closed;
+
+  private KeyLock(Locks locks, SharedKey place) {
+    this.locks = locks;
+    this.holder = new ThreadLock.Key(nameOf(place), Thread.currentThread());
+    this.description = describe(place);
+    this.lease =
+        new HeldLease(locks, new LockTerms(holder.name(), description, 0, 0), holder.thread());
+  }
+
+  /** Nodes of all releases must agree on this format, or they would not exclude each other. */
+  static String nameOf(SharedKey place) {
+    byte[] text = (place.collection() + '\0' + place.key()).getBytes(StandardCharsets.UTF_8);
+    try {
+      byte[] hash = MessageDigest.getInstance("SHA-256").digest(text);
+      return "update:" + HexFormat.of().formatHex(hash, 0, HASH_BYTES);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+
+  /** Names a key as a grant does, in a text that is usable as the owner of a lock. */
+  public static String describe(SharedKey place) {
+    byte[] text =
+        ("maps/" + place.collection() + "/" + place.key()).getBytes(StandardCharsets.UTF_8);
+    int end = text.length;
+    if (end > MAX_DESCRIPTION_BYTES) {
+      end = MAX_DESCRIPTION_BYTES - CUT.length();
+      while ((text[end] & 0xc0) == 0x80) {
+        end--; // Within a character.
+      }
+    }
+    char[] chars = new String(text, 0, end, StandardCharsets.UTF_8).toCharArray();
+    for (int i = 0; i < chars.length; i++) {
+      chars[i] = Character.isISOControl(chars[i]) ? '?' : chars[i];
+    }
+    return new String(chars) + (end < text.length ? CUT : "");
+  }
+
+  /**
+   * Waits for the lock.
+   *
+   * @param condition runs on the event loop before the request and after the grant. It may throw an
+   *     {@link OverlayException}, which this call then does, too
+   */
+  public static KeyLock take(Locks locks, SharedKey place, Duration wait, Consumer<Now> condition) {
+    long waitMillis = LockRequest.millis("wait", wait, 0);
+    KeyLock lock = new KeyLock(locks, place);
+    if (!locks.updating.add(lock.holder)) {
+      throw new IllegalStateException(
+          lock.refusal("this thread is already updating that key, and would wait for itself"));
+    }
+    boolean granted = false;
+    try {
+      lock.acquire(waitMillis, condition);
+      granted = true;
+      return lock;
+    } finally {
+      if (!granted) {
+        locks.updating.remove(lock.holder);
+      }
+    }
+  }
+
+  private void acquire(long waitMillis, Consumer<Now> condition) {
+    if (Thread.currentThread().isInterrupted()) {
+      throw interrupted();
+    }
+    CompletableFuture<Lease> granted =
+        lease.acquire(
+            waitMillis,
+            (core, now) -> {
+              checkSettings(core, now);
+              condition.accept(now);
+            });
+    if (!canAwait(granted)) {
+      lease.withdraw();
+      throw new IllegalStateException(
+          refusal(
+              "virtual time cannot pass within a listener, or for a suspended node; call update from the test or from a job"));
+    }
+    try {
+      granted.get();
+    } catch (InterruptedException e) {
+      lease.withdraw();
+      Thread.currentThread().interrupt();
+      throw interrupted();
+    } catch (ExecutionException e) {
+      String why = String.valueOf(Objects.requireNonNull(e.getCause()).getMessage());
+      if (e.getCause() instanceof OverlayException refused) {
+        throw new OverlayException(refused.reason(), why);
+      }
+      throw e.getCause() instanceof LockException refused
+          ? new LockException(refused.reason(), refusal(why))
+          : new SwarmException(refusal(why));
+    }
+  }
+
+  /** A node that has just started may learn only with the grant that its swarm has no voters. */
+  private static void checkSettings(SwarmCore core, Now now) {
+    if (!core.peers().ownRights().contains(Right.WRITE)) {
+      return; // The request is refused, with a better reason.
+    }
+    String refusal =
+        core.locks().carriesData(now)
+            ? core.topology().mandate(now).refusalWithoutQuorum("an update is not atomic")
+            : "with grantsCarryData(false), the locks of this node neither wait for shared data nor guard writes";
+    if (refusal != null) {
+      throw new LockException(Reason.NOT_ALLOWED, Advice.of(refusal));
+    }
+  }
+
+  private LockException interrupted() {
+    return new LockException(Reason.UNAVAILABLE, refusal("this thread is interrupted"));
+  }
+
+  private String refusal(String why) {
+    return "cannot update " + description + ": " + why;
+  }
+
+  public String description() {
+    return description;
+  }
+
+  public Lease lease() {
+    return lease;
+  }
+
+  /** Throws a {@link LockException} if the lock is lost, or its node takes no more writes. */
+  public void checkHeld() {
+    if (locks.calls.refusesNew()) {
+      throw lost("its node has ended");
+    } else if (!lease.isExclusive()) {
+      throw lost(lease.whyLost());
+    }
+  }
+
+  /** The same on the event loop, where the answer holds for the whole input. */
+  public void checkHeld(Now now) {
+    if (!Objects.requireNonNull(Guard.of(lease)).writeGuard().lasts(now)) {
+      throw lost(lease.whyLost());
+    }
+  }
+
+  private LockException lost(String why) {
+    return new LockException(
+        Reason.UNAVAILABLE, refusal("its lock was lost before the write: " + why));
+  }
+
+  /** Returns false if this thread must not wait for a future, as for a suspended simulated node. */
+  public boolean canAwait(CompletableFuture<?> future) {
+    return locks.waiting.prepare(future);
+  }
+
+  /** Returns whether the next holder will have what was written under this closed lock. */
+  public boolean awaitHandover() {
+    return lease.awaitHandover();
+  }
+
+  /** Releases the lock, and waits as {@link Lease#close} does. */
+  @Override
+  public void close() {
+    if (!closed) {
+      closed = true;
+      locks.updating.remove(holder);
+      lease.close();
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package dev.starling.swarm.internal.state;
+
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.Value;
+import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.Watch;
+import dev.starling.swarm.internal.events.SerialRunner;
+import dev.starling.swarm.internal.loop.Follower;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a listener how the stored entries of a map or set differ from those that it has had.
+ *
+ * <p>It queues no changes, and so can lose none. The event loop only marks the ids of changed
+ * entries. A listener thread takes an id, reads its value then, and compares that with the
+ * delivered one. It first does so for a listing of all ids.
+ *
+ * <p><b>Invariant: each entry whose stored value is not the delivered one is listed, marked, or
+ * being read.</b> A marked id exists or was delivered, which bounds the memory.
+ */
+final class CollectionWatch extends SerialRunner<String> implements Follower, Watch {
+  // Steps that wait among the ids, which all begin with a control character.
+  private static final String LIST = "list";
+  private static final String LOADED = "loaded";
+
+  private final NamedCollection data;
+  private final String prefix;
+  private final BiConsumer<String, @Nullable Value> listener;
+  private final CompletableFuture<@Nullable Void> loaded;
+
+  /** Changed without the lock, so that the event loop does not wait while it grows. */
+  private final Map<String, Value> delivered = new ConcurrentHashMap<>();
+
+  // Guarded by this object, which is locked after the index.
+  private final Set<String> marked = new LinkedHashSet<>(Set.of(LIST));
+  private Iterator<String> listed = Collections.emptyIterator();
+  private @Nullable String reading;
+
+  private volatile boolean closed;
+
+  private CollectionWatch(NamedCollection data, BiConsumer<String, @Nullable Value> listener) {
+    super(data.events().executor());
+    this.data = data;
+    this.prefix = SharedKey.prefix(data.kind(), data.name());
+    this.listener = listener;
+    this.loaded = data.writes().calls().open();
+  }
+
+  /**
+   * Begins a watch, which ends with the other listeners of its node.
+   *
+   * @param listener gets a key and its value; null if it is removed
+   */
+  static CollectionWatch begin(NamedCollection data, BiConsumer<String, @Nullable Value> listener) {
+    CollectionWatch watch = new CollectionWatch(data, listener);
+    data.index().follow(watch);
+    var unused = data.events().watches.add(watch);
+    if (watch.loaded.isDone() || !data.loop().input((core, now) -> watch.afterNews())) {
+      watch.close();
+    }
+    return watch;
+  }
+
+  @Override
+  public CompletionStage<Void> loaded() {
+    // Unlike the listener, this caller concludes something from a missing entry.
+    data.index().earlyReads().note(data.kind(), data.name());
+    return loaded;
+  }
+
+  /** Returns the number of marked ids. */
+  synchronized int waiting() {
+    return marked.size();
+  }
+
+  @Override
+  public String prefix() {
+    return prefix;
+  }
+
+  @Override
+  public synchronized void mark(String id, boolean exists) {
+    if (exists || id.equals(reading) || delivered.containsKey(id)) {
+      marked.add(id);
+    } else {
+      marked.remove(id);
+    }
+  }
+
+  @Override
+  public synchronized void handleSettled() {
+    marked.add(LOADED);
+  }
+
+  @Override
+  public void afterNews() {
+    data.loop().afterInput(this::wake);
+  }
+
+  @Override
+  protected boolean hasNext() {
+    return !closed && (listed.hasNext() || !marked.isEmpty());
+  }
+
+  @Override
+  protected @Nullable String next() {
+    if (!hasNext()) {
+      reading = null;
+    } else if (listed.hasNext()) {
+      reading = listed.next();
+    } else {
+      listed = Collections.emptyIterator();
+      Iterator<String> oldest = marked.iterator();
+      reading = oldest.next();
+      oldest.remove();
+    }
+    return reading;
+  }
+
+  @Override
+  protected void handle(String id) {
+    switch (id) {
+      case LIST -> list();
+      case LOADED -> loaded.complete(null);
+      default -> deliver(id);
+    }
+  }
+
+  private void list() {
+    Iterator<String> ids = data.index().ids(data.kind(), data.name()).iterator();
+    synchronized (this) {
+      listed = ids;
+    }
+    // Readers already see the writes that wait for the disk, so these count as present.
+    data.index().awaitDrafts(this);
+  }
+
+  private void deliver(String id) {
+    String key = id.substring(prefix.length());
+    Value value = data.index().getStored(data.kind(), data.name(), key, id);
+    Value before = value == null ? delivered.remove(id) : delivered.put(id, value);
+    if (!Objects.equals(before, value) && !closed) {
+      data.events().call(() -> listener.accept(key, value));
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    data.index().unfollow(this);
+    data.events().watches.forget(this);
+    if (!loaded.isDone()) {
+      loaded.completeExceptionally(
+          new SwarmException(
+              "the watch of " + data.describe() + " was closed before it had loaded"));
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package dev.starling.swarm.internal.state;
+
+import dev.starling.core.api.SharedKey;
+import dev.starling.core.api.Value;
+import dev.starling.swarm.SharedMap.Change;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts what a {@link CollectionWatch} delivers, and remembers what its listener has got. Used
+ * by one thread at a time.
+ *
+ * <p>Other programs can write several texts that stand for one key, such as {@code 7} and {@code
+ * 007}. As in a listing, the last of them in their order counts.
+ */
+final class TypedCopy<K, V> implements BiConsumer<String, @Nullable Value> {
+  private record Shown<V>(String text, Value stored, V value) {}
+
+  private final NamedCollection data;
+  private final Class<K> keyType;
+  private final Function<Value, V> decode;
+  private final Consumer<? super Change<K, V>> listener;
+  private final Map<K, Shown<V>> shown = new HashMap<>();
+
+  /** The other entries of the keys that have several texts. */
+  private final Map<K, TreeMap<String, Shown<V>>> shadowed = new HashMap<>();
+
+  TypedCopy(
+      NamedCollection data,
+      Class<K> keyType,
+      Function<Value, V> decode,
+      Consumer<? super Change<K, V>> listener) {
+    this.data = data;
+    this.keyType = keyType;
+    this.decode = decode;
+    this.listener = listener;
+  }
+
+  @Override
+  public void accept(String text, @Nullable Value value) {
+    K key = keyOf(text, value != null);
+    if (key == null) {
+      return;
+    }
+    Shown<V> after =
+        value == null
+            ? null
+            : data.orReport(text, () -> new Shown<>(text, value, decode.apply(value)));
+    Shown<V> before = shown.get(key);
+    if (before == null && after == null) {
+      return;
+    }
+    if (before != null && (!before.text().equals(text) || shadowed.containsKey(key))) {
+      after = lastOfSeveral(key, before, text, after);
+      if (after.stored().equals(before.stored())) {
+        shown.put(key, new Shown<>(after.text(), before.stored(), before.value()));
+        return;
+      }
+    }
+    if (after == null) {
+      shown.remove(key);
+    } else {
+      shown.put(key, after);
+    }
+    listener.accept(
+        new Change<>(
+            key, before == null ? null : before.value(), after == null ? null : after.value()));
+  }
+
+  /** The removal of an entry whose key does not fit is no problem, but its cure. */
+  private @Nullable K keyOf(String text, boolean exists) {
+    try {
+      return SharedKey.keyOf(text, keyType);
+    } catch (RuntimeException e) {
+      if (exists) {
+        var unused = data.unreadable(text, e);
+      }
+      return null;
+    }
+  }
+
+  private Shown<V> lastOfSeveral(K key, Shown<V> before, String text, @Nullable Shown<V> next) {
+    TreeMap<String, Shown<V>> all = shadowed.computeIfAbsent(key, same -> new TreeMap<>());
+    all.put(before.text(), before);
+    all.compute(text, (same, old) -> next);
+    Shown<V> last = all.pollLastEntry().getValue();
+    if (all.isEmpty()) {
+      shadowed.remove(key);
+    }
+    return last;
+  }
+}

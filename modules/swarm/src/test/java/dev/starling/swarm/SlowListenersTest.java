@@ -1,0 +1,144 @@
+package dev.starling.swarm;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What becomes of the listeners of shared data that cannot follow. */
+@Tag("slow")
+@Timeout(120)
+class SlowListenersTest {
+  private static final int MANY = 12_000;
+
+  private final Swarm node =
+      Swarm.builder().name("slow@127.0.0.1").cookie("slow").epmd(EpmdMode.NONE).start();
+  private final SharedMap<Integer, Integer> map =
+      node.map("products", Integer.class, Integer.class);
+  private final CompletableFuture<Boolean> blocked = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> goOn = new CompletableFuture<>();
+
+  @AfterEach
+  void close() {
+    goOn.complete(true);
+    node.close();
+  }
+
+  private void block() {
+    blocked.complete(true);
+    goOn.join();
+  }
+
+  private static void many(Function<Integer, CompletionStage<?>> write) {
+    for (int i = 1; i < MANY; i++) {
+      var unused = write.apply(i);
+    }
+    write.apply(MANY).toCompletableFuture().join();
+  }
+
+  private static void until(BooleanSupplier condition) throws InterruptedException {
+    while (!condition.getAsBoolean()) {
+      Thread.sleep(5);
+    }
+  }
+
+  @Test
+  void aBlockedWatchGetsAllOfAnImportAndDelaysNobody() throws InterruptedException {
+    Map<Integer, Integer> copy = new ConcurrentHashMap<>();
+    map.put(0, 0);
+    Watch watch =
+        map.watch(
+            change -> {
+              block();
+              copy.compute(change.key(), (key, old) -> change.after());
+            });
+    blocked.join();
+    many(i -> map.put(i, i));
+    many(i -> i % 2 == 0 ? map.put(i, -i) : map.remove(i));
+    AtomicInteger prompt = new AtomicInteger();
+    map.watch(change -> prompt.incrementAndGet()).loaded().toCompletableFuture().join();
+    assertEquals(map.size(), prompt.get());
+    assertFalse(watch.loaded().toCompletableFuture().isDone());
+
+    goOn.complete(true);
+    Map<Integer, Integer> all = map.entries();
+    until(() -> copy.equals(all));
+    watch.loaded().toCompletableFuture().join();
+  }
+
+  @Test
+  void loadedFailsIfTheNodeIsClosedFirst() {
+    map.put(0, 0);
+    Watch early = map.watch(change -> block());
+    blocked.join();
+    node.close();
+    for (Watch watch : List.of(early, map.watch(change -> fail("the node is closed")))) {
+      CompletionException e =
+          assertThrows(CompletionException.class, watch.loaded().toCompletableFuture()::join);
+      assertInstanceOf(SwarmException.class, e.getCause());
+    }
+  }
+
+  @Test
+  void theWarningOfASubscriberNamesItsDataAndTheCure() throws InterruptedException {
+    List<String> lines = new CopyOnWriteArrayList<>();
+    Logger logger = Logger.getLogger("dev.starling.events");
+    Handler handler =
+        new StreamHandler() {
+          @Override
+          public synchronized void publish(LogRecord entry) {
+            lines.add(new SimpleFormatter().formatMessage(entry));
+          }
+        };
+    Level level = logger.getLevel();
+    logger.setLevel(Level.WARNING);
+    logger.addHandler(handler);
+    try {
+      SharedSet<Integer> set = node.set("blocked", Integer.class);
+      map.subscribe(change -> block());
+      set.subscribe(change -> block());
+      node.overlay().subscribe(change -> block());
+      many(i -> map.put(i, i));
+      many(set::add);
+      many(i -> node.overlay().updateEntity("truck", Map.of("speed", i)));
+      for (String words :
+          List.of(
+              "map products.*use watch",
+              "set blocked.*use watch",
+              "the overlay.*subscribe\\(listener, missed\\)")) {
+        until(
+            () ->
+                lines.stream()
+                    .anyMatch(
+                        line ->
+                            line.matches(
+                                "a listener is too slow and loses events.*" + words + ".*")));
+      }
+    } finally {
+      logger.removeHandler(handler);
+      logger.setLevel(level);
+    }
+  }
+}

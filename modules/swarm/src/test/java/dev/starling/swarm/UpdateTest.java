@@ -1,0 +1,249 @@
+package dev.starling.swarm;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.LockException;
+import dev.starling.core.api.Quorum;
+import dev.starling.erldist.support.Ports;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@link SharedMap#update} on real nodes and threads. */
+@Tag("slow")
+@Timeout(120)
+class UpdateTest {
+  private static final Function<Optional<Integer>, Integer> ADD = old -> old.orElse(0) + 1;
+
+  private final int epmdPort = Ports.free();
+  private final List<Swarm> nodes = new ArrayList<>();
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+
+  @AfterEach
+  void close() {
+    threads.shutdownNow();
+    nodes.forEach(Swarm::close);
+  }
+
+  private SwarmBuilder builder(String name) {
+    return Swarm.builder()
+        .name(name + "@127.0.0.1")
+        .cookie("update")
+        .epmdPort(epmdPort)
+        .quorum(Quorum.ONE)
+        .discoveryGrace(ofMillis(1));
+  }
+
+  private Swarm start(SwarmBuilder builder) {
+    Swarm node = builder.start();
+    nodes.add(node);
+    return node;
+  }
+
+  private static SharedMap<String, Integer> map(Swarm node) {
+    return node.map("m", String.class, Integer.class);
+  }
+
+  /** Begins an update whose function waits for the value of the result. */
+  private CompletableFuture<Integer> hold(Swarm node) {
+    CompletableFuture<Integer> held = new CompletableFuture<>();
+    CompletableFuture<Integer> result = new CompletableFuture<>();
+    threads.execute(
+        () ->
+            map(node)
+                .update(
+                    "n",
+                    old -> {
+                      held.complete(0);
+                      return result.join();
+                    }));
+    held.join();
+    return result;
+  }
+
+  private static void awaitWaiter(Swarm node) throws InterruptedException {
+    while (node.gauges().getOrDefault("locks_waiting", 0L) == 0) {
+      Thread.sleep(5);
+    }
+  }
+
+  private void assertEachNumberIsDrawnOnce(ExecutorService executor, int callers, int each)
+      throws Exception {
+    Set<Integer> drawn = ConcurrentHashMap.newKeySet();
+    List<Callable<Boolean>> work = new ArrayList<>();
+    for (int i = 0; i < callers; i++) {
+      SharedMap<String, Integer> map = map(nodes.get(i % nodes.size()));
+      work.add(
+          () -> {
+            for (int n = 0; n < each; n++) {
+              drawn.add(map.update("n", ofSeconds(100), ADD));
+            }
+            return true;
+          });
+    }
+    for (Future<Boolean> done : executor.invokeAll(work)) {
+      done.get();
+    }
+    assertEquals(callers * each, drawn.size());
+    assertEquals(callers * each, Collections.max(drawn));
+  }
+
+  @Test
+  void threadsOfThreeVotersDrawEachNumberOnce() throws Exception {
+    for (String name : List.of("a", "b", "c")) {
+      Swarm node = start(builder(name).quorum(Quorum.majorityOf(3)));
+      for (Swarm other : nodes.subList(0, nodes.size() - 1)) {
+        other.connect(node.self().name()).toCompletableFuture().join();
+      }
+    }
+    assertEachNumberIsDrawnOnce(threads, 9, 20);
+  }
+
+  @Test
+  void virtualThreadsDrawEachNumberOnce() throws Exception {
+    assumeTrue(Runtime.version().feature() >= 21, "virtual threads need JDK 21");
+    start(builder("a"));
+    ExecutorService virtual =
+        (ExecutorService) Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
+    assertEachNumberIsDrawnOnce(virtual, 2_000, 1);
+    virtual.shutdown();
+  }
+
+  @Test
+  void aListenerUpdatesAlsoIfItHasTheOnlyThread() throws Exception {
+    ExecutorService single = Executors.newSingleThreadExecutor();
+    Swarm node = start(builder("a").listenerExecutor(single));
+    SharedSet<Integer> orders = node.set("orders", Integer.class);
+    CountDownLatch counted = new CountDownLatch(20);
+    var unused =
+        orders.watch(
+            order -> {
+              map(node).withAck(Ack.ALL).update("n", ADD);
+              counted.countDown();
+            });
+    for (int i = 0; i < 20; i++) {
+      orders.add(i);
+    }
+    counted.await();
+    assertEquals(Optional.of(20), map(node).get("n"));
+    node.close();
+    single.shutdown();
+  }
+
+  @Test
+  void anInterruptEndsTheWaitForTheLockAndStaysSet() throws Exception {
+    Swarm node = start(builder("a"));
+    CompletableFuture<Integer> holder = hold(node);
+    Thread waiter = Thread.currentThread();
+    Future<?> interrupter =
+        threads.submit(
+            () -> {
+              awaitWaiter(node);
+              waiter.interrupt();
+              return true;
+            });
+    for (int i = 0; i < 2; i++) {
+      LockException e = assertThrows(LockException.class, () -> map(node).update("n", old -> 100));
+      assertEquals("cannot update maps/m/n: this thread is interrupted", e.getMessage());
+    }
+    assertTrue(Thread.interrupted());
+    interrupter.get();
+    holder.complete(1);
+    assertEquals(2, map(node).update("n", ofSeconds(5), ADD));
+  }
+
+  @Test
+  void anInterruptAfterTheGrantLeavesNoDoubt() {
+    Swarm node = start(builder("a"));
+    assertEquals(
+        1,
+        map(node)
+            .update(
+                "n",
+                old -> {
+                  Thread.currentThread().interrupt();
+                  return 1;
+                }));
+    assertTrue(Thread.interrupted());
+    assertEquals(2, map(node).update("n", Duration.ZERO, ADD));
+  }
+
+  @Test
+  void aNodeThatLeavesRefusesTheWaiterAndLetsTheHolderFinish(@TempDir Path directory)
+      throws Exception {
+    Swarm node = start(builder("a").dataDirectory(directory));
+    CompletableFuture<Integer> holder = hold(node);
+    Future<LockException> waiter =
+        threads.submit(
+            () -> assertThrows(LockException.class, () -> map(node).update("n", old -> 100)));
+    awaitWaiter(node);
+    Future<?> stop = threads.submit(node::close);
+    assertEquals(LockException.Reason.UNAVAILABLE, waiter.get().reason());
+    holder.complete(1);
+    stop.get();
+
+    assertThrows(SwarmException.class, () -> map(node).update("n", old -> 100));
+    assertEquals(2, map(start(builder("a").dataDirectory(directory))).update("n", ADD));
+  }
+
+  @Test
+  void aFunctionThatOutlastsItsNodeWritesNothing(@TempDir Path directory) {
+    Swarm node = start(builder("a").dataDirectory(directory));
+    assertThrows(
+        LockException.class,
+        () ->
+            map(node)
+                .update(
+                    "n",
+                    old -> {
+                      node.close();
+                      return 100;
+                    }));
+    assertEquals(1, map(start(builder("a").dataDirectory(directory))).update("n", ADD));
+  }
+
+  @Test
+  @SuppressWarnings("unchecked")
+  void aWrapperOfAProgramNeitherUpdatesNorWatchesByDefault() {
+    Object wrapper =
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {SharedMap.class},
+            InvocationHandler::invokeDefault);
+    SharedMap<String, Integer> map = (SharedMap<String, Integer>) wrapper;
+    assertThrows(UnsupportedOperationException.class, () -> map.update("n", ADD));
+    assertThrows(UnsupportedOperationException.class, () -> map.watch(change -> {}));
+    SharedSet<String> set =
+        (SharedSet<String>)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {SharedSet.class},
+                InvocationHandler::invokeDefault);
+    assertThrows(UnsupportedOperationException.class, () -> set.watch(change -> {}));
+  }
+}

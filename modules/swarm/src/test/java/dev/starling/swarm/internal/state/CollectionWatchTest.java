@@ -1,0 +1,97 @@
+package dev.starling.swarm.internal.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Rights;
+import dev.starling.core.api.SharedEntry;
+import dev.starling.core.api.SharedKind;
+import dev.starling.core.api.Value;
+import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.lock.Locks;
+import dev.starling.swarm.internal.loop.CoreLoop;
+import dev.starling.swarm.internal.loop.LoneCore;
+import dev.starling.swarm.internal.loop.PendingCalls;
+import io.netty.util.concurrent.DefaultEventExecutor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What a watch costs while its listener does not run. */
+class CollectionWatchTest {
+  private final DefaultEventExecutor executor = new DefaultEventExecutor();
+  private final CoreLoop loop = LoneCore.on(executor, Rights.ALL, null, event -> {});
+  private final PendingCalls calls =
+      new PendingCalls(() -> new SwarmException("closed"), Runnable::run);
+  private final BlockingQueue<Runnable> runs = new LinkedBlockingQueue<>();
+  private final EventHub events = new EventHub(runs::add, 1);
+  private final NamedCollection data =
+      new NamedCollection(
+          SharedKind.MAP,
+          "m",
+          loop,
+          loop.shared(),
+          events,
+          new Locks("a@host", loop, CoreLoop::now, calls, Locks.Waiting.REAL),
+          new OverlayWrites(loop, calls, "m"));
+  private final List<String> changes = new ArrayList<>();
+
+  @AfterEach
+  void end() {
+    var unused = executor.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+  }
+
+  private void put(String key, int value) {
+    data.put(key, new SharedEntry(Value.of(value), 0)).toCompletableFuture().join();
+  }
+
+  private void remove(String key) {
+    data.remove(key).toCompletableFuture().join();
+  }
+
+  @Test
+  void onlyKeysThatExistOrWereDeliveredWait() throws InterruptedException {
+    put("delivered", 0);
+    CollectionWatch watch =
+        CollectionWatch.begin(data, (key, value) -> changes.add(key + "=" + value));
+    Runnable load = runs.take();
+    assertEquals(
+        List.of(), changes, "the event loop and the caller leave the listing to the listener");
+    load.run();
+
+    remove("delivered");
+    for (int i = 0; i < 200; i++) {
+      put("busy", i);
+      put("passing" + i, i);
+      remove("passing" + i);
+    }
+    assertEquals(2, watch.waiting());
+    runs.take().run();
+    assertEquals(
+        List.of("delivered=" + Value.of(0), "delivered=null", "busy=" + Value.of(199)), changes);
+
+    watch.close();
+    put("later", 1);
+    assertEquals(0, watch.waiting());
+    assertTrue(events.watches.isEmpty());
+  }
+
+  @Test
+  void aRemovalThatMeetsTheFirstDeliveryIsNotLost() throws InterruptedException {
+    put("k", 0);
+    var unused =
+        CollectionWatch.begin(
+            data,
+            (key, value) -> {
+              changes.add(key + "=" + value);
+              remove(key);
+            });
+    runs.take().run();
+    assertEquals(List.of("k=" + Value.of(0), "k=null"), changes);
+  }
+}

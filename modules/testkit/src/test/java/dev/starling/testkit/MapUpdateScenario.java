@@ -1,0 +1,212 @@
+package dev.starling.testkit;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Codec;
+import dev.starling.core.api.LockException;
+import dev.starling.core.api.OutcomeUnknownException;
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.Quorum;
+import dev.starling.core.api.TypeRef;
+import dev.starling.swarm.SharedMap;
+import dev.starling.swarm.internal.leader.VirtualSleep;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Threads on voters, a spare and a leaf call {@link SharedMap#update} during random faults. Most
+ * faults hit a node during a call, or at the moment at which one is confirmed.
+ */
+final class MapUpdateScenario {
+  private static final Codec<List<Integer>> NUMBERS = new TypeRef<>() {};
+  private static final List<String> KEYS = List.of("x", "y");
+  private static final String LEAF = "leaf";
+  private static final int ROUNDS = 6;
+
+  enum Trouble {
+    PARTITION,
+    PAUSE,
+    CRASH,
+    DISK,
+    /** Of all nodes. The writer, whose own disk has its write, returns after the others. */
+    POWER_CUT
+  }
+
+  private enum Step {
+    COMPUTED,
+    CONFIRMED
+  }
+
+  final AppendChecker checker = new AppendChecker();
+  private final SplittableRandom random;
+  private final VirtualSwarm swarm;
+  private final Map<String, Set<TaskThread>> threads = new TreeMap<>();
+  private final List<String> errors = new ArrayList<>();
+
+  /** The node of the last call that has reached each step. */
+  private final Map<Step, String> reached = new HashMap<>();
+
+  private int confirmed;
+  private boolean stopping;
+
+  MapUpdateScenario(long seed, Quorum quorum, boolean durableAcks) {
+    random = new SplittableRandom(seed);
+    swarm = new VirtualSwarm(seed, true, quorum);
+    swarm.add("a", "b", "c", "d", LEAF);
+    for (String node : swarm.nodes()) {
+      swarm.configure(
+          node,
+          it -> {
+            it.dataDirectory(Path.of("data"));
+            if (node.equals(LEAF)) {
+              it.leaf(true);
+            } else {
+              it.lease(ofSeconds(2)).durableAcks(durableAcks);
+            }
+          });
+    }
+  }
+
+  /** Returns the violations. */
+  List<String> run(List<Trouble> troubles) {
+    try {
+      for (int round = 0; round < ROUNDS; round++) {
+        recover();
+        strike(any(troubles));
+        swarm.advance(ofMillis(random.nextInt(500, 15_000)));
+      }
+      recover();
+      stopping = true;
+      assertTrue(
+          swarm.advanceUntil(() -> threads.values().stream().allMatch(Set::isEmpty), ofMinutes(2)),
+          "calls hang");
+      swarm.advance(ofSeconds(20));
+      Map<String, List<Integer>> last = map("a").entries();
+      swarm.nodes().forEach(node -> assertEquals(last, map(node).entries(), node));
+      errors.addAll(checker.judge(last));
+      return errors;
+    } finally {
+      swarm.nodes().forEach(node -> end(node, swarm::kill));
+    }
+  }
+
+  private SharedMap<String, List<Integer>> map(String node) {
+    return swarm.node(node).map("lists", String.class, NUMBERS);
+  }
+
+  private void recover() {
+    swarm.healAll();
+    for (String node : swarm.nodes()) {
+      swarm.world().disks().heal(node);
+      swarm.world().disks().slowDown(node, ofMillis(random.nextInt(1, 20)));
+      if (!threads.containsKey(node)) {
+        start(node);
+      }
+    }
+    int wanted = confirmed + 15;
+    assertTrue(
+        swarm.advanceUntil(() -> confirmed >= wanted, ofMinutes(3)), "the updates do not go on");
+  }
+
+  private void start(String node) {
+    swarm.start(node);
+    Set<TaskThread> own = new LinkedHashSet<>();
+    threads.put(node, own);
+    SharedMap<String, List<Integer>> map = map(node);
+    for (int i = 0; i < 2; i++) {
+      TaskThread.begin(() -> work(node, map), swarm.world().requireProcess(node), own);
+    }
+  }
+
+  private void strike(Trouble trouble) {
+    Step step =
+        random.nextInt(trouble == Trouble.POWER_CUT ? 2 : 5) == 0 ? Step.CONFIRMED : Step.COMPUTED;
+    reached.clear();
+    for (int ticks = 0; !reached.containsKey(step); ticks++) {
+      assertTrue(ticks < 300_000, "nobody writes");
+      swarm.advance(Duration.ofNanos(200_000));
+    }
+    String node =
+        random.nextInt(5) == 0
+            ? any(List.copyOf(swarm.nodes()))
+            : Objects.requireNonNull(reached.get(step));
+    swarm.advance(ofMillis(random.nextInt(3) == 0 ? random.nextInt(40) : 0));
+    switch (trouble) {
+      case PARTITION -> {
+        Set<String> side =
+            new TreeSet<>(
+                List.of(node, random.nextBoolean() ? node : any(List.copyOf(swarm.nodes()))));
+        for (String other : swarm.nodes()) {
+          side.stream().filter(own -> !side.contains(other)).forEach(own -> swarm.cut(own, other));
+        }
+      }
+      case PAUSE -> swarm.stop(node);
+      case CRASH -> end(node, swarm::kill);
+      case DISK -> swarm.world().disks().makeReadOnly(node);
+      case POWER_CUT -> {
+        swarm.nodes().forEach(each -> end(each, swarm::cutPower));
+        swarm.nodes().stream().filter(other -> !other.equals(node)).forEach(this::start);
+      }
+    }
+  }
+
+  private void end(String node, Consumer<String> how) {
+    how.accept(node);
+    List.copyOf(threads.getOrDefault(node, Set.of())).forEach(TaskThread::end);
+    threads.remove(node);
+  }
+
+  private void work(String node, SharedMap<String, List<Integer>> map) {
+    while (!stopping) {
+      sleep(random.nextInt(1, 2_500));
+      String key = any(KEYS);
+      AppendChecker.Call call = checker.begin(key);
+      try {
+        call.confirm(
+            map.update(
+                key,
+                ofSeconds(5),
+                old -> {
+                  sleep(random.nextInt(3) * 10);
+                  reached.put(Step.COMPUTED, node);
+                  return call.append(old);
+                }));
+        confirmed++;
+        reached.put(Step.CONFIRMED, node);
+      } catch (LockException | OverlayException e) {
+        call.refuse();
+      } catch (OutcomeUnknownException e) {
+        checker.counts.merge("told of an unknown outcome", 1, Integer::sum);
+      } catch (RuntimeException e) {
+        errors.add(node + " throws " + e);
+      }
+    }
+  }
+
+  private static void sleep(int millis) {
+    try {
+      ((VirtualSleep) Thread.currentThread()).sleepFor(ofMillis(millis));
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private <T> T any(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+}
