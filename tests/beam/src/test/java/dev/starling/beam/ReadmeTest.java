@@ -77,6 +77,7 @@ class ReadmeTest {
               "^shared$",
               "^message: landing$")
           .forEach(program::awaitLine);
+      assertFalse(program.output.text().contains("Optional"), program.output.text());
     }
   }
 
@@ -150,6 +151,7 @@ class ReadmeTest {
       type("");
       assertTrue(process.waitFor(20, TimeUnit.SECONDS), name + " ends");
       assertFalse(output.text().contains("SEVERE"), output.text());
+      assertFalse(output.text().contains("voters"), output.text());
       return process.exitValue();
     }
 
