@@ -1,7 +1,10 @@
 #!/usr/bin/env bash
 # Builds and tests examples/invoices and examples/orders as a user would, against installed artifacts. Leaves Starling out of ~/.m2.
-# usage: scripts/spring-example.sh [--boot-3 | --applications]
+# usage: scripts/spring-example.sh [--boot-3 | --images | --phases | --applications]
 #   --boot-3         also with Spring Boot 3.5: they must work with the documented Netty property, and name it without
+#   --images         instead takes them through their tests, AOT processing, a training run and a start of two instances,
+#                    with the profile "production" and both versions; needs root
+#   --phases         instead runs the starter's tests of builds, refreshes and pauses with Spring Boot 3.5 and Spring Cloud
 #   --applications   instead runs the programs of tests/spring with both versions; needs root
 set -euo pipefail
 
@@ -9,26 +12,27 @@ root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
 # shellcheck source=scripts/toolchain.sh
 . "$root/scripts/toolchain.sh"
 case ${1:-} in
-  "" | --boot-3 | --applications) ;;
-  *) say "usage: scripts/spring-example.sh [--boot-3 | --applications]"; exit 2 ;;
+  "" | --boot-3 | --images | --phases | --applications) ;;
+  *) say "usage: scripts/spring-example.sh [--boot-3 | --images | --phases | --applications]"; exit 2 ;;
 esac
 need_java && need_maven || exit 1
 work=$root/target/spring-example
 repository=$work/repository
 boot_3=3.5.16
+cloud_3=4.3.0
 older="/spring-boot-starter-parent/{n;s:>.*<:>$boot_3<:}"
 
 maven() { mvn -B -q "-Dmaven.repo.local=$repository" "$@"; }
 property() { sed -n "s:.*<$1>\(.*\)</$1>.*:\1:p" "$root/pom.xml"; }
 
-# build EXAMPLE-VARIANT SED_SCRIPT: builds a copy of an example, whose pom the script edits.
+# build EXAMPLE-VARIANT SED_SCRIPT [ARGUMENT_OF_MAVEN...]: builds a copy of an example, whose pom the script edits.
 build() {
   local example=$root/examples/${1%%-*}
   rm -rf "${work:?}/$1"
   mkdir "$work/$1"
   cp -r "$example/src" "$work/$1"
   sed "$2" "$example/pom.xml" >"$work/$1/pom.xml"
-  maven -f "$work/$1/pom.xml" package >"$work/$1.log" 2>&1
+  maven -f "$work/$1/pom.xml" "${@:3}" package >"$work/$1.log" 2>&1
 }
 
 fail() {
@@ -52,10 +56,37 @@ if [ ! -f "$work/installed" ] || [ -n "$(
   touch "$work/installed"
 fi
 
-if [ "${1:-}" = --applications ]; then
+with_boot_3="$older;s:<properties>:&<netty.version>$(property netty.version)</netty.version>:"
+
+# image EXAMPLE-VARIANT SED_SCRIPT
+image() {
+  local profile=-Dspring.profiles.active=production
+  say "checking $1"
+  build "$1" "$2" "$profile" "-Dspring-boot.aot.jvmArguments=$profile" compile spring-boot:process-aot ||
+    fail "$1" "the example fails with the settings of production"
+  unshare -n sh -c 'ip link set lo up && exec "$@"' sh "$root/scripts/spring-image.sh" "${1%%-*}" "$work/$1" "$work/secrets"
+}
+
+if [ "${1:-}" = --images ]; then
+  rm -rf "$work/secrets"
+  "$root/starling" certs --dir "$work/secrets" 127.0.0.1 >/dev/null
+  mv "$work/secrets/127.0.0.1.pem" "$work/secrets/node.pem"
+  mv "$work/secrets/127.0.0.1-key.pem" "$work/secrets/node-key.pem"
+  for secret in cookie http-token; do
+    (umask 077 && od -An -N24 -tx1 /dev/urandom | tr -d ' \n' >"$work/secrets/$secret")
+  done
+  for example in invoices orders; do
+    image "$example-image-4" ""
+    image "$example-image-3" "$with_boot_3"
+  done
+  say "the images of the examples work with Spring Boot 4 and $boot_3"
+  exit 0
+fi
+
+if [ "${1:-}" = --applications ] || [ "${1:-}" = --phases ]; then
   # shellcheck source=scripts/spring-applications.sh
   . "$root/scripts/spring-applications.sh"
-  check_applications
+  "check_${1#--}"
   exit 0
 fi
 
@@ -69,7 +100,7 @@ done
 
 say "the same with Spring Boot $boot_3"
 for example in invoices orders; do
-  build "$example-boot-3" "$older;s:<properties>:&<netty.version>$(property netty.version)</netty.version>:" ||
+  build "$example-boot-3" "$with_boot_3" ||
     fail "$example-boot-3" "the example fails with Spring Boot $boot_3"
 done
 if build invoices-old-netty "$older" || ! grep -q "Starling needs Netty 4.2" "$work/invoices-old-netty.log"; then

@@ -16,6 +16,7 @@
 
   <properties>
     <starling.version>0.1.0-SNAPSHOT</starling.version>
+    <spring-cloud-context.version>5.0.0</spring-cloud-context.version>
   </properties>
 
   <dependencies>
@@ -56,6 +57,32 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-cache</artifactId>
+    </dependency>
+
+    <!-- For the tests of the starter that the script copies here, and for SpringCloudTest. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-context</artifactId>
+      <version>${spring-cloud-context.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-server</artifactId>
+      <version>${starling.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-erldist</artifactId>
+      <version>${starling.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 </project>
