@@ -126,7 +126,9 @@ part_fuzz() { scripts/fuzz.sh --seconds 20 || status=1; }
 
 part_spring() {
   scripts/spring-example.sh --boot-3 || status=1
+  scripts/spring-example.sh --phases || status=1
   if unshare -n true 2>/dev/null; then
+    scripts/spring-example.sh --images || status=1
     scripts/spring-example.sh --applications || status=1
     scripts/deployments.sh --spring --seed=4 --lease-ms=3000 \
       --steps=surge,crash,rolling_restart,partition,blue_green,replace_unreachable || status=1

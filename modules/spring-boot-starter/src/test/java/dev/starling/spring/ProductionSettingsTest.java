@@ -265,6 +265,42 @@ class ProductionSettingsTest {
     assertTrue(context.getBean("swarmHttpServer", Lifecycle.class).isRunning());
   }
 
+  /** A test that never closes its context. */
+  public static void main(String[] args) throws IOException {
+    var context =
+        new ProductionSettingsTest().start(SERVICE + "spring.main.register-shutdown-hook=false");
+    Swarm swarm = context.getBean(Swarm.class);
+    swarm.counter("tests").add(1).toCompletableFuture().join();
+    System.exit(0);
+  }
+
+  @Test
+  void aTestNeedsNoHomeAndNoShutdownHookOfSpring(@TempDir Path folder) throws Exception {
+    Path temporary = Files.createDirectory(folder.resolve("tmp"));
+    Path log = folder.resolve("log");
+    ProcessBuilder builder =
+        new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-Duser.home=" + log.resolve("home"),
+            "-Djava.io.tmpdir=" + temporary,
+            "-cp",
+            System.getProperty("java.class.path"),
+            getClass().getName());
+    builder.environment().remove("XDG_CONFIG_HOME");
+    builder.environment().put("HOME", log.resolve("home").toString());
+    Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    try {
+      await("the test ends", () -> !process.isAlive());
+    } finally {
+      process.destroyForcibly();
+    }
+    assertEquals(0, process.exitValue(), Files.readString(log));
+    try (Stream<Path> files = Files.list(temporary)) {
+      assertEquals(List.of(), files.toList());
+    }
+  }
+
   @Test
   void theFolderOfAFailedStartIsDeleted() {
     assertThrows(RuntimeException.class, () -> start(SERVICE, "starling.http.address=no port"));

@@ -71,7 +71,7 @@ class SpringBootPageTest {
 
   @Test
   void thePageHasAllProperties() throws IOException {
-    String page = Files.readString(PAGE);
+    String page = Files.readString(Path.of("..", "..", "docs", "reference", "spring.md"));
     try (InputStream metadata =
         SwarmProperties.class.getResourceAsStream("/META-INF/spring-configuration-metadata.json")) {
       assertNotNull(metadata, "the annotation processor of Spring Boot has run");
