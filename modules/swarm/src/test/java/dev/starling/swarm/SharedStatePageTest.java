@@ -31,7 +31,9 @@ class SharedStatePageTest {
   private static final List<String> PROGRAMS =
       List.of(
           "CollectionsExample",
+          "UpdateExample",
           "AckExample",
+          "WatchExample",
           "TwoNodesExample",
           "TypesExample",
           "OverlayExample",
