@@ -38,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(120)
 class UpdateTest {
-  private static final Function<Optional<Integer>, Integer> ADD = old -> old.orElse(0) + 1;
 
   private final int epmdPort = Ports.free();
   private final List<Swarm> nodes = new ArrayList<>();
@@ -63,6 +62,10 @@ class UpdateTest {
     Swarm node = builder.start();
     nodes.add(node);
     return node;
+  }
+
+  private static Integer plusOne(Optional<Integer> old) {
+    return old.orElse(0) + 1;
   }
 
   private static SharedMap<String, Integer> map(Swarm node) {
@@ -101,7 +104,7 @@ class UpdateTest {
       work.add(
           () -> {
             for (int n = 0; n < each; n++) {
-              drawn.add(map.update("n", ofSeconds(100), ADD));
+              drawn.add(map.update("n", ofSeconds(100), UpdateTest::plusOne));
             }
             return true;
           });
@@ -143,7 +146,7 @@ class UpdateTest {
     var unused =
         orders.watch(
             order -> {
-              map(node).withAck(Ack.ALL).update("n", ADD);
+              map(node).withAck(Ack.ALL).update("n", UpdateTest::plusOne);
               counted.countDown();
             });
     for (int i = 0; i < 20; i++) {
@@ -174,7 +177,7 @@ class UpdateTest {
     assertTrue(Thread.interrupted());
     interrupter.get();
     holder.complete(1);
-    assertEquals(2, map(node).update("n", ofSeconds(5), ADD));
+    assertEquals(2, map(node).update("n", ofSeconds(5), UpdateTest::plusOne));
   }
 
   @Test
@@ -190,7 +193,7 @@ class UpdateTest {
                   return 1;
                 }));
     assertTrue(Thread.interrupted());
-    assertEquals(2, map(node).update("n", Duration.ZERO, ADD));
+    assertEquals(2, map(node).update("n", Duration.ZERO, UpdateTest::plusOne));
   }
 
   @Test
@@ -208,7 +211,7 @@ class UpdateTest {
     stop.get();
 
     assertThrows(SwarmException.class, () -> map(node).update("n", old -> 100));
-    assertEquals(2, map(start(builder("a").dataDirectory(directory))).update("n", ADD));
+    assertEquals(2, map(start(builder("a").dataDirectory(directory))).update("n", UpdateTest::plusOne));
   }
 
   @Test
@@ -224,7 +227,7 @@ class UpdateTest {
                       node.close();
                       return 100;
                     }));
-    assertEquals(1, map(start(builder("a").dataDirectory(directory))).update("n", ADD));
+    assertEquals(1, map(start(builder("a").dataDirectory(directory))).update("n", UpdateTest::plusOne));
   }
 
   @Test
@@ -236,7 +239,7 @@ class UpdateTest {
             new Class<?>[] {SharedMap.class},
             InvocationHandler::invokeDefault);
     SharedMap<String, Integer> map = (SharedMap<String, Integer>) wrapper;
-    assertThrows(UnsupportedOperationException.class, () -> map.update("n", ADD));
+    assertThrows(UnsupportedOperationException.class, () -> map.update("n", UpdateTest::plusOne));
     assertThrows(UnsupportedOperationException.class, () -> map.watch(change -> {}));
     SharedSet<String> set =
         (SharedSet<String>)

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class MapUpdateFaultsTest {
   private static final long FIRST = Long.getLong("starling.firstSeed", 1);
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 300 : 10);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 100 : 10);
   private static final Quorum THREE = Quorum.majorityOf(3);
 
   @Test

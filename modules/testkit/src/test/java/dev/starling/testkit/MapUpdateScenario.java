@@ -12,8 +12,11 @@ import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.TypeRef;
+import dev.starling.swarm.Lease;
+import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.internal.leader.VirtualSleep;
+import dev.starling.testkit.world.SimulatedProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +29,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -127,10 +131,9 @@ final class MapUpdateScenario {
     swarm.start(node);
     Set<TaskThread> own = new LinkedHashSet<>();
     threads.put(node, own);
-    SharedMap<String, List<Integer>> map = map(node);
-    for (int i = 0; i < 2; i++) {
-      TaskThread.begin(() -> work(node, map), swarm.world().requireProcess(node), own);
-    }
+    SimulatedProcess process = swarm.world().requireProcess(node);
+    TaskThread.begin(() -> work(node, map(node), () -> true), process, own);
+    TaskThread.begin(() -> workUnderLeases(node), process, own);
   }
 
   private void strike(Trouble trouble) {
@@ -171,8 +174,22 @@ final class MapUpdateScenario {
     threads.remove(node);
   }
 
-  private void work(String node, SharedMap<String, List<Integer>> map) {
+  /** Each lease has a maximum, and so ends before, during or after some call. */
+  private void workUnderLeases(String node) {
     while (!stopping) {
+      NamedLock outer = swarm.node(node).lock(node).atMost(ofMillis(random.nextInt(100, 8_000)));
+      try (Lease lease = outer.acquire(ofSeconds(10))) {
+        work(node, map(node).guardedBy(lease), lease::isCurrent);
+      } catch (LockException e) {
+        sleep(500);
+      } catch (InterruptedException e) {
+        throw new AssertionError(e);
+      }
+    }
+  }
+
+  private void work(String node, SharedMap<String, List<Integer>> map, BooleanSupplier goesOn) {
+    while (!stopping && goesOn.getAsBoolean()) {
       sleep(random.nextInt(1, 2_500));
       String key = any(KEYS);
       AppendChecker.Call call = checker.begin(key);

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 
 /** Which nodes refuse {@link SharedMap#update}, and what a failing disk does to it. */
 class MapUpdateSettingsTest {
-  private static final Function<Optional<Integer>, Integer> ADD = old -> old.orElse(0) + 1;
+
+  private static Integer plusOne(Optional<Integer> old) {
+    return old.orElse(0) + 1;
+  }
 
   private static SharedMap<String, Integer> map(VirtualSwarm swarm, String node) {
     return swarm.node(node).map("m", String.class, Integer.class);
@@ -55,16 +58,16 @@ class MapUpdateSettingsTest {
     swarm.start("strict", "one", "leaf");
     assertRefused(swarm, "strict", "without voters");
     assertRefused(swarm, "leaf", "without voters");
-    assertEquals(1, map(swarm, "one").update("refused", ADD));
+    assertEquals(1, map(swarm, "one").update("refused", MapUpdateSettingsTest::plusOne));
   }
 
   @Test
   void leavesAndObserversUseTheVotersOfTheirSwarm() {
     DurableFleet fleet = new DurableFleet(1, false);
     fleet.swarm.start(DurableFleet.LEAF);
-    assertEquals(1, fleet.map(DurableFleet.LEAF).update("n", ADD));
+    assertEquals(1, fleet.map(DurableFleet.LEAF).update("n", MapUpdateSettingsTest::plusOne));
     fleet.startObserver("base@x");
-    assertEquals(2, fleet.map("base@x").update("n", ADD));
+    assertEquals(2, fleet.map("base@x").update("n", MapUpdateSettingsTest::plusOne));
 
     fleet.start(DurableFleet.RESTRICTED);
     assertRefused(fleet.swarm, DurableFleet.RESTRICTED, "restricted leaf");
@@ -91,13 +94,13 @@ class MapUpdateSettingsTest {
                         }));
         assertEquals(OverlayException.Reason.NOT_KEPT, e.reason());
       }
-      assertEquals(round, fleet.map(DurableFleet.C).update("n", ADD));
+      assertEquals(round, fleet.map(DurableFleet.C).update("n", MapUpdateSettingsTest::plusOne));
       Duration taken = fleet.swarm.elapsed().minus(before);
       assertTrue(taken.toSeconds() < 3, taken.toString());
       fleet.disks.heal(DurableFleet.B);
       fleet.swarm.advance(ofSeconds(20));
     }
-    assertEquals(3, map.update("n", ADD));
+    assertEquals(3, map.update("n", MapUpdateSettingsTest::plusOne));
   }
 
   @Test
@@ -115,9 +118,9 @@ class MapUpdateSettingsTest {
                       fleet.disks.stall(DurableFleet.B, ofMinutes(3));
                       return 100;
                     }));
-    assertEquals(1, fleet.map(DurableFleet.C).update("n", ADD));
+    assertEquals(1, fleet.map(DurableFleet.C).update("n", MapUpdateSettingsTest::plusOne));
     assertTrue(fleet.swarm.elapsed().minus(before).toSeconds() < 90);
     fleet.swarm.advance(ofMinutes(3));
-    assertEquals(2, fleet.map(DurableFleet.B).update("n", ADD));
+    assertEquals(2, fleet.map(DurableFleet.B).update("n", MapUpdateSettingsTest::plusOne));
   }
 }

@@ -33,18 +33,23 @@ import org.junit.jupiter.api.Test;
 
 /** The rules of {@link SharedMap#update} in a swarm with voters. */
 class MapUpdateTest extends ThreeVoters {
-  private static final Function<Optional<Integer>, Integer> ADD = old -> old.orElse(0) + 1;
-  private static final Function<Optional<Integer>, Integer> NEVER =
-      old -> fail("the function has run");
 
   private record Older(int count) {}
 
   private record Newer(int count, String note) {}
 
+  private static Integer plusOne(Optional<Integer> old) {
+    return old.orElse(0) + 1;
+  }
+
+  private static Integer never(Optional<Integer> old) {
+    return fail("the function has run with " + old);
+  }
+
   private void assertNothingWritten() {
     heal();
     swarm.nodes().forEach(node -> assertEquals(Map.of(), map(node).entries(), node));
-    assertEquals(1, map("c").update("n", ofSeconds(1), ADD));
+    assertEquals(1, map("c").update("n", ofSeconds(1), MapUpdateTest::plusOne));
   }
 
   private static void assertLate(
@@ -66,7 +71,7 @@ class MapUpdateTest extends ThreeVoters {
                   "n",
                   old -> {
                     threads.add(Thread.currentThread());
-                    return ADD.apply(old);
+                    return plusOne(old);
                   });
       assertEquals(++expected, result);
       assertEquals(expected, read(node));
@@ -86,16 +91,16 @@ class MapUpdateTest extends ThreeVoters {
               assertEquals("maps/m/n", held.owner());
               Duration before = swarm.elapsed();
               LockException e =
-                  assertThrows(LockException.class, () -> map("c").update("n", NEVER));
+                  assertThrows(LockException.class, () -> map("c").update("n", MapUpdateTest::never));
               assertEquals(LockException.Reason.TAKEN, e.reason());
               assertEquals(30, swarm.elapsed().minus(before).toSeconds());
-              assertThrows(LockException.class, () -> map("c").update("n", Duration.ZERO, NEVER));
-              assertEquals(1, map("c").update("other", Duration.ZERO, ADD));
+              assertThrows(LockException.class, () -> map("c").update("n", Duration.ZERO, MapUpdateTest::never));
+              assertEquals(1, map("c").update("other", Duration.ZERO, MapUpdateTest::plusOne));
               assertEquals(
-                  1, swarm.node("c").map("m2", String.class, Integer.class).update("n", ADD));
+                  1, swarm.node("c").map("m2", String.class, Integer.class).update("n", MapUpdateTest::plusOne));
               return 5;
             });
-    assertEquals(6, map("c").update("n", ADD));
+    assertEquals(6, map("c").update("n", MapUpdateTest::plusOne));
   }
 
   @Test
@@ -113,7 +118,7 @@ class MapUpdateTest extends ThreeVoters {
                           old -> {
                             throw own;
                           })));
-      assertThrows(AssertionError.class, () -> map("b").update("n", NEVER));
+      assertThrows(AssertionError.class, () -> map("b").update("n", MapUpdateTest::never));
     }
     assertNothingWritten();
   }
@@ -123,23 +128,23 @@ class MapUpdateTest extends ThreeVoters {
   void nullRemovesNothing() {
     write(map("b"), 1);
     assertThrows(NullPointerException.class, () -> map("b").update("n", old -> null));
-    assertEquals(2, map("c").update("n", ADD));
+    assertEquals(2, map("c").update("n", MapUpdateTest::plusOne));
   }
 
   @Test
   void badArgumentsAreRefusedBeforeTheFunctionRuns() {
-    assertThrows(OverlayException.class, () -> map("b").update("k".repeat(189), NEVER));
-    assertThrows(IllegalArgumentException.class, () -> map("b").update("n", ofSeconds(-1), NEVER));
+    assertThrows(OverlayException.class, () -> map("b").update("k".repeat(189), MapUpdateTest::never));
+    assertThrows(IllegalArgumentException.class, () -> map("b").update("n", ofSeconds(-1), MapUpdateTest::never));
     assertNothingWritten();
-    assertEquals(1, map("b").update("\u00e4\n".repeat(62), ADD));
-    assertEquals(1, map("b").update("", ADD));
+    assertEquals(1, map("b").update("\u00e4\n".repeat(62), MapUpdateTest::plusOne));
+    assertEquals(1, map("b").update("", MapUpdateTest::plusOne));
   }
 
   @Test
   void aValueThatDoesNotFitIsNeitherReplacedNorWritten() {
     SharedMap<String, String> texts = swarm.node("b").map("m", String.class, String.class);
     assertEquals("one", texts.update("n", old -> "one"));
-    assertThrows(ValueException.class, () -> map("c").update("n", NEVER));
+    assertThrows(ValueException.class, () -> map("c").update("n", MapUpdateTest::never));
     OverlayException e =
         assertThrows(OverlayException.class, () -> texts.update("n", old -> "x".repeat(70_000)));
     assertEquals(OverlayException.Reason.TOO_LARGE, e.reason());
@@ -159,7 +164,7 @@ class MapUpdateTest extends ThreeVoters {
     await(map("a").withAck(Ack.ALL).put("n", 1, ofSeconds(10)));
     for (int i = 2; i <= 3; i++) {
       swarm.advance(ofSeconds(8));
-      assertEquals(i, map("b").update("n", ADD));
+      assertEquals(i, map("b").update("n", MapUpdateTest::plusOne));
     }
     // The entry expires while this function runs.
     map("c")
@@ -185,18 +190,18 @@ class MapUpdateTest extends ThreeVoters {
               for (int i = 0; i < 2; i++) {
                 assertThrows(
                     IllegalStateException.class,
-                    () -> map("b").withAck(Ack.ONE).update("n", NEVER));
+                    () -> map("b").withAck(Ack.ONE).update("n", MapUpdateTest::never));
               }
               assertEquals(before, swarm.elapsed());
-              return map("b").update("other", ADD) + 10;
+              return map("b").update("other", MapUpdateTest::plusOne) + 10;
             });
-    assertEquals(12, map("b").update("n", ADD));
+    assertEquals(12, map("b").update("n", MapUpdateTest::plusOne));
   }
 
   @Test
   void withoutAMajorityTheFunctionDoesNotRun() {
     isolate("b");
-    LockException e = assertThrows(LockException.class, () -> map("b").update("n", NEVER));
+    LockException e = assertThrows(LockException.class, () -> map("b").update("n", MapUpdateTest::never));
     assertEquals(LockException.Reason.UNAVAILABLE, e.reason());
     assertNothingWritten();
   }
@@ -268,7 +273,7 @@ class MapUpdateTest extends ThreeVoters {
 
   @Test
   void aLaterUpdateSettlesAnUnknownOneAlsoIfItKeepsTheValue() {
-    map("c").update("n", ADD);
+    map("c").update("n", MapUpdateTest::plusOne);
     for (int i = 0; i < 2; i++) {
       updateAndGetCutOff("b", 100);
       assertEquals(1, map("c").update("n", Optional::orElseThrow));
@@ -280,21 +285,21 @@ class MapUpdateTest extends ThreeVoters {
   @Test
   void aViewWaitsForItsAcknowledgementWithoutKeepingTheLock() {
     swarm.link("c").roundTrip(ofMillis(600));
-    assertEquals(1, map("b").withAck(Ack.ALL).update("n", ADD));
+    assertEquals(1, map("b").withAck(Ack.ALL).update("n", MapUpdateTest::plusOne));
     assertEquals(1, read("c"));
 
     isolate("c");
     assertThrows(
         OutcomeUnknownException.class,
-        () -> map("b").withAck(Ack.ALL, ofSeconds(2)).update("n", ADD));
-    assertEquals(3, map("a").update("n", Duration.ZERO, ADD));
+        () -> map("b").withAck(Ack.ALL, ofSeconds(2)).update("n", MapUpdateTest::plusOne));
+    assertEquals(3, map("a").update("n", Duration.ZERO, MapUpdateTest::plusOne));
   }
 
   @Test
   void aViewWritesOnlyWhileItsLeaseLasts() {
     Lease lease = await(lock("b").acquireAsync(WAIT));
     SharedMap<String, Integer> guarded = map("b").guardedBy(lease).withAck(Ack.MAJORITY);
-    assertEquals(1, guarded.update("other", ADD));
+    assertEquals(1, guarded.update("other", MapUpdateTest::plusOne));
     await(guarded.remove("other"));
     assertLate(
         guarded,
@@ -302,7 +307,7 @@ class MapUpdateTest extends ThreeVoters {
           lease.close();
           return 100;
         });
-    assertLate(guarded, NEVER);
+    assertLate(guarded, MapUpdateTest::never);
     assertNothingWritten();
   }
 
@@ -316,11 +321,11 @@ class MapUpdateTest extends ThreeVoters {
           swarm.advance(ofSeconds(4));
           return 100;
         });
-    assertLate(map("b"), NEVER);
+    assertLate(map("b"), MapUpdateTest::never);
 
     assertFalse(outer.leaseOfThread().orElseThrow().isCurrent());
-    assertLate(map("b"), NEVER);
-    assertEquals(1, swarm.node("b").map("unrelated", String.class, Integer.class).update("n", ADD));
+    assertLate(map("b"), MapUpdateTest::never);
+    assertEquals(1, swarm.node("b").map("unrelated", String.class, Integer.class).update("n", MapUpdateTest::plusOne));
     assertThrows(LockException.class, outer.asLock()::unlock);
     assertNothingWritten();
   }
@@ -331,9 +336,9 @@ class MapUpdateTest extends ThreeVoters {
     map("a").update("n", old -> names.add(await(swarm.node("a").locks()).get(0).name()) ? 0 : 1);
     var unused = swarm.node("c").lock(names.get(0)).atMost(ofSeconds(6)).acquire(WAIT);
 
-    assertLate(map("b").guardedBy(lock("b").atMost(ofSeconds(3)).acquire(WAIT)), NEVER);
+    assertLate(map("b").guardedBy(lock("b").atMost(ofSeconds(3)).acquire(WAIT)), MapUpdateTest::never);
 
-    assertEquals(1, map("c").update("n", ofSeconds(1), ADD));
+    assertEquals(1, map("c").update("n", ofSeconds(1), MapUpdateTest::plusOne));
   }
 
   @Test
@@ -347,24 +352,24 @@ class MapUpdateTest extends ThreeVoters {
             .whileCommander(
                 term -> {
                   terms.add(term);
-                  results.add(map("a").update("n", ADD));
+                  results.add(map("a").update("n", MapUpdateTest::plusOne));
                   try {
                     term.sleep(ofMinutes(10));
                   } catch (InterruptedException ended) {
                     results.add(
-                        assertThrows(OverlayException.class, () -> map("a").update("n", NEVER))
+                        assertThrows(OverlayException.class, () -> map("a").update("n", MapUpdateTest::never))
                             .reason());
                   }
                 });
     swarm.advance(ofSeconds(5));
     SharedMap<String, Integer> guarded = map("a").guardedBy(terms.get(0));
-    assertEquals(2, guarded.update("n", ADD));
+    assertEquals(2, guarded.update("n", MapUpdateTest::plusOne));
 
     // The node still commands, so only the term has ended.
     job.close();
     swarm.advance(ofSeconds(1));
     assertEquals(List.of(1, OverlayException.Reason.NOT_ALLOWED), results);
-    assertLate(guarded, NEVER);
+    assertLate(guarded, MapUpdateTest::never);
     assertEquals(2, read("b"));
   }
 
@@ -377,12 +382,12 @@ class MapUpdateTest extends ThreeVoters {
             order ->
                 errors.add(
                     String.valueOf(
-                        assertThrows(IllegalStateException.class, () -> map("b").update("n", NEVER))
+                        assertThrows(IllegalStateException.class, () -> map("b").update("n", MapUpdateTest::never))
                             .getMessage())));
     await(orders.add("first"));
 
     assertTrue(errors.get(0).contains("call update from the test or from a job"), errors.get(0));
     assertNothingWritten();
-    assertEquals(2, map("b").update("n", ADD));
+    assertEquals(2, map("b").update("n", MapUpdateTest::plusOne));
   }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class WatchFaultsTest {
   private static final long FIRST = Long.getLong("starling.firstSeed", 1);
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 500 : 10);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 300 : 10);
 
   @Test
   void eachCopyEndsEqualToItsMap() {

@@ -259,7 +259,13 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
 
   /** Returns whether the next holder is known to get the data of this closed lease. */
   boolean awaitHandover() {
-    return locks.waiting.prepare(outcome) && outcome.join();
+    if (!outcome.isDone()) {
+      // As a pending call, it also ends if a node that stops has accepted the release and drops it.
+      CompletableFuture<Boolean> known = locks.openInternal();
+      var unused = outcome.thenAccept(known::complete);
+      return locks.waiting.prepare(known) && known.exceptionally(ended -> false).join();
+    }
+    return outcome.join();
   }
 
   /** Ends this lease outside of an input. */
