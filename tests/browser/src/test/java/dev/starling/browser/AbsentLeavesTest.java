@@ -1,5 +1,6 @@
 package dev.starling.browser;
 
+import dev.starling.core.api.Rights;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -40,9 +41,13 @@ class AbsentLeavesTest {
     entry.put("problems", number % 3 == 1 ? List.of("disk") : List.of());
     entry.put("tags", Map.of("firmware", "2." + number % 5));
     long end = now + (number * 40L - 20) * DAY_MILLIS;
-    entry.put(
-        "certificate",
-        Map.of("name", "", "issuer", "CN=ca", "serial", "1", "issuedAt", 0, "expiresAt", end));
+    Map<String, Object> certificate =
+        new HashMap<>(
+            Map.of("name", "", "issuer", "CN=ca", "serial", "1", "issuedAt", 0, "expiresAt", end));
+    if (number == 2) {
+      certificate.putAll(Map.of("chainIssuedAt", 0, "chainExpiresAt", now - 5 * DAY_MILLIS));
+    }
+    entry.put("certificate", certificate);
     var entries = base.map("vehicles", String.class, Value.class);
     entries.put("van" + number + "@fleet", Value.from(entry)).toCompletableFuture().join();
   }
@@ -50,7 +55,7 @@ class AbsentLeavesTest {
   @Test
   void aBaseShowsTheRegisteredLeavesThatAreAbsentAndFetchesOnlyThose() throws Exception {
     try (SwarmServer base =
-            SwarmServer.builder(node("base").register("vehicles")::start)
+            SwarmServer.builder(node("base").register("vehicles").rights(Rights.ALL.refuse("van1@fleet"))::start)
                 .http("127.0.0.1:0")
                 .start();
         Chromium chromium = new Chromium()) {
@@ -79,6 +84,8 @@ class AbsentLeavesTest {
       assertThat(page.locator("#register-note")).hasText("21 more rows are not shown.");
       assertThat(rows.first()).containsText("600 d ago");
       assertThat(rows.first()).containsText("expired 20 d ago");
+      assertThat(rows.nth(1)).containsText("van1@fleet (suspended)");
+      assertThat(rows.nth(2)).containsText("expired 5 d ago");
       assertEquals(
           List.of("/node?registered=500&silentForMs=0"),
           queries.stream().filter(query -> query.contains("registered")).distinct().toList());
