@@ -1,12 +1,12 @@
 package dev.starling.browser;
 
-import dev.starling.core.api.Rights;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.assertions.LocatorAssertions.HasCountOptions;
+import dev.starling.core.api.Rights;
 import dev.starling.core.api.Value;
 import dev.starling.erldist.support.Ports;
 import dev.starling.server.SwarmServer;
@@ -55,7 +55,9 @@ class AbsentLeavesTest {
   @Test
   void aBaseShowsTheRegisteredLeavesThatAreAbsentAndFetchesOnlyThose() throws Exception {
     try (SwarmServer base =
-            SwarmServer.builder(node("base").register("vehicles").rights(Rights.ALL.refuse("van1@fleet"))::start)
+            SwarmServer.builder(
+                    node("base").register("vehicles").rights(Rights.ALL.refuse("van1@fleet"))
+                        ::start)
                 .http("127.0.0.1:0")
                 .start();
         Chromium chromium = new Chromium()) {

@@ -76,7 +76,7 @@ final class Issuers {
     @Nullable X509Certificate endingBefore(
         X509Certificate issued, List<X509Certificate> authorities) {
       Predicate<X509Certificate> isEarlier =
-          each -> each.getNotAfter().before(issued.getNotAfter());
+          each -> each.getNotAfter().toInstant().isBefore(issued.getNotAfter().toInstant());
       if (intermediates == null && sample.stream().skip(1).anyMatch(isEarlier)) {
         intermediates =
             TlsAccess.issuers(sample, authorities).stream()
