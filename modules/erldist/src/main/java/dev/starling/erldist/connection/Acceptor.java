@@ -1,5 +1,6 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.internal.CookieAccess;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -167,7 +168,7 @@ final class Acceptor extends Handshake {
         HandshakeMessages.readReply(standardPart(message, HandshakeMessages.REPLY_MESSAGE));
     Cookie theirs = null;
     for (Cookie cookie : cookies) {
-      theirs = cookie.verifies(reply.digest(), challenge) ? cookie : theirs;
+      theirs = CookieAccess.verifies(cookie, reply.digest(), challenge) ? cookie : theirs;
     }
     if (theirs == null || peer == null) {
       throw new HandshakeException(
@@ -175,7 +176,7 @@ final class Acceptor extends Handshake {
           "the peer's digest was made with another cookie" + SAME_COOKIE);
     }
     resumption().handleChallenges(reply.challenge(), challenge);
-    ByteBuf ack = HandshakeMessages.ack(theirs.digest(reply.challenge()));
+    ByteBuf ack = HandshakeMessages.ack(CookieAccess.digest(theirs, reply.challenge()));
     effects.add(new HandshakeEffect.Send(resumption().answer(peer, message, ack)));
     establish(effects, peer);
   }

@@ -165,11 +165,11 @@ final class Admission {
     boolean hasLongLine = longest.size() > LONG_LINE;
     if (server != null) {
       boolean isCrowded = incoming.size() + connections >= MANY_SOCKETS && callers() != null;
-      SocketTransport.limitAccepts(
+      TcpControl.limitAccepts(
           server,
           hasLongLine
               ? ACCEPTS_INTO_LINE
-              : isCrowded ? CROWDED_ACCEPTS : SocketTransport.ACCEPTS_PER_TURN);
+              : isCrowded ? CROWDED_ACCEPTS : TcpControl.ACCEPTS_PER_TURN);
     }
     if (hasLongLine) {
       countAccepted();

@@ -29,7 +29,7 @@ final class Carrier extends ChannelInboundHandlerAdapter {
   private static final int HANDSHAKE_ROUND_TRIPS = 3;
 
   private final Channel channel;
-  private final SocketTransport transport;
+  private final TcpControl tcp;
   private final TcpConnection connection;
   private final long openedNanos = System.nanoTime();
 
@@ -47,7 +47,7 @@ final class Carrier extends ChannelInboundHandlerAdapter {
 
   Carrier(Channel channel, TcpConnection connection, boolean resumes) {
     this.channel = channel;
-    this.transport = SocketTransport.of(channel.eventLoop());
+    this.tcp = TcpControl.of(channel.eventLoop());
     this.connection = connection;
     this.phase = resumes ? Phase.UNPROVEN : Phase.CARRYING;
     if (connection.isResumable()) {
@@ -65,12 +65,12 @@ final class Carrier extends ChannelInboundHandlerAdapter {
   }
 
   int segmentBytes() {
-    return transport.segmentBytes(channel);
+    return tcp.segmentBytes(channel);
   }
 
   /** Returns whether the other end of the socket seems to be in the same network. */
   boolean isNear() {
-    long measuredNanos = transport.roundTripNanos(channel);
+    long measuredNanos = tcp.roundTripNanos(channel);
     return measuredNanos > 0
         ? measuredNanos < NEAR_NANOS
         : connection.peer().handshake().toNanos() < HANDSHAKE_ROUND_TRIPS * NEAR_NANOS;
@@ -92,7 +92,7 @@ final class Carrier extends ChannelInboundHandlerAdapter {
    */
   boolean isStalled(Duration quiet) {
     return isAbandoned()
-        || switch (transport.delivery(channel, quiet.toNanos())) {
+        || switch (tcp.delivery(channel, quiet.toNanos())) {
           case STUCK -> true;
           case DRAINING -> false;
           case UNKNOWN -> Math.min(connection.silentNanos(), ageNanos()) >= quiet.toNanos();
@@ -125,7 +125,7 @@ final class Carrier extends ChannelInboundHandlerAdapter {
     }
     stalledUntilNanos = nowNanos;
     retriesOften = true;
-    transport.retryOften(channel, true);
+    tcp.retryOften(channel, true);
     return Math.max(nowNanos - stalledSinceNanos, connection.silentNanos()) < patience.toNanos()
         && Sockets.hasLocalAddress(channel);
   }
@@ -136,9 +136,9 @@ final class Carrier extends ChannelInboundHandlerAdapter {
   }
 
   void tick() {
-    if (retriesOften && transport.delivery(channel, 0) != SocketTransport.Delivery.STUCK) {
+    if (retriesOften && tcp.delivery(channel, 0) != TcpControl.Delivery.STUCK) {
       retriesOften = false;
-      transport.retryOften(channel, false);
+      tcp.retryOften(channel, false);
     }
   }
 

@@ -1,8 +1,7 @@
 package dev.starling.erldist.connection;
 
 import dev.starling.erldist.input.Doubts;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
+import dev.starling.erldist.internal.CookieAccess;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
@@ -15,10 +14,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The secret that all nodes of a cluster share. Its value is never printed. */
 public final class Cookie {
+  static {
+    CookieAccess.grant((cookie, challenge) -> ((Cookie) cookie).digest(challenge));
+  }
+
   /** A cookie is an atom, and atoms have at most 255 characters. */
   public static final int MAX_CHARACTERS = 255;
-
-  static final int DIGEST_BYTES = 16;
 
   private static final int LATIN_1_MAX = 0xff;
 
@@ -110,10 +111,6 @@ public final class Cookie {
    * Returns whether {@code digest} proves that the peer knows this cookie. Compares in constant
    * time.
    */
-  boolean verifies(ByteBuf digest, int challenge) {
-    return MessageDigest.isEqual(ByteBufUtil.getBytes(digest), digest(challenge));
-  }
-
   /**
    * Returns a code for {@code data} that only those who know the cookie can compute, 32 bytes. It
    * authenticates data outside of a connection. Compare codes in constant time.

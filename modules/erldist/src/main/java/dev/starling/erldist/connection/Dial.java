@@ -307,7 +307,7 @@ final class Dial implements HandshakeHandler.Listener {
     table
         .stalls()
         .segmentBytes(table.stalls().segmentBytes(node).isPresent() ? node : targets.destination())
-        .ifPresent(bytes -> SocketTransport.of(settings.eventLoop()).limitSegments(client, bytes));
+        .ifPresent(bytes -> TcpControl.of(settings.eventLoop()).limitSegments(client, bytes));
     long timeoutMillis =
         Math.min(
             targets.limitMillis(), settings.connectTimeout().toMillis() / (wasOutOfReach ? 2 : 1));
@@ -350,7 +350,7 @@ final class Dial implements HandshakeHandler.Listener {
     // A partner on this host dials from the same address, whichever it listens on.
     table.admission().expectPartnerAt(opened.localAddress());
     state = State.HANDSHAKE;
-    Sockets.configure(opened, settings);
+    Sockets.configure(opened, settings.lowWaterBytes(), settings.highWaterBytes());
     Initiator started =
         new Initiator(
             settings.self(),

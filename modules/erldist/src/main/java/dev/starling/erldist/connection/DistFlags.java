@@ -103,19 +103,6 @@ public final class DistFlags {
 
   private DistFlags() {}
 
-  /** Returns {@code flags} with the flags that {@link #MANDATORY_25_DIGEST} implies. */
-  static long expand(long flags) {
-    return (flags & MANDATORY_25_DIGEST) == 0 ? flags : flags | MANDATORY_25;
-  }
-
-  /**
-   * Returns the flags of {@link #REQUIRED} that are missing from {@code flags}, which must be
-   * expanded.
-   */
-  static long missing(long flags) {
-    return REQUIRED & ~flags;
-  }
-
   /** Returns the names of the flags that are set, lowest bit first. */
   public static List<String> names(long flags) {
     List<String> names = new ArrayList<>();

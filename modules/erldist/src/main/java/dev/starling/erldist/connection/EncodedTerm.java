@@ -1,6 +1,7 @@
 package dev.starling.erldist.connection;
 
 import dev.starling.erldist.codec.TermEncoder;
+import dev.starling.erldist.internal.EncodedTermAccess;
 import dev.starling.erldist.term.Term;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // TermSize is deprecated only for applications.
 public final class EncodedTerm {
+  static {
+    EncodedTermAccess.grant(term -> ((EncodedTerm) term).bytes());
+  }
+
   /** Terms of more than this many bytes are large. */
   public static final int LARGE_BYTES = 16 * 1024;
 

@@ -1,6 +1,7 @@
 package dev.starling.erldist.connection;
 
 import dev.starling.erldist.codec.TermEncoder;
+import dev.starling.erldist.internal.EncodedTermAccess;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
@@ -75,8 +76,8 @@ final class FrameWriter {
   }
 
   private static UnsentLimit unsentLimit(Channel channel) {
-    SocketTransport transport = SocketTransport.of(channel.eventLoop());
-    return new UnsentLimit(bytes -> transport.limitUnsent(channel, bytes));
+    TcpControl tcp = TcpControl.of(channel.eventLoop());
+    return new UnsentLimit(bytes -> tcp.limitUnsent(channel, bytes));
   }
 
   /** Keeps all bytes in a ledger, and sends its receipts. Must be called before the first frame. */
@@ -176,7 +177,7 @@ final class FrameWriter {
     head.setInt(0, checkedLength((long) headBytes + payload.length()));
     batch().writeBytes(head);
     handOver();
-    var unused = write(payload.bytes(), channel.voidPromise());
+    var unused = write(EncodedTermAccess.bytes(payload), channel.voidPromise());
     wrote = true;
     written();
   }

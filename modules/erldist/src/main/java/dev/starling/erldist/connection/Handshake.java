@@ -158,7 +158,7 @@ abstract sealed class Handshake permits Initiator, Acceptor {
   }
 
   static void checkFlags(HandshakePeer peer) throws HandshakeException {
-    long missing = DistFlags.missing(peer.flags());
+    long missing = HandshakeMessages.missing(peer.flags());
     if (missing != 0) {
       throw new HandshakeException(
           ConnectFailure.NOT_ALLOWED,

@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
  * prefix; decoded ones come without it.
  */
 final class HandshakeMessages {
+  private static final int DIGEST_BYTES = 16;
+
   static final int LENGTH_BYTES = 2;
   static final int TLS_LENGTH_BYTES = 4;
 
@@ -22,8 +24,8 @@ final class HandshakeMessages {
   static final int MAX_NAME_MESSAGE = 1_024;
 
   static final int MAX_STATUS_MESSAGE = 1_024;
-  static final int REPLY_MESSAGE = 1 + 4 + Cookie.DIGEST_BYTES;
-  static final int ACK_MESSAGE = 1 + Cookie.DIGEST_BYTES;
+  static final int REPLY_MESSAGE = 1 + 4 + DIGEST_BYTES;
+  static final int ACK_MESSAGE = 1 + DIGEST_BYTES;
 
   private static final int NAME_HEADER = 1 + 8 + 4 + 2;
   private static final int CHALLENGE_HEADER = NAME_HEADER + 4;
@@ -41,6 +43,19 @@ final class HandshakeMessages {
   record Reply(int challenge, ByteBuf digest) {}
 
   private HandshakeMessages() {}
+
+  /** Returns {@code flags} with the flags that {@link DistFlags#MANDATORY_25_DIGEST} implies. */
+  static long expand(long flags) {
+    return (flags & DistFlags.MANDATORY_25_DIGEST) == 0 ? flags : flags | DistFlags.MANDATORY_25;
+  }
+
+  /**
+   * Returns the flags of {@link DistFlags#REQUIRED} that are missing from {@code flags}, which must
+   * be expanded.
+   */
+  static long missing(long flags) {
+    return DistFlags.REQUIRED & ~flags;
+  }
 
   static ByteBuf name(HandshakePeer self) {
     byte[] name = nameBytes(self);
@@ -96,7 +111,7 @@ final class HandshakeMessages {
     checkLength("a name", in, NAME_HEADER - 1);
     long flags = in.readLong();
     long creation = in.readUnsignedInt();
-    return new HandshakePeer(readNodeName(in, flags), DistFlags.expand(flags), creation);
+    return new HandshakePeer(readNodeName(in, flags), expand(flags), creation);
   }
 
   static Challenge readChallenge(ByteBuf in) throws HandshakeException {
@@ -112,7 +127,7 @@ final class HandshakeMessages {
     int challenge = in.readInt();
     long creation = in.readUnsignedInt();
     String node = readNodeName(in, flags);
-    return new Challenge(new HandshakePeer(node, DistFlags.expand(flags), creation), challenge);
+    return new Challenge(new HandshakePeer(node, expand(flags), creation), challenge);
   }
 
   static String readStatus(ByteBuf in) throws HandshakeException {

@@ -85,7 +85,7 @@ final class HandshakeTimer extends ChannelInboundHandlerAdapter {
   /** The peer has nothing to say while the certificates of this node are still on their way. */
   private void expired(Duration time) {
     if (channel.pipeline().get(SslHandler.class) != null
-        && SocketTransport.of(channel.eventLoop()).sinceAckNanos(channel) < time.toNanos() / 2) {
+        && TcpControl.of(channel.eventLoop()).sinceAckNanos(channel) < time.toNanos() / 2) {
       waitFor(time);
     } else {
       timedOut.run();

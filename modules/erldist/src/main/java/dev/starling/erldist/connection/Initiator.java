@@ -1,5 +1,6 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.internal.CookieAccess;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -158,14 +159,15 @@ final class Initiator extends Handshake {
     peer = message.peer();
     state = State.ACK;
     resumption().handleChallenges(challenge, message.challenge());
-    ByteBuf reply = HandshakeMessages.reply(challenge, cookie.digest(message.challenge()));
+    ByteBuf reply =
+        HandshakeMessages.reply(challenge, CookieAccess.digest(cookie, message.challenge()));
     effects.add(new HandshakeEffect.Send(resumption().offer(message.peer(), reply)));
   }
 
   private void ack(ByteBuf message, List<HandshakeEffect> effects) throws HandshakeException {
     ByteBuf digest =
         HandshakeMessages.readAck(standardPart(message, HandshakeMessages.ACK_MESSAGE));
-    if (!cookie.verifies(digest, challenge) || peer == null) {
+    if (!CookieAccess.verifies(cookie, digest, challenge) || peer == null) {
       throw new HandshakeException(
           ConnectFailure.COOKIE_REJECTED,
           "the peer's acknowledgement was made with another cookie" + SAME_COOKIE);

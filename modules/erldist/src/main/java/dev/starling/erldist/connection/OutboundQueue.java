@@ -1,6 +1,7 @@
 package dev.starling.erldist.connection;
 
 import dev.starling.erldist.codec.TermEncoder;
+import dev.starling.erldist.internal.EncodedTermAccess;
 import dev.starling.erldist.internal.PacedConnection;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
@@ -109,7 +110,10 @@ final class OutboundQueue {
     ByteBuf encoded = Unpooled.buffer();
     TermEncoder.encode(control, encoded);
     writer.checkedLength((long) encoded.readableBytes() + payload.length());
-    hold(lane(sender), new FragmentedMessage(++lastSequence, encoded, payload.bytes(), onDequeued));
+    hold(
+        lane(sender),
+        new FragmentedMessage(
+            ++lastSequence, encoded, EncodedTermAccess.bytes(payload), onDequeued));
     if (held.test(sender)) {
       waiting.accept(sender);
     }

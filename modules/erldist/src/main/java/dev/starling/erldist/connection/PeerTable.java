@@ -304,7 +304,7 @@ final class PeerTable implements TcpConnection.Table {
               + " makes room for "
               + channel.remoteAddress());
     }
-    Sockets.configure(channel, settings);
+    Sockets.configure(channel, settings.lowWaterBytes(), settings.highWaterBytes());
     Acceptor acceptor =
         new Acceptor(
             settings.self(), settings.cookies().get(), started.challenge(), started::answer);
@@ -406,7 +406,7 @@ final class PeerTable implements TcpConnection.Table {
     if (connection == null) {
       return;
     }
-    long roundTripNanos = SocketTransport.of(settings.eventLoop()).roundTripNanos(channel);
+    long roundTripNanos = TcpControl.of(settings.eventLoop()).roundTripNanos(channel);
     Runnable lookup = new AddressCheck(connection, settings.resolver(), roundTripNanos < FAR_NANOS);
     if (roundTripNanos < FAR_NANOS) {
       lookup.run();

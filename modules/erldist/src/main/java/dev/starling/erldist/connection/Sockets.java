@@ -13,14 +13,13 @@ import java.nio.channels.DatagramChannel;
 final class Sockets {
   private Sockets() {}
 
-  static void configure(Channel channel, DistSettings settings) {
+  static void configure(Channel channel, int lowWaterBytes, int highWaterBytes) {
     channel.config().setOption(ChannelOption.TCP_NODELAY, true);
     channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
     channel
         .config()
-        .setWriteBufferWaterMark(
-            new WriteBufferWaterMark(settings.lowWaterBytes(), settings.highWaterBytes()));
-    SocketTransport.of(settings.eventLoop()).keepKernelQueueShort(channel);
+        .setWriteBufferWaterMark(new WriteBufferWaterMark(lowWaterBytes, highWaterBytes));
+    TcpControl.of(channel.eventLoop()).keepKernelQueueShort(channel);
   }
 
   /** Keeps the kernel from sending after the close what nobody will read. */

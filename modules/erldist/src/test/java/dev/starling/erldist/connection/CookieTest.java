@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.internal.CookieAccess;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -42,9 +43,9 @@ class CookieTest {
     Cookie cookie = Cookie.of("biscuit");
     assertEquals(digest, HexFormat.of().formatHex(cookie.digest(number)));
     byte[] proof = HexFormat.of().parseHex(digest);
-    assertTrue(cookie.verifies(Unpooled.wrappedBuffer(proof), number));
-    assertFalse(cookie.verifies(Unpooled.wrappedBuffer(proof), number + 1));
-    assertFalse(Cookie.of("biscuis").verifies(Unpooled.wrappedBuffer(proof), number));
+    assertTrue(CookieAccess.verifies(cookie, Unpooled.wrappedBuffer(proof), number));
+    assertFalse(CookieAccess.verifies(cookie, Unpooled.wrappedBuffer(proof), number + 1));
+    assertFalse(CookieAccess.verifies(Cookie.of("biscuis"), Unpooled.wrappedBuffer(proof), number));
   }
 
   @Test

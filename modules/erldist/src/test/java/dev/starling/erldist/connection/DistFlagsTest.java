@@ -24,7 +24,8 @@ class DistFlagsTest {
   @ParameterizedTest
   @ValueSource(longs = {0xd07df7fbdL, 0x6d07df7fbdL, 0x406000000L})
   void currentNodesHaveAllRequiredFlags(long flags) {
-    assertEquals(List.of(), DistFlags.names(DistFlags.missing(DistFlags.expand(flags))));
+    assertEquals(
+        List.of(), DistFlags.names(HandshakeMessages.missing(HandshakeMessages.expand(flags))));
   }
 
   @Test
@@ -32,7 +33,7 @@ class DistFlagsTest {
     long withoutTwo = 0xd07cf5fbdL & ~(1L << 34) & ~(1L << 26) & ~(1L << 17);
     assertEquals(
         List.of("MAP_TAG", "V4_NC"),
-        DistFlags.names(DistFlags.missing(DistFlags.expand(withoutTwo))));
+        DistFlags.names(HandshakeMessages.missing(HandshakeMessages.expand(withoutTwo))));
   }
 
   /** Values from dist.hrl, and from dist.h for the flags that only the runtime uses. */
