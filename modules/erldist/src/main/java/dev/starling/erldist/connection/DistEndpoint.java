@@ -2,6 +2,10 @@ package dev.starling.erldist.connection;
 
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.callback.BackgroundLogger;
+import dev.starling.erldist.connection.frame.TickCounter;
+import dev.starling.erldist.connection.peer.DistSettings;
+import dev.starling.erldist.connection.peer.PeerTable;
+import dev.starling.erldist.connection.socket.Sockets;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.HostPort;
 import dev.starling.erldist.internal.Listening;

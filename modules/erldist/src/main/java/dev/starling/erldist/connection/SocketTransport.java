@@ -1,5 +1,8 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.connection.loop.BusyPoll;
+import dev.starling.erldist.connection.loop.NodeEventLoop;
+import dev.starling.erldist.connection.socket.TcpControl;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;

@@ -29,7 +29,7 @@ public final class Await {
     }
   }
 
-  static <T> T result(CompletionStage<T> stage) {
+  public static <T> T result(CompletionStage<T> stage) {
     try {
       return stage.toCompletableFuture().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | InterruptedException | TimeoutException e) {
@@ -38,7 +38,7 @@ public final class Await {
   }
 
   /** Returns the exception of a dial that must fail. */
-  static ConnectException failure(CompletionStage<?> stage) {
+  public static ConnectException failure(CompletionStage<?> stage) {
     try {
       Object result = stage.toCompletableFuture().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       throw new AssertionError("a failure was expected, got " + result);

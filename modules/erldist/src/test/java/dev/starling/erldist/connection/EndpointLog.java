@@ -7,12 +7,12 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 /** Collects log lines until it is closed. */
-final class EndpointLog extends Handler implements AutoCloseable {
+public final class EndpointLog extends Handler implements AutoCloseable {
   private final Logger logger;
   private final List<String> lines = new CopyOnWriteArrayList<>();
 
   /** Collects the lines of all endpoints. */
-  EndpointLog() {
+  public EndpointLog() {
     this(DistEndpoint.class.getName());
   }
 
@@ -21,12 +21,12 @@ final class EndpointLog extends Handler implements AutoCloseable {
     logger.addHandler(this);
   }
 
-  List<String> lines() {
+  public List<String> lines() {
     return lines;
   }
 
   /** Waits for a line that contains {@code text}. */
-  void await(String text) {
+  public void await(String text) {
     Await.until(
         "the log contains \"" + text + "\"",
         () -> lines.stream().anyMatch(line -> line.contains(text)));

@@ -10,7 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 
 /** A proxy in front of a node, whose sockets can fall silent, be reset, or be slow. */
-final class FaultyPath implements AutoCloseable {
+public final class FaultyPath implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final List<Pair> pairs = new CopyOnWriteArrayList<>();
   private volatile List<TestNode> targets;
@@ -19,28 +19,28 @@ final class FaultyPath implements AutoCloseable {
   private volatile boolean down;
   private volatile int closedSocket = -1;
 
-  FaultyPath(TestNode from, TestNode to) throws IOException {
+  public FaultyPath(TestNode from, TestNode to) throws IOException {
     targets = List.of(to);
     from.ports.put(to.name, listener.getLocalPort());
     start(this::accept);
   }
 
   /** Returns how many sockets were opened so far. */
-  int sockets() {
+  public int sockets() {
     return pairs.size();
   }
 
-  int port() {
+  public int port() {
     return listener.getLocalPort();
   }
 
   /** New sockets go to these nodes in turn. */
-  void balance(TestNode... nodes) {
+  public void balance(TestNode... nodes) {
     targets = List.of(nodes);
   }
 
   /** Closes the existing sockets in the ordinary way, and drops what is under way. */
-  void finish() throws IOException {
+  public void finish() throws IOException {
     for (Pair pair : pairs) {
       if (!pair.silent) {
         pair.silent = true;
@@ -51,25 +51,25 @@ final class FaultyPath implements AutoCloseable {
   }
 
   /** Closes the socket of this number, counted from 0, as soon as it is accepted. */
-  void closeAtOnce(int socket) {
+  public void closeAtOnce(int socket) {
     closedSocket = socket;
   }
 
-  void limit(int rate) {
+  public void limit(int rate) {
     bytesPerSecond = rate;
   }
 
   /** Sets whether new sockets are silent. */
-  void setDown(boolean value) {
+  public void setDown(boolean value) {
     down = value;
   }
 
   /** The existing sockets lose all further bytes. */
-  void silence() {
+  public void silence() {
     pairs.forEach(pair -> pair.silent = true);
   }
 
-  void reset() {
+  public void reset() {
     pairs.forEach(Pair::reset);
   }
 

@@ -4,14 +4,14 @@ import java.util.Arrays;
 import java.util.SplittableRandom;
 
 /** Generates slightly damaged inputs from seeds. */
-final class Fuzz {
+public final class Fuzz {
   /** Number of inputs per test. */
-  static final int INPUTS = Boolean.getBoolean("starling.long") ? 1_000_000 : 100_000;
+  public static final int INPUTS = Boolean.getBoolean("starling.long") ? 1_000_000 : 100_000;
 
   private Fuzz() {}
 
   /** Changes up to four bytes, and sometimes truncates the input or repeats a part of it. */
-  static byte[] damage(byte[] valid, SplittableRandom random) {
+  public static byte[] damage(byte[] valid, SplittableRandom random) {
     byte[] bytes = valid.clone();
     if (bytes.length == 0) {
       return bytes;

@@ -20,34 +20,34 @@ import javax.net.ssl.X509ExtendedKeyManager;
  * While it is held, each accepted handshake blocks the thread for TLS inside its engine, and then
  * fails for lack of a key.
  */
-final class HeldIdentity implements TlsIdentity {
+public final class HeldIdentity implements TlsIdentity {
   private static final int ALL = 1_000_000;
 
-  final AtomicInteger engines = new AtomicInteger();
+  public final AtomicInteger engines = new AtomicInteger();
 
   /** Has a permit for each handshake that has reached the thread while held. */
-  final Semaphore entered = new Semaphore(0);
+  public final Semaphore entered = new Semaphore(0);
 
   private final TlsIdentity files;
   private volatile Semaphore passes = new Semaphore(ALL);
   private volatile boolean isHeld;
 
-  HeldIdentity(TlsIdentity files) {
+  public HeldIdentity(TlsIdentity files) {
     this.files = files;
   }
 
-  void hold() {
+  public void hold() {
     entered.drainPermits();
     passes = new Semaphore(0);
     isHeld = true;
   }
 
   /** Lets so many handshakes through, and goes on holding the others. */
-  void pass(int handshakes) {
+  public void pass(int handshakes) {
     passes.release(handshakes);
   }
 
-  void release() {
+  public void release() {
     isHeld = false;
     passes.release(ALL);
   }

@@ -1,5 +1,6 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.connection.frame.WireFrames;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -14,7 +15,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** A socket on which a test speaks the protocol with blocking reads and writes. */
-final class RawPeer implements AutoCloseable {
+public final class RawPeer implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 10_000;
   private static final long FLAGS = 0xd07df7fbdL;
   private static final int CHALLENGE = 0x0a0b0c0d;
@@ -32,23 +33,23 @@ final class RawPeer implements AutoCloseable {
     this.out = socket.getOutputStream();
   }
 
-  static RawPeer dial(TestNode node) throws IOException {
+  public static RawPeer dial(TestNode node) throws IOException {
     return new RawPeer(new Socket("127.0.0.1", node.endpoint.port()));
   }
 
-  static RawPeer accept(ServerSocket listener) throws IOException {
+  public static RawPeer accept(ServerSocket listener) throws IOException {
     listener.setSoTimeout(TIMEOUT_MILLIS);
     return new RawPeer(listener.accept());
   }
 
   /** Dials and completes the handshake. */
-  static RawPeer connect(TestNode node, String name) throws IOException {
+  public static RawPeer connect(TestNode node, String name) throws IOException {
     RawPeer peer = dial(node).sendName(name, 1);
     peer.expectStatus("ok");
     return peer.finishDialing();
   }
 
-  RawPeer sendName(String name, int creation) throws IOException {
+  public RawPeer sendName(String name, int creation) throws IOException {
     byte[] bytes = name.getBytes(StandardCharsets.US_ASCII);
     return sendMessage(
         ByteBuffer.allocate(15 + bytes.length)
@@ -59,13 +60,13 @@ final class RawPeer implements AutoCloseable {
             .put(bytes));
   }
 
-  RawPeer sendStatus(String status) throws IOException {
+  public RawPeer sendStatus(String status) throws IOException {
     return sendMessage(
         ByteBuffer.wrap(("s" + status).getBytes(StandardCharsets.US_ASCII))
             .position(1 + status.length()));
   }
 
-  void expectStatus(String status) throws IOException {
+  public void expectStatus(String status) throws IOException {
     String message = new String(readMessage().array(), StandardCharsets.US_ASCII);
     if (!message.equals("s" + status)) {
       throw new AssertionError("expected status " + status + ", got " + message);
@@ -96,7 +97,7 @@ final class RawPeer implements AutoCloseable {
   }
 
   /** Completes the handshake as the accepting side, after the status. */
-  RawPeer finishAccepting(String name) throws IOException {
+  public RawPeer finishAccepting(String name) throws IOException {
     sendChallenge(name, CHALLENGE);
     ByteBuffer reply = readMessage();
     return sendMessage(
@@ -116,12 +117,12 @@ final class RawPeer implements AutoCloseable {
   }
 
   /** Reads the node name from the first message of a dialing node. */
-  String readName() throws IOException {
+  public String readName() throws IOException {
     ByteBuffer message = readMessage();
     return new String(message.array(), 15, message.getShort(13), StandardCharsets.US_ASCII);
   }
 
-  RawPeer sendHex(String bytes) throws IOException {
+  public RawPeer sendHex(String bytes) throws IOException {
     out.write(HexFormat.of().parseHex(bytes.replace(" ", "")));
     return this;
   }
@@ -136,7 +137,7 @@ final class RawPeer implements AutoCloseable {
   }
 
   /** Reads until the other side closes or resets the connection. */
-  void expectClosed() throws IOException {
+  public void expectClosed() throws IOException {
     try {
       in.skipNBytes(Long.MAX_VALUE);
     } catch (EOFException | SocketException e) {

@@ -7,14 +7,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** Records the events of an endpoint, in order. */
-class RecordingHandler implements DistHandler {
-  record Message(Connection connection, TupleTerm control, @Nullable Term payload) {}
+public class RecordingHandler implements DistHandler {
+  public record Message(Connection connection, TupleTerm control, @Nullable Term payload) {}
 
   /** One line for each {@code connected} and {@code closed}. */
-  final List<String> events = new CopyOnWriteArrayList<>();
+  public final List<String> events = new CopyOnWriteArrayList<>();
 
-  final List<Connection> connected = new CopyOnWriteArrayList<>();
-  final List<Message> messages = new CopyOnWriteArrayList<>();
+  public final List<Connection> connected = new CopyOnWriteArrayList<>();
+  public final List<Message> messages = new CopyOnWriteArrayList<>();
 
   /** The control messages whose payload was dropped. */
   final List<@Nullable TupleTerm> lost = new CopyOnWriteArrayList<>();
@@ -47,13 +47,13 @@ class RecordingHandler implements DistHandler {
     writableCalls++;
   }
 
-  void awaitEvents(String... expected) {
+  public void awaitEvents(String... expected) {
     Await.until(
         "events are " + List.of(expected) + ", not " + events,
         () -> events.equals(List.of(expected)));
   }
 
-  void awaitEvent(String expected) {
+  public void awaitEvent(String expected) {
     Await.until("there is " + expected + " in " + events, () -> events.contains(expected));
   }
 }

@@ -13,16 +13,16 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** An endpoint with its own event loop, which finds other nodes through a map of ports. */
-final class TestNode implements AutoCloseable {
-  static final Cookie COOKIE = Cookie.of("biscuit");
+public final class TestNode implements AutoCloseable {
+  public static final Cookie COOKIE = Cookie.of("biscuit");
 
-  final String name;
-  final RecordingHandler handler;
-  final EventLoop eventLoop;
-  final DistEndpoint endpoint;
+  public final String name;
+  public final RecordingHandler handler;
+  public final EventLoop eventLoop;
+  public final DistEndpoint endpoint;
 
   /** Ports by node name, as known to this node. */
-  final Map<String, Integer> ports = new ConcurrentHashMap<>();
+  public final Map<String, Integer> ports = new ConcurrentHashMap<>();
 
   private final MultiThreadIoEventLoopGroup group;
 
@@ -48,20 +48,20 @@ final class TestNode implements AutoCloseable {
     Await.result(endpoint.start());
   }
 
-  static TestNode start(String name) {
+  public static TestNode start(String name) {
     return start(name, builder -> builder);
   }
 
-  static TestNode start(String name, UnaryOperator<DistEndpointBuilder> options) {
+  public static TestNode start(String name, UnaryOperator<DistEndpointBuilder> options) {
     return new TestNode(
         SocketTransport.best(), name, COOKIE, null, new RecordingHandler(), options);
   }
 
-  static TestNode startOn(SocketTransport transport, String name) {
+  public static TestNode startOn(SocketTransport transport, String name) {
     return startOn(transport, name, options -> options);
   }
 
-  static TestNode startOn(
+  public static TestNode startOn(
       SocketTransport transport, String name, UnaryOperator<DistEndpointBuilder> options) {
     return new TestNode(transport, name, COOKIE, null, new RecordingHandler(), options);
   }
@@ -71,33 +71,33 @@ final class TestNode implements AutoCloseable {
         SocketTransport.best(), name, Cookie.of(cookie), null, new RecordingHandler(), o -> o);
   }
 
-  static TestNode startWithHandler(
+  public static TestNode startWithHandler(
       String name, RecordingHandler handler, UnaryOperator<DistEndpointBuilder> options) {
     return new TestNode(SocketTransport.best(), name, COOKIE, null, handler, options);
   }
 
-  static TestNode startWithResolver(
+  public static TestNode startWithResolver(
       String name, NodeResolver resolver, UnaryOperator<DistEndpointBuilder> options) {
     return new TestNode(
         SocketTransport.best(), name, COOKIE, resolver, new RecordingHandler(), options);
   }
 
-  static InetSocketAddress loopback(int port) {
+  public static InetSocketAddress loopback(int port) {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
   }
 
   /** Tells this node the port of another one. */
-  TestNode knows(TestNode other) {
+  public TestNode knows(TestNode other) {
     ports.put(other.name, other.endpoint.port());
     return this;
   }
 
-  Connection connect(TestNode other) {
+  public Connection connect(TestNode other) {
     return Await.result(knows(other).endpoint.connect(other.name));
   }
 
   /** Runs {@code work} on the event loop and waits for its end. */
-  void onLoop(Runnable work) {
+  public void onLoop(Runnable work) {
     Await.result(CompletableFuture.runAsync(work, eventLoop));
   }
 
