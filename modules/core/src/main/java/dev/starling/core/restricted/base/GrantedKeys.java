@@ -5,6 +5,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.restricted.Scope;
 import dev.starling.crdt.CausalStore;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -88,20 +89,27 @@ final class GrantedKeys {
   }
 
   /**
-   * Visits the readable keys in ascending order, for as long as the visitor returns true.
+   * Visits the readable keys in ascending order, for as long as the visitor returns true. It may
+   * leave out keys whose digests do not differ.
    *
    * @param after null to begin with the first
    * @param last null to go on to the end
    * @return false if the visitor has ended the visit
    */
   boolean visit(
-      @Nullable OverlayKey after, @Nullable OverlayKey last, Predicate<OverlayKey> visitor) {
-    NavigableMap<OverlayKey, Region> byNextKey = new TreeMap<>();
-    readable.forEach(region -> noteNext(byNextKey, region, after));
+      BitSet differing,
+      int digests,
+      @Nullable OverlayKey after,
+      @Nullable OverlayKey last,
+      Predicate<OverlayKey> visitor) {
+    NavigableMap<OverlayKey, NavigableSet<OverlayKey>> byNextKey = new TreeMap<>();
+    for (Region region : readable) {
+      region.keysOf(differing, digests).forEach(keys -> noteNext(byNextKey, keys, after));
+    }
     while (!byNextKey.isEmpty() && (last == null || byNextKey.firstKey().compareTo(last) <= 0)) {
-      Map.Entry<OverlayKey, Region> next = byNextKey.pollFirstEntry();
-      NavigableSet<OverlayKey> keys = next.getValue().keys;
-      // A region is followed up to the next key of another, without comparing each of its keys.
+      Map.Entry<OverlayKey, NavigableSet<OverlayKey>> next = byNextKey.pollFirstEntry();
+      NavigableSet<OverlayKey> keys = next.getValue();
+      // A set is followed up to the next key of another, without comparing each of its keys.
       OverlayKey limit =
           byNextKey.isEmpty() || (last != null && last.compareTo(byNextKey.firstKey()) < 0)
               ? last
@@ -112,17 +120,19 @@ final class GrantedKeys {
           return false;
         }
       }
-      noteNext(byNextKey, next.getValue(), end);
+      noteNext(byNextKey, keys, end);
     }
     return true;
   }
 
   private static void noteNext(
-      Map<OverlayKey, Region> byNextKey, Region region, @Nullable OverlayKey after) {
-    if (!region.keys.isEmpty()) {
-      OverlayKey next = after == null ? region.keys.first() : region.keys.higher(after);
+      Map<OverlayKey, NavigableSet<OverlayKey>> byNextKey,
+      NavigableSet<OverlayKey> keys,
+      @Nullable OverlayKey after) {
+    if (!keys.isEmpty()) {
+      OverlayKey next = after == null ? keys.first() : keys.higher(after);
       if (next != null) {
-        byNextKey.put(next, region);
+        byNextKey.put(next, keys);
       }
     }
   }

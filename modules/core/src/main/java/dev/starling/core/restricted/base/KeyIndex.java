@@ -49,15 +49,13 @@ final class KeyIndex {
   void add(OverlayKey key, List<Region> regions) {
     keys.add(key);
     for (Region region : regions) {
-      if (!region.isView) {
-        region.keys.add(key);
-      }
+      region.add(key);
     }
   }
 
   void remove(OverlayKey key, List<Region> regions) {
     keys.remove(key);
-    regions.forEach(region -> region.keys.remove(key));
+    regions.forEach(region -> region.remove(key));
   }
 
   /**

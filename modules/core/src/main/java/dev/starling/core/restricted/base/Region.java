@@ -5,6 +5,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.restricted.KeyPattern;
 import dev.starling.crdt.Write;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -16,6 +17,15 @@ import org.jspecify.annotations.Nullable;
  * digests, its size and its log, so a change costs the same for any number of them.
  */
 final class Region {
+  /**
+   * To merge the keys of several digests costs about this many times as much for each key as to
+   * pass over it.
+   */
+  private static final int MERGE_COST = 8;
+
+  /** Leaves with about as many keys ask for the same number of digests. */
+  private static final int MAX_LISTS = 4;
+
   /** Ascending. A removed key stays until its removal is stored, if the region has readers. */
   final NavigableSet<OverlayKey> keys;
 
@@ -68,8 +78,42 @@ final class Region {
       }
     }
     Tally tally = new Tally(keys, digests);
+    if (users > 1
+        && digests >= MERGE_COST
+        && tallies.stream().filter(other -> other.byDigest != null).count() < MAX_LISTS) {
+      tally.byDigest = new KeysByDigest(digests);
+    }
     tallies.add(tally);
     return tally;
+  }
+
+  /** Returns sets without a common key, which have at least the keys of the differing digests. */
+  List<NavigableSet<OverlayKey>> keysOf(BitSet differing, int digests) {
+    for (Tally tally : tallies) {
+      if (tally.digests.length == digests
+          && tally.isComplete()
+          && tally.byDigest != null
+          && differing.cardinality() * MERGE_COST <= digests) {
+        return tally.byDigest.of(differing);
+      }
+    }
+    return List.of(keys);
+  }
+
+  void add(OverlayKey key) {
+    if (!isView) {
+      keys.add(key);
+    }
+    for (Tally tally : tallies) {
+      tally.handleAdded(key);
+    }
+  }
+
+  void remove(OverlayKey key) {
+    keys.remove(key);
+    for (Tally tally : tallies) {
+      tally.handleRemoved(key);
+    }
   }
 
   /** A leaf needs digests only once, so they are kept up to date only where others may follow. */

@@ -240,6 +240,8 @@ final class ServedFeed {
     int mostVisits = Slice.unitsOf(parts.slices()) * VISITS_PER_UNIT;
     boolean hasEnded =
         keys.visit(
+            differing,
+            buckets,
             cursor,
             last,
             key -> {

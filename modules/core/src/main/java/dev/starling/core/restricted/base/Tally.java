@@ -20,6 +20,9 @@ final class Tally {
 
   final long[] digests;
 
+  /** Null if the region has no such list for these digests. */
+  @Nullable KeysByDigest byDigest;
+
   private final NavigableSet<OverlayKey> keys;
   private long bytes;
   private @Nullable OverlayKey last;
@@ -28,6 +31,10 @@ final class Tally {
   Tally(NavigableSet<OverlayKey> keys, int digests) {
     this.keys = keys;
     this.digests = new long[digests];
+  }
+
+  boolean isComplete() {
+    return isComplete;
   }
 
   long bytes() {
@@ -46,6 +53,7 @@ final class Tally {
         OverlayKey key = rest.next();
         add(key, measure(store.write(key)));
         last = key;
+        handleAdded(key);
         slice.spend(1);
       }
       isComplete = !rest.hasNext();
@@ -62,9 +70,26 @@ final class Tally {
   }
 
   void handleChange(OverlayKey key, long difference) {
-    if (isComplete || (last != null && key.compareTo(last) <= 0)) {
+    if (hasReached(key)) {
       add(key, difference);
     }
+  }
+
+  /** A key has joined the region. */
+  void handleAdded(OverlayKey key) {
+    if (byDigest != null && hasReached(key) && !byDigest.add(key)) {
+      byDigest = null;
+    }
+  }
+
+  void handleRemoved(OverlayKey key) {
+    if (byDigest != null) {
+      byDigest.remove(key);
+    }
+  }
+
+  private boolean hasReached(OverlayKey key) {
+    return isComplete || (last != null && key.compareTo(last) <= 0);
   }
 
   private void add(OverlayKey key, long amount) {
