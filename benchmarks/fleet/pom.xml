@@ -27,13 +27,11 @@
       <artifactId>netty-tcnative-boringssl-static</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- Installed in a base only with the option "native". -->
+    <!-- For the native provider of "starling node". -->
     <dependency>
-      <groupId>software.amazon.cryptools</groupId>
-      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
-      <version>2.5.0</version>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
+      <groupId>dev.starling</groupId>
+      <artifactId>starling-app</artifactId>
+      <version>${project.version}</version>
     </dependency>
   </dependencies>
 </project>

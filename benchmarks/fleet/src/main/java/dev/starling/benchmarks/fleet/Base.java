@@ -1,5 +1,6 @@
 package dev.starling.benchmarks.fleet;
 
+import dev.starling.app.crypto.NativeCrypto;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -13,13 +14,9 @@ import java.util.stream.Stream;
 final class Base {
   static final String COOKIE = "reference-fleet";
   static final int PORT = 9_100;
-  static final List<String> NATIVE_CRYPTO =
-      List.of(
-          "-XX:TieredStopAtLevel=1",
-          "-Djava.security.properties=" + System.getProperty("fleet.security"));
+  static final List<String> JDK_CRYPTO = List.of("-D" + NativeCrypto.PROPERTY + "=false");
 
   private final List<String> command = new ArrayList<>();
-  private final boolean nativeCrypto;
   private final Path log;
   private final Path folder;
   private Process process;
@@ -37,6 +34,7 @@ final class Base {
     command.addAll(
         List.of(
             "-Dfleet.certs=" + System.getProperty("fleet.certs"),
+            "-Dfleet.native=" + System.getProperty("fleet.native"),
             "-cp",
             System.getProperty("java.class.path"),
             BaseProgram.class.getName(),
@@ -44,13 +42,12 @@ final class Base {
             String.valueOf(options.bases()),
             String.valueOf(options.tls()),
             String.valueOf(options.register())));
-    this.nativeCrypto = options.nativeCrypto();
-    this.process = start(List.of(), nativeCrypto ? NATIVE_CRYPTO : List.of());
+    this.process = start(List.of(), List.of());
   }
 
   /** Starts a process, with these words before its command. */
   void launch(List<String> prefix) throws IOException {
-    launch(prefix, nativeCrypto ? NATIVE_CRYPTO : List.of());
+    launch(prefix, List.of());
   }
 
   void launch(List<String> prefix, List<String> jvmOptions) throws IOException {

@@ -1,5 +1,6 @@
 package dev.starling.benchmarks.fleet;
 
+import dev.starling.app.crypto.NativeCrypto;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Quorum;
@@ -47,6 +48,7 @@ final class BaseProgram {
 
   /** Takes the number of this base, the number of bases, and whether to use TLS and a register. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
+    NativeCrypto.useForCallers(() -> Path.of(System.getProperty("fleet.native")));
     int index = Integer.parseInt(arguments[0]);
     int count = Integer.parseInt(arguments[1]);
     SwarmBuilder builder =

@@ -9,7 +9,7 @@ final class Main {
   private static final String USAGE =
       """
       usage: benchmarks/fleet/run operations|restart|meet|load [--bases N] [--vehicles N] [--keys N]
-                 [--samples N] [--seconds N] [--cpu-percent N] [--no-tls] [--native] [--register]\
+                 [--samples N] [--seconds N] [--cpu-percent N] [--no-tls] [--jdk] [--register]\
       """;
 
   private Main() {}

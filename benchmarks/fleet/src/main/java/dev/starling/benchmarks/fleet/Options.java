@@ -26,7 +26,7 @@ record Options(
     Set<String> switches = new HashSet<>();
     for (Iterator<String> each = words.iterator(); each.hasNext(); ) {
       String word = each.next();
-      if (word.matches("--(tls|no-tls|native|register)")) {
+      if (word.matches("--(tls|no-tls|jdk|register)")) {
         switches.add(word);
       } else if (word.matches("--(bases|vehicles|keys|samples|seconds|cpu-percent)")) {
         String number = each.hasNext() ? each.next() : "";
@@ -52,8 +52,8 @@ record Options(
     return !switches.contains("--no-tls");
   }
 
-  boolean nativeCrypto() {
-    return switches.contains("--native");
+  boolean alsoJdkCrypto() {
+    return switches.contains("--jdk");
   }
 
   boolean register() {

@@ -12,12 +12,12 @@ final class Restarts {
 
   private Restarts() {}
 
-  /** With {@code --native}, the base takes turns with and without the native provider. */
+  /** With {@code --jdk}, the base takes turns with and without the native provider. */
   static void run(Options options) throws IOException, InterruptedException {
     options.requireBases(1);
-    Map<String, List<String>> setups = new TreeMap<>(Map.of("JDK", List.of()));
-    if (options.nativeCrypto()) {
-      setups.put("native provider", Base.NATIVE_CRYPTO);
+    Map<String, List<String>> setups = new TreeMap<>(Map.of("as shipped", List.of()));
+    if (options.alsoJdkCrypto()) {
+      setups.put("without the native provider", Base.JDK_CRYPTO);
     }
     Map<String, Restarts> starling = new TreeMap<>();
     Restarts mosquitto = new Restarts();
