@@ -8,10 +8,7 @@ import dev.starling.swarm.Swarm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.Lock;
 import java.util.function.BiConsumer;
-import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 
 /**
  * Measures writes that are on a majority of three disks when they complete. The arguments are the
@@ -26,23 +23,16 @@ final class DurableBenchmark {
   public static void main(String[] arguments) throws Exception {
     Runtime.getRuntime().addShutdownHook(new Thread(Processes::killAll));
     try (Swarm starling = LockBenchmark.startStarling(true);
-        CuratorFramework curator = LockBenchmark.startCurator();
         EtcdClient etcd = new EtcdClient(new EtcdElection().leaderUrl())) {
       SharedMap<String, String> map =
           starling.map("values", String.class, String.class).withAck(Ack.MAJORITY);
       Step majority = puts((key, value) -> map.put(key, value).toCompletableFuture().join());
-      InterProcessMutex mutex = new InterProcessMutex(curator, "/lock");
       List<Row> rows = new ArrayList<>();
       for (int threads : List.of(1, 8)) {
         String suffix = threads == 1 ? ", 1 thread" : ", " + threads + " threads";
         rows.add(new Row("Starling, majority write" + suffix, threads, majority));
         rows.add(new Row("etcd, put" + suffix, threads, puts(etcd::put)));
       }
-      rows.add(new Row("Starling, update under a lock", update(starling)));
-      rows.add(
-          new Row(
-              "Curator, update under a lock",
-              () -> LockBenchmark.holding(mutex, () -> LockBenchmark.increment(curator))));
       LockBenchmark.measure(
           "on a majority of disks",
           rows,
@@ -60,11 +50,5 @@ final class DurableBenchmark {
       long number = count.incrementAndGet();
       put.accept("key-" + number % KEYS, FILLER + number);
     };
-  }
-
-  private static Step update(Swarm starling) {
-    Lock lock = starling.lock("lock").asLock();
-    SharedMap<String, Long> map = starling.map("counters", String.class, Long.class);
-    return () -> LockBenchmark.holding(lock, () -> map.put("n", map.get("n").orElse(0L) + 1));
   }
 }

@@ -7,24 +7,23 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 
 /**
- * Puts keys into etcd over gRPC, as its clients do. Its Java client jetcd is not used, because that
- * needs another version of Netty than Starling.
+ * Reads and writes keys of etcd over gRPC, as its clients do. Its Java client jetcd is not used,
+ * because that needs another version of Netty than Starling.
  */
 final class EtcdClient implements AutoCloseable {
-  private static final MethodDescriptor<byte[], byte[]> PUT =
-      MethodDescriptor.newBuilder(new Bytes(), new Bytes())
-          .setType(MethodDescriptor.MethodType.UNARY)
-          .setFullMethodName("etcdserverpb.KV/Put")
-          .build();
+  private static final MethodDescriptor<byte[], byte[]> PUT = method("Put");
+  private static final MethodDescriptor<byte[], byte[]> RANGE = method("Range");
+  private static final MethodDescriptor<byte[], byte[]> TXN = method("Txn");
+
+  /** The target {@code MOD} of a comparison. */
+  private static final int BY_REVISION = 2;
 
   private final ManagedChannel channel;
 
@@ -34,18 +33,48 @@ final class EtcdClient implements AutoCloseable {
             .build();
   }
 
-  /** Returns when a majority has the value on disk. Both texts must be below 128 bytes. */
+  private static MethodDescriptor<byte[], byte[]> method(String name) {
+    return MethodDescriptor.newBuilder(new Bytes(), new Bytes())
+        .setType(MethodDescriptor.MethodType.UNARY)
+        .setFullMethodName("etcdserverpb.KV/" + name)
+        .build();
+  }
+
+  /** Returns when a majority has the value on disk. */
   void put(String key, String value) {
-    // In Protocol Buffers, each of the fields 1 and 2 is its tag, its length and its bytes.
-    ByteArrayOutputStream request = new ByteArrayOutputStream();
-    int field = 0;
-    for (String text : List.of(key, value)) {
-      byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-      request.write(++field << 3 | 2);
-      request.write(bytes.length);
-      request.writeBytes(bytes);
-    }
-    ClientCalls.blockingUnaryCall(channel, PUT, CallOptions.DEFAULT, request.toByteArray());
+    var unused = call(PUT, new Protobuf().add(1, key).add(2, value));
+  }
+
+  /** Returns the number under a key; 0 if there is none. */
+  long get(String key) {
+    return numberOf(read(key));
+  }
+
+  /** Adds one by compare-and-swap: reads, and writes unless the key has changed since. */
+  void increment(String key) {
+    boolean swapped;
+    do {
+      Protobuf old = read(key);
+      Protobuf unchanged = new Protobuf().add(2, BY_REVISION).add(3, key).add(6, old.number(3));
+      Protobuf put = new Protobuf().add(1, key).add(2, Long.toString(numberOf(old) + 1));
+      swapped =
+          call(TXN, new Protobuf().add(1, unchanged).add(2, new Protobuf().add(2, put))).number(2)
+              != 0;
+    } while (!swapped);
+  }
+
+  /** Returns a {@code KeyValue}, which is empty for an absent key. */
+  private Protobuf read(String key) {
+    return Protobuf.parse(call(RANGE, new Protobuf().add(1, key)).bytes(2));
+  }
+
+  private static long numberOf(Protobuf entry) {
+    return Long.parseLong("0" + new String(entry.bytes(5), StandardCharsets.UTF_8));
+  }
+
+  private Protobuf call(MethodDescriptor<byte[], byte[]> method, Protobuf request) {
+    return Protobuf.parse(
+        ClientCalls.blockingUnaryCall(channel, method, CallOptions.DEFAULT, request.toBytes()));
   }
 
   @Override

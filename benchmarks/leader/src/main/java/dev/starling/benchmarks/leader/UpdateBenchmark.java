@@ -1,0 +1,157 @@
+package dev.starling.benchmarks.leader;
+
+import dev.starling.benchmarks.leader.LockBenchmark.Row;
+import dev.starling.swarm.SharedMap;
+import dev.starling.swarm.Swarm;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.Lock;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.recipes.locks.InterProcessMutex;
+
+/**
+ * Measures atomic additions that are on a majority of three disks when they complete. The arguments
+ * are the seconds of a sample, the number of samples, and the seconds for which each row warms up.
+ */
+final class UpdateBenchmark {
+  private static final int KEYS = 1_000;
+  private static final int THREADS = 24;
+
+  /** One system's way to keep a number under each key. */
+  private interface Numbers {
+    void increment(int key) throws Exception;
+
+    long get(int key) throws Exception;
+  }
+
+  /** Counts the additions to a system, to check its numbers in the end. */
+  private record Contender(String name, Numbers numbers, LongAdder added) {
+    Contender(String name, Numbers numbers) {
+      this(name, numbers, new LongAdder());
+    }
+
+    Row row(int keys, int threads) {
+      return new Row(
+          name + (keys == 1 ? ", one key" : ", 1,000 keys, " + threads + " threads"),
+          threads,
+          () -> {
+            numbers.increment(ThreadLocalRandom.current().nextInt(keys));
+            added.increment();
+          });
+    }
+
+    void check() throws Exception {
+      long sum = 0;
+      for (int key = 0; key < KEYS; key++) {
+        sum += numbers.get(key);
+      }
+      if (sum != added.sum()) {
+        throw new IllegalStateException(name + " has " + sum + " of " + added + " additions");
+      }
+    }
+  }
+
+  private UpdateBenchmark() {}
+
+  public static void main(String[] arguments) throws Exception {
+    Runtime.getRuntime().addShutdownHook(new Thread(Processes::killAll));
+    try (Swarm starling = LockBenchmark.startStarling(true);
+        CuratorFramework curator = LockBenchmark.startCurator();
+        EtcdClient etcd = new EtcdClient(new EtcdElection().leaderUrl())) {
+      List<Contender> all = new ArrayList<>();
+      all.add(new Contender("Starling, `update`", new Update(starling)));
+      all.add(new Contender("Curator, under a lock", new Curator(curator)));
+      all.add(new Contender("etcd, compare-and-swap", new Etcd(etcd)));
+      List<Row> rows = new ArrayList<>();
+      all.forEach(each -> rows.add(each.row(KEYS, THREADS)));
+      all.add(1, new Contender("Starling, under a lock", new Recipe(starling)));
+      all.forEach(each -> rows.add(each.row(1, 1)));
+      LockBenchmark.measure(
+          "atomic addition",
+          rows,
+          Long.parseLong(arguments[0]),
+          Integer.parseInt(arguments[1]),
+          Long.parseLong(arguments[2]));
+      for (Contender each : all) {
+        each.check();
+      }
+    }
+    Processes.killAll();
+  }
+
+  private record Update(SharedMap<Integer, Long> map) implements Numbers {
+    Update(Swarm swarm) {
+      this(swarm.map("updated", Integer.class, Long.class));
+    }
+
+    @Override
+    public void increment(int key) {
+      map.update(key, old -> old.orElse(0L) + 1);
+    }
+
+    @Override
+    public long get(int key) {
+      return map.get(key).orElse(0L);
+    }
+  }
+
+  private record Recipe(SharedMap<Integer, Long> map, Lock lock) implements Numbers {
+    Recipe(Swarm swarm) {
+      this(swarm.map("locked", Integer.class, Long.class), swarm.lock("lock").asLock());
+    }
+
+    @Override
+    public void increment(int key) throws Exception {
+      LockBenchmark.holding(lock, () -> map.put(key, get(key) + 1).toCompletableFuture().join());
+    }
+
+    @Override
+    public long get(int key) {
+      return map.get(key).orElse(0L);
+    }
+  }
+
+  private static final class Curator implements Numbers {
+    private final CuratorFramework client;
+    private final List<InterProcessMutex> locks = new ArrayList<>();
+
+    Curator(CuratorFramework client) throws Exception {
+      this.client = client;
+      for (int key = 0; key < KEYS; key++) {
+        client.create().forPath("/n" + key, new byte[Long.BYTES]);
+        locks.add(new InterProcessMutex(client, client.create().forPath("/lock" + key)));
+      }
+    }
+
+    @Override
+    public void increment(int key) throws Exception {
+      LockBenchmark.holding(
+          locks.get(key),
+          () ->
+              client
+                  .setData()
+                  .forPath(
+                      "/n" + key, ByteBuffer.allocate(Long.BYTES).putLong(get(key) + 1).array()));
+    }
+
+    @Override
+    public long get(int key) throws Exception {
+      return ByteBuffer.wrap(client.getData().forPath("/n" + key)).getLong();
+    }
+  }
+
+  private record Etcd(EtcdClient client) implements Numbers {
+    @Override
+    public void increment(int key) {
+      client.increment("n" + key);
+    }
+
+    @Override
+    public long get(int key) {
+      return client.get("n" + key);
+    }
+  }
+}
