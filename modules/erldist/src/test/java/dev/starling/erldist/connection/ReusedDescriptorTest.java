@@ -6,6 +6,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,7 @@ class ReusedDescriptorTest {
   }
 
   private Socket dial() throws IOException {
-    Socket socket = new Socket("127.0.0.1", base.port());
+    Socket socket = new Socket(InetAddress.getLoopbackAddress(), base.port());
     sockets.add(socket);
     return socket;
   }
