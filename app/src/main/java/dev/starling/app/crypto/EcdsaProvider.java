@@ -43,9 +43,19 @@ final class EcdsaProvider extends Provider {
             @Override
             public Object newInstance(@Nullable Object unused) throws NoSuchAlgorithmException {
               return new EcdsaSignature(
-                  Signature.getInstance(algorithm, library), Signature.getInstance(algorithm, jdk));
+                  signature(algorithm, library, jdk), Signature.getInstance(algorithm, jdk));
             }
           });
+    }
+  }
+
+  /** The library loads its classes late, and its files may have been removed by then. */
+  private static Signature signature(String algorithm, Provider library, Provider jdk)
+      throws NoSuchAlgorithmException {
+    try {
+      return Signature.getInstance(algorithm, library);
+    } catch (NoSuchAlgorithmException | RuntimeException | LinkageError gone) {
+      return Signature.getInstance(algorithm, jdk);
     }
   }
 

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A native signature with the answers of the JDK. <b>The library decides only what succeeds.</b>
  * Whatever it refuses goes to the JDK, which admits some sloppy encodings, and has its own errors.
+ * The JDK also takes over if the files of the library are removed while the node runs.
  */
 final class EcdsaSignature extends SignatureSpi {
   private final Signature library;
@@ -62,7 +63,7 @@ final class EcdsaSignature extends SignatureSpi {
       library.initSign(signer);
       library.update(bytes);
       return library.sign();
-    } catch (GeneralSecurityException | RuntimeException refused) {
+    } catch (GeneralSecurityException | RuntimeException | LinkageError refused) {
       jdk.update(bytes);
       return jdk.sign();
     }
@@ -83,7 +84,7 @@ final class EcdsaSignature extends SignatureSpi {
       library.initVerify(verifier);
       library.update(bytes);
       return library.verify(signature);
-    } catch (GeneralSecurityException | RuntimeException refused) {
+    } catch (GeneralSecurityException | RuntimeException | LinkageError refused) {
       return false;
     }
   }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -17,10 +19,12 @@ import java.security.spec.ECGenParameterSpec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -120,6 +124,26 @@ class EcdsaProviderTest {
     for (int i = 0; i < 2; i++) {
       signature.engineUpdate(MESSAGE, 0, MESSAGE.length);
       assertTrue(signature.engineVerify(sign(JDK, ALGORITHM, keys)));
+    }
+  }
+
+  /** The library loads each class when it first needs it, which can be during an upgrade. */
+  @Test
+  void theJdkSignsIfTheFilesOfTheLibraryAreGone(@TempDir Path temporary) throws Exception {
+    Path shipped = NativeCrypto.shippedFolder();
+    Path copy = temporary.resolve("native");
+    try (Stream<Path> files = Files.walk(shipped)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(shipped.relativize(file)));
+      }
+    }
+    Provider provider = new EcdsaProvider(CorrettoLoader.load(copy), JDK);
+    Files.move(copy, temporary.resolve("old"));
+
+    KeyPair keys = keys("secp256r1", JDK);
+    for (int i = 0; i < 2; i++) {
+      byte[] signed = sign(provider, ALGORITHM, keys);
+      assertEquals("true", answer(provider, ALGORITHM, keys.getPublic(), signed));
     }
   }
 
