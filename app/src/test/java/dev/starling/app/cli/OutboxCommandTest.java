@@ -119,6 +119,14 @@ class OutboxCommandTest {
   }
 
   @Test
+  void cancelingForOneOfManyHostsDoesNotNameTheOthers() {
+    run("outbox send app@127.0.0.3 1");
+    assertEquals(
+        new Run(0, "0 canceled, 0 may have arrived\n", ""),
+        run("outbox cancel --receiver app@127.0.0.4"));
+  }
+
+  @Test
   void findsAnOrderAndPrintsItsBodyOnRequest() {
     String id = run("outbox send off@127.0.0.3 {\"go\":1.0} --key a&b").out().strip();
     run("outbox send other@127.0.0.3 2");

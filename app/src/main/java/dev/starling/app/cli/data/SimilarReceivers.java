@@ -21,31 +21,17 @@ final class SimilarReceivers {
 
   private SimilarReceivers() {}
 
-  /** Finds those with the same part before the {@code @}, in any case, or else a similar one. */
-  static void warn(ApiClient node, String outbox, String typed, PrintWriter err)
-      throws NotReachableException, ApiException {
-    String name = withoutHost(typed);
-    Set<String> similar = new TreeSet<>();
-    new PageOptions()
-        .read(
-            node,
-            outbox + "?outcome=pending&search=" + PathId.encode(name),
-            err,
-            messages -> {
-              for (JsonNode message : messages) {
-                String to = message.path("to").asString();
-                if (!to.equals(typed) && withoutHost(to).equalsIgnoreCase(name)) {
-                  similar.add(to);
-                }
-              }
-              return messages.size();
-            });
-    if (similar.isEmpty()) {
-      Set<String> first = new TreeSet<>();
-      node.get(outbox + "?outcome=pending&limit=" + MAX_COMPARED)
-          .forEach(message -> first.add(message.path("to").asString()));
-      first.remove(typed);
-      new SimilarNames("", first).meantBy(typed).filter(first::contains).ifPresent(similar::add);
+  /** Warns if it finds any. A failure of the search does not fail the command. */
+  static void warn(ApiClient node, String outbox, String typed, PrintWriter err) {
+    String pending = outbox + "?outcome=pending";
+    Set<String> similar;
+    try {
+      similar =
+          typed.contains("@")
+              ? mistyped(node, pending, typed)
+              : hostless(node, pending, typed, err);
+    } catch (NotReachableException | ApiException e) {
+      return;
     }
     if (!similar.isEmpty()) {
       err.println(
@@ -57,6 +43,50 @@ final class SimilarReceivers {
                       similar.size() > MAX_NAMED ? " and others" : "")));
       err.flush();
     }
+  }
+
+  /** A name without a host is a mistake for certain, so the whole outbox is searched for it. */
+  private static Set<String> hostless(ApiClient node, String pending, String typed, PrintWriter err)
+      throws NotReachableException, ApiException {
+    Set<String> similar = new TreeSet<>();
+    new PageOptions()
+        .read(
+            node,
+            pending + search(typed),
+            err,
+            messages -> {
+              receivers(messages).stream()
+                  .filter(to -> withoutHost(to).equalsIgnoreCase(typed.strip()))
+                  .forEach(similar::add);
+              return messages.size();
+            });
+    return similar.isEmpty() ? mistyped(node, pending, typed) : similar;
+  }
+
+  /** A whole name may be right, and many nodes may share the part before its host. */
+  private static Set<String> mistyped(ApiClient node, String pending, String typed)
+      throws NotReachableException, ApiException {
+    String first = pending + "&limit=" + MAX_COMPARED;
+    Set<String> known = receivers(node.get(first));
+    if (!known.isEmpty()) {
+      known.addAll(receivers(node.get(first + search(typed))));
+    }
+    known.remove(typed);
+    return new SimilarNames("", known)
+        .meantBy(typed)
+        .filter(known::contains)
+        .map(Set::of)
+        .orElse(Set.of());
+  }
+
+  private static String search(String typed) {
+    return "&search=" + PathId.encode(withoutHost(typed));
+  }
+
+  private static Set<String> receivers(JsonNode messages) {
+    Set<String> receivers = new TreeSet<>();
+    messages.forEach(message -> receivers.add(message.path("to").asString()));
+    return receivers;
   }
 
   private static String withoutHost(String node) {
