@@ -84,7 +84,12 @@ class BuildPhasesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"customized", "own", "default --starling.enabled=false"})
+  @ValueSource(
+      strings = {
+        "customized --starling.enabled=${SWARM}",
+        "own",
+        "default --starling.enabled=false --starling.solo-bean=${SOLO}"
+      })
   void aTrainingRunNeedsNothingOfTheDeployment(String variant) throws Exception {
     assertLeavesNoTrace(
         java(0, TRAINING + " " + SHOP + POD + " --spring.profiles.active=eager," + variant));

@@ -209,11 +209,11 @@ class ProductionSettingsTest {
     return new TreeSet<>(new PropertyCheck(environment, none).names());
   }
 
-  /** Gives each property a placeholder, except for those that say whether there is such a node. */
+  /** Gives each property a placeholder, except for the one that only tests have. */
   private static String fromVariables() {
     StringBuilder text = new StringBuilder("starling.tags.pod=${SHOP_POD}\n");
     for (String name : allProperties()) {
-      if (!name.matches("starling\\.(enabled|test\\.isolated|tags)")) {
+      if (!name.matches("starling\\.(test\\.isolated|tags)")) {
         text.append(name).append("=${shop.absent}\n");
       }
     }

@@ -24,8 +24,20 @@ public final class NodeEnabled implements Condition {
     return flag(environment, SOLO_BEAN, true);
   }
 
+  /** In a test or a build, a variable that only the deployment defines counts as absent. */
+  private static String text(Environment environment, String name) {
+    try {
+      return environment.getProperty(name, "true");
+    } catch (IllegalArgumentException unresolved) {
+      if (AbsentValues.isForDeployment(name, environment)) {
+        return "true";
+      }
+      throw unresolved;
+    }
+  }
+
   private static boolean flag(Environment environment, String name, boolean ifEmpty) {
-    String value = environment.getProperty(name, "true");
+    String value = text(environment, name);
     return value.isEmpty()
         ? ifEmpty
         : TypedValues.flag(value)
