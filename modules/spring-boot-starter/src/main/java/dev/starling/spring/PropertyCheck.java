@@ -168,10 +168,14 @@ final class PropertyCheck {
     return !Binder.get(environment).bind(name, String.class).orElse("").isEmpty();
   }
 
+  /** An abbreviation, such as the command line's {@code data-dir}, counts before a slip. */
   private ConfigurationPropertyName nearest(ConfigurationPropertyName name) {
     String typed = letters(name);
     return known.keySet().stream()
-        .min(Comparator.comparingInt(each -> distance(typed, letters(each))))
+        .min(
+            Comparator.comparing(
+                    (ConfigurationPropertyName each) -> !letters(each).startsWith(typed))
+                .thenComparingInt(each -> distance(typed, letters(each))))
         .orElseThrow();
   }
 

@@ -133,11 +133,12 @@ class PropertiesTest {
   void anUnknownPropertyIsReportedWithTheNearestName() throws IOException {
     StandardEnvironment environment =
         environment(
-            Map.of("STARLING_COOKY", "secret"),
+            Map.of("STARLING_COOKY", "secret", "STARLING_DATA_DIR", "d"),
             "starling: {voter: 3, tls.bundel: x, data.directory: d, discovery.options.host: a}");
     assertEquals(
         List.of(
             "starling.cooky starling.cookie",
+            "starling.data.dir starling.data-directory",
             "starling.data.directory starling.data-directory",
             "starling.discovery.options.host starling.discovery.options.hosts",
             "starling.tls.bundel starling.tls.bundle",
