@@ -45,7 +45,6 @@
 
     <archunit.version>1.5.1</archunit.version>
     <errorprone.version>2.42.0</errorprone.version>
-    <!-- 3.3 takes half a surrogate pair in a key for bad syntax, which would change the HTTP status from 422 to 400. -->
     <jackson.version>3.2.4</jackson.version>
     <jline.version>3.30.17</jline.version>
     <jspecify.version>1.0.1</jspecify.version>
