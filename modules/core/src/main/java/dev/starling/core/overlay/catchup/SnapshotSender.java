@@ -67,6 +67,10 @@ final class SnapshotSender {
     return fetched || !requests.isEmpty();
   }
 
+  boolean hasSentAll() {
+    return requests.isEmpty();
+  }
+
   /** Returns whether a receiver that pulls has all changes of the snapshot. */
   boolean isObsolete(VersionVector theirs) {
     return !fetched && theirs.covers(store.vector());

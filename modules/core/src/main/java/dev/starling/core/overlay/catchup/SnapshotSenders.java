@@ -76,7 +76,10 @@ public final class SnapshotSenders {
    * @throws IllegalArgumentException if its ranges do not ascend to the last hash
    */
   public void handleFetch(Now now, SyncPeer peer, OverlayMessage.Fetch fetch) {
-    senders.remove(peer.node());
+    SnapshotSender former = senders.remove(peer.node());
+    if (former != null && former.hasSentAll()) {
+      queue(peer.isLeaf()).forget(peer);
+    }
     queue(peer.isLeaf()).withdraw(peer);
     if (fetch.held().isEmpty()) {
       return;
@@ -164,6 +167,7 @@ public final class SnapshotSenders {
     SnapshotSender sender = senders.get(peer.node());
     if (sender != null && sender.isObsolete(peer.theirVector())) {
       senders.remove(peer.node());
+      queue(peer.isLeaf()).forget(peer);
     }
     WaitingRequests.Request waiting = queue(peer.isLeaf()).of(peer);
     if (waiting != null
@@ -175,7 +179,7 @@ public final class SnapshotSenders {
 
   /** Only a member that pulls needs the same snapshot to resume. */
   public void handleDisconnected(SyncPeer peer) {
-    queue(peer.isLeaf()).handleDisconnected(peer);
+    queue(peer.isLeaf()).forget(peer);
     SnapshotSender sender = senders.get(peer.node());
     if (sender != null && sender.isFetched()) {
       senders.remove(peer.node());

@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
  * The requests for a snapshot that wait for a place, at most one for each connection.
  *
  * <p>A receiver that hears nothing withdraws its request and sends a new one. Its position in the
- * queue therefore belongs to the connection, or newcomers would overtake those that wait longest.
+ * queue therefore outlasts the request, or newcomers would overtake those that wait longest. It
+ * ends with a complete transfer, or members that need one snapshot after another would keep all
+ * places.
  */
 final class WaitingRequests {
   /**
@@ -52,7 +54,8 @@ final class WaitingRequests {
     }
   }
 
-  void handleDisconnected(SyncPeer peer) {
+  /** Drops the request and the position of a member. */
+  void forget(SyncPeer peer) {
     withdraw(peer);
     positions.remove(peer);
   }

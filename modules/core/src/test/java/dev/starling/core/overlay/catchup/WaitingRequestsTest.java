@@ -111,6 +111,23 @@ class WaitingRequestsTest {
     stepUntilLoaded("first");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReceiverThatNeedsAnotherSnapshotGoesToTheEndOfTheQueue(boolean pulls) {
+    takeAllPlaces();
+    join("first", pulls);
+    finish(0);
+    stepUntilLoaded("first");
+    bench.advance(ofSeconds(1));
+    receive("stuck0", fetch(0));
+
+    join("second", false);
+    bench.setStopped("first", true);
+    receive("first", pulls ? new OverlayMessage.Pull(0, 0) : fetch(0));
+    finish(1);
+    stepUntilLoaded("second");
+  }
+
   @Test
   void aWaitingRequestGetsTheStoreOfTheTimeWhenItIsServed() {
     takeAllPlaces();
