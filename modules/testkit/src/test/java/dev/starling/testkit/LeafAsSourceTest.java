@@ -103,6 +103,31 @@ class LeafAsSourceTest {
   }
 
   @Test
+  void regularImportsOfAnotherBaseLetTheSnapshotOfALeafEnd() {
+    startTheOthers(1);
+    swarm.start(NEW);
+    swarm.advance(ofSeconds(20));
+    swarm.cut(LEAF, OLD);
+    swarm.link(LEAF, NEW).rate(19_200).roundTrip(ofMillis(100));
+    for (int round = 0; round < 2; round++) {
+      swarm.cut(LEAF, NEW);
+      swarm.advance(ofMinutes(1));
+      String logs = "logs" + round;
+      write(LEAF, logs, 3 * LONG_HISTORY);
+      long before = swarm.link(LEAF, NEW).bytes();
+      swarm.heal(LEAF, NEW);
+      assertTrue(
+          swarm.advanceUntil(() -> swarm.link(LEAF, NEW).bytes() > before + 15_000, ofMinutes(3)));
+      for (int imports = 0; !has(logs); imports++) {
+        assertTrue(imports < 12, "the data of the leaf have not arrived in round " + round);
+        write(OLD, "prices", 3 * LONG_HISTORY);
+        swarm.advance(ofSeconds(20));
+      }
+      swarm.advance(ofMinutes(5));
+    }
+  }
+
+  @Test
   void anImportOfAnotherBaseDoesNotWaitForTheSnapshotOfALeaf() {
     startTheOthers(1);
     swarm.start(NEW);

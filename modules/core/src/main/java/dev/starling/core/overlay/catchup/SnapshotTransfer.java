@@ -5,6 +5,7 @@ import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -50,6 +51,12 @@ public final class SnapshotTransfer {
    * Members that offered a snapshot or more changes while this node was receiving from another one.
    */
   private final Set<String> postponed = new LinkedHashSet<>();
+
+  /**
+   * Leaves whose snapshot has given way to another, which replaces the ranges that had arrived. The
+   * next attempt does not give way, or regular imports would never let it end.
+   */
+  private final Set<String> interrupted = new HashSet<>();
 
   private @Nullable String source;
   private long progressNanos;
@@ -148,9 +155,13 @@ public final class SnapshotTransfer {
     if (paused) {
       return;
     }
-    if (source != null && !isSource(from) && !overtakes(from)) {
-      postponed.add(from);
-      return;
+    if (source != null && !isSource(from)) {
+      if (!overtakes(from) || (asked && interrupted.contains(source))) {
+        postponed.add(from);
+        return;
+      } else if (asked) {
+        interrupted.add(source);
+      }
     }
     if (asked && isSource(from)) {
       return;
@@ -215,6 +226,7 @@ public final class SnapshotTransfer {
     }
     replica.merge(now, current.store());
     pauseNanos = FIRST_PAUSE_NANOS;
+    interrupted.remove(from);
     postponed.add(from);
     abandon(now, from);
     return true;
@@ -268,6 +280,7 @@ public final class SnapshotTransfer {
 
   public void handleDisconnected(Now now, String node) {
     postponed.remove(node);
+    interrupted.remove(node);
     if (isSource(node)) {
       finish(now);
     }
