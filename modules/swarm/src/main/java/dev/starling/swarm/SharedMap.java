@@ -158,7 +158,7 @@ public interface SharedMap<K, V> {
    *     at most once, on the calling thread. Its exceptions pass through
    * @throws dev.starling.core.api.LockException if the lock was not granted, or was lost before the
    *     write. The reason is {@code NOT_ALLOWED} if the swarm has no voters and this node has not
-   *     chosen a {@link SwarmBuilder#quorum}, on a restricted leaf, and with {@code
+   *     chosen {@link dev.starling.core.api.Quorum#ONE}, on a restricted leaf, and with {@code
    *     grantsCarryData(false)}
    * @throws dev.starling.core.api.OutcomeUnknownException if the write may or may not count. It can
    *     still appear after a read has shown the old value

@@ -137,6 +137,21 @@ class FirstWarningsTest {
     assertEquals(List.of(), take("voters"));
   }
 
+  @Test
+  void aLeafThatExpectsVotersWarnsIfItsBasesHaveNone() throws Exception {
+    swarm.configure("b", node -> node.leaf(true).quorum(Quorum.majorityOf(3)));
+    restart();
+    swarm.advance(ofSeconds(10));
+    swarm.node("b").lock("n").acquire(ofSeconds(10)).close();
+    assertOne("no voters", "the bases have no voters");
+
+    swarm.configure("b", node -> node.leaf(true).quorum(Quorum.ONE));
+    restart();
+    swarm.advance(ofSeconds(10));
+    swarm.node("b").lock("n").acquire(ofSeconds(10)).close();
+    assertEquals(List.of(), take("voters"));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"own", "disk"})
   void aReadAfterWhichNothingArrivesHasMissedNothing(String source) throws Exception {

@@ -16,7 +16,6 @@ import dev.starling.swarm.SwarmBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** Which nodes refuse {@link SharedMap#update}, and what a failing disk does to it. */
@@ -59,6 +58,18 @@ class MapUpdateSettingsTest {
     assertRefused(swarm, "strict", "without voters");
     assertRefused(swarm, "leaf", "without voters");
     assertEquals(1, map(swarm, "one").update("refused", MapUpdateSettingsTest::plusOne));
+  }
+
+  @Test
+  void aLeafThatExpectsVotersHasNotChosenToGoWithoutThem() throws InterruptedException {
+    VirtualSwarm swarm = new VirtualSwarm(1, true);
+    swarm.add("base", "leaf");
+    swarm.configure("leaf", it -> it.strict().leaf(true).quorum(Quorum.majorityOf(3)));
+    swarm.start("base", "leaf");
+    swarm.advance(ofSeconds(10));
+
+    assertRefused(swarm, "leaf", "without voters");
+    swarm.node("leaf").lock("n").acquire(ofSeconds(10)).close();
   }
 
   @Test

@@ -90,6 +90,11 @@ final class Electorate {
     this.notes = new OwnNotes(leaseNanos);
   }
 
+  /** A leaf can have chosen a majority, and yet meet bases without voters. */
+  boolean acceptsNoVoters() {
+    return options.choseQuorum() && mode == Profile.Mode.SENIORITY;
+  }
+
   static Profile.Mode mode(Quorum quorum, ElectionOptions options) {
     if (options.leases() != null) {
       return Profile.Mode.STORE;

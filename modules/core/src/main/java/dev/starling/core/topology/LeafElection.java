@@ -165,7 +165,7 @@ final class LeafElection implements Election {
 
   @Override
   public @Nullable String whyLocksAreUnsafe() {
-    return hasLease() || peers.all().isEmpty() || electorate.options.choseQuorum()
+    return hasLease() || peers.all().isEmpty() || electorate.acceptsNoVoters()
         ? null
         : "the bases have no voters, so each side of a partition grants the same lock";
   }

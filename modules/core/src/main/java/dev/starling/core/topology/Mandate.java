@@ -85,7 +85,7 @@ public final class Mandate {
    * @param refused the start of its first sentence
    */
   public @Nullable String refusalWithoutQuorum(String refused) {
-    return !electorate.options.choseQuorum() && isKnownToLackVoters()
+    return !electorate.acceptsNoVoters() && isKnownToLackVoters()
         ? refused
             + " in a swarm without voters, where each side of a partition has its own commander. Set"
             + " Quorum.majorityOf (--voters) or a lease store (--leases) on all nodes but leaves, or"

@@ -70,7 +70,7 @@ final class SeniorityElection implements Election {
 
   @Override
   public @Nullable String whyLocksAreUnsafe() {
-    return electorate.options.choseQuorum()
+    return electorate.acceptsNoVoters()
         ? null
         : "this swarm has no voters, so each side of a partition grants the same lock";
   }
