@@ -27,7 +27,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -211,7 +210,8 @@ class UpdateTest {
     stop.get();
 
     assertThrows(SwarmException.class, () -> map(node).update("n", old -> 100));
-    assertEquals(2, map(start(builder("a").dataDirectory(directory))).update("n", UpdateTest::plusOne));
+    assertEquals(
+        2, map(start(builder("a").dataDirectory(directory))).update("n", UpdateTest::plusOne));
   }
 
   @Test
@@ -227,7 +227,8 @@ class UpdateTest {
                       node.close();
                       return 100;
                     }));
-    assertEquals(1, map(start(builder("a").dataDirectory(directory))).update("n", UpdateTest::plusOne));
+    assertEquals(
+        1, map(start(builder("a").dataDirectory(directory))).update("n", UpdateTest::plusOne));
   }
 
   @Test

@@ -91,13 +91,20 @@ class MapUpdateTest extends ThreeVoters {
               assertEquals("maps/m/n", held.owner());
               Duration before = swarm.elapsed();
               LockException e =
-                  assertThrows(LockException.class, () -> map("c").update("n", MapUpdateTest::never));
+                  assertThrows(
+                      LockException.class, () -> map("c").update("n", MapUpdateTest::never));
               assertEquals(LockException.Reason.TAKEN, e.reason());
               assertEquals(30, swarm.elapsed().minus(before).toSeconds());
-              assertThrows(LockException.class, () -> map("c").update("n", Duration.ZERO, MapUpdateTest::never));
+              assertThrows(
+                  LockException.class,
+                  () -> map("c").update("n", Duration.ZERO, MapUpdateTest::never));
               assertEquals(1, map("c").update("other", Duration.ZERO, MapUpdateTest::plusOne));
               assertEquals(
-                  1, swarm.node("c").map("m2", String.class, Integer.class).update("n", MapUpdateTest::plusOne));
+                  1,
+                  swarm
+                      .node("c")
+                      .map("m2", String.class, Integer.class)
+                      .update("n", MapUpdateTest::plusOne));
               return 5;
             });
     assertEquals(6, map("c").update("n", MapUpdateTest::plusOne));
@@ -133,8 +140,11 @@ class MapUpdateTest extends ThreeVoters {
 
   @Test
   void badArgumentsAreRefusedBeforeTheFunctionRuns() {
-    assertThrows(OverlayException.class, () -> map("b").update("k".repeat(189), MapUpdateTest::never));
-    assertThrows(IllegalArgumentException.class, () -> map("b").update("n", ofSeconds(-1), MapUpdateTest::never));
+    assertThrows(
+        OverlayException.class, () -> map("b").update("k".repeat(189), MapUpdateTest::never));
+    assertThrows(
+        IllegalArgumentException.class,
+        () -> map("b").update("n", ofSeconds(-1), MapUpdateTest::never));
     assertNothingWritten();
     assertEquals(1, map("b").update("\u00e4\n".repeat(62), MapUpdateTest::plusOne));
     assertEquals(1, map("b").update("", MapUpdateTest::plusOne));
@@ -201,7 +211,8 @@ class MapUpdateTest extends ThreeVoters {
   @Test
   void withoutAMajorityTheFunctionDoesNotRun() {
     isolate("b");
-    LockException e = assertThrows(LockException.class, () -> map("b").update("n", MapUpdateTest::never));
+    LockException e =
+        assertThrows(LockException.class, () -> map("b").update("n", MapUpdateTest::never));
     assertEquals(LockException.Reason.UNAVAILABLE, e.reason());
     assertNothingWritten();
   }
@@ -325,7 +336,12 @@ class MapUpdateTest extends ThreeVoters {
 
     assertFalse(outer.leaseOfThread().orElseThrow().isCurrent());
     assertLate(map("b"), MapUpdateTest::never);
-    assertEquals(1, swarm.node("b").map("unrelated", String.class, Integer.class).update("n", MapUpdateTest::plusOne));
+    assertEquals(
+        1,
+        swarm
+            .node("b")
+            .map("unrelated", String.class, Integer.class)
+            .update("n", MapUpdateTest::plusOne));
     assertThrows(LockException.class, outer.asLock()::unlock);
     assertNothingWritten();
   }
@@ -336,7 +352,8 @@ class MapUpdateTest extends ThreeVoters {
     map("a").update("n", old -> names.add(await(swarm.node("a").locks()).get(0).name()) ? 0 : 1);
     var unused = swarm.node("c").lock(names.get(0)).atMost(ofSeconds(6)).acquire(WAIT);
 
-    assertLate(map("b").guardedBy(lock("b").atMost(ofSeconds(3)).acquire(WAIT)), MapUpdateTest::never);
+    assertLate(
+        map("b").guardedBy(lock("b").atMost(ofSeconds(3)).acquire(WAIT)), MapUpdateTest::never);
 
     assertEquals(1, map("c").update("n", ofSeconds(1), MapUpdateTest::plusOne));
   }
@@ -357,7 +374,9 @@ class MapUpdateTest extends ThreeVoters {
                     term.sleep(ofMinutes(10));
                   } catch (InterruptedException ended) {
                     results.add(
-                        assertThrows(OverlayException.class, () -> map("a").update("n", MapUpdateTest::never))
+                        assertThrows(
+                                OverlayException.class,
+                                () -> map("a").update("n", MapUpdateTest::never))
                             .reason());
                   }
                 });
@@ -382,7 +401,9 @@ class MapUpdateTest extends ThreeVoters {
             order ->
                 errors.add(
                     String.valueOf(
-                        assertThrows(IllegalStateException.class, () -> map("b").update("n", MapUpdateTest::never))
+                        assertThrows(
+                                IllegalStateException.class,
+                                () -> map("b").update("n", MapUpdateTest::never))
                             .getMessage())));
     await(orders.add("first"));
 
