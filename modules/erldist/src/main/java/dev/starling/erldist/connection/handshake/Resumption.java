@@ -45,6 +45,8 @@ public final class Resumption {
   }
 
   /**
+   * Returns an instance that offers the extension to the peer.
+   *
    * @param ledgers returns the ledger of the connection that a peer may resume, or null
    */
   public static Resumption of(Function<HandshakePeer, @Nullable Ledger> ledgers) {
