@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Compares whole screens with reviewed captures. {@code -Dstarling.docs=write} updates them. */
 class ScreenTest {
@@ -101,10 +102,11 @@ class ScreenTest {
         "{'label':'%1$s!','position':[8.51,47.405],'status':'%1$s','heading':1e300}"
             .formatted(label),
         NOW);
-    model.line(
-        ModelReader.line(
-            Fixture.event(
-                "'type':'%1$s','from':'%1$s','id':'%1$s','x':{'%1$s':'%1$s'}".formatted(label))));
+    ObjectNode event =
+        (ObjectNode) Fixture.event("'type':'%1$s','from':'%1$s','id':'%1$s'".formatted(label));
+    // Jackson parses no key with half of a surrogate pair.
+    event.putObject("x").set(event.get("id").asString(), event.get("id"));
+    model.line(ModelReader.line(event));
     Controls controls = new Controls();
     press(controls, model, "3", "n", "n", "n", "f");
     for (int width = 40; width < 130; width += 7) {
