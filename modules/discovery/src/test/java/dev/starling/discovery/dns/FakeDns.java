@@ -30,6 +30,7 @@ import io.netty.handler.codec.dns.DnsSection;
 import io.netty.handler.codec.dns.TcpDnsQueryDecoder;
 import io.netty.handler.codec.dns.TcpDnsResponseEncoder;
 import io.netty.util.NetUtil;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -84,6 +85,11 @@ final class FakeDns implements AutoCloseable {
   }
 
   FakeDns(InetAddress at, int port) throws Exception {
+    address = listen(at, port, port == 0 ? 20 : 1);
+  }
+
+  /** The kernel chooses a port that is free for UDP, but a TCP socket may have the same number. */
+  private InetSocketAddress listen(InetAddress at, int port, int attempts) throws Exception {
     Channel udp =
         new Bootstrap()
             .group(loop)
@@ -92,13 +98,21 @@ final class FakeDns implements AutoCloseable {
             .bind(at, port)
             .sync()
             .channel();
-    address = (InetSocketAddress) udp.localAddress();
-    new ServerBootstrap()
-        .group(loop)
-        .channel(NioServerSocketChannel.class)
-        .childHandler(new Tcp())
-        .bind(address)
-        .sync();
+    try {
+      new ServerBootstrap()
+          .group(loop)
+          .channel(NioServerSocketChannel.class)
+          .childHandler(new Tcp())
+          .bind(udp.localAddress())
+          .sync();
+      return (InetSocketAddress) udp.localAddress();
+    } catch (Exception e) {
+      udp.close().sync();
+      if (!(e instanceof BindException) || attempts == 1) {
+        throw e;
+      }
+      return listen(at, port, attempts - 1);
+    }
   }
 
   InetSocketAddress address() {
