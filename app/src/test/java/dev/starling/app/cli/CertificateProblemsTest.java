@@ -420,7 +420,7 @@ class CertificateProblemsTest {
     Files.copy(folder.resolve("middle.key"), folder.resolve("ca-key.pem"));
     String warning = Run.of("certs", "--dir=" + folder, TRUCK, "van@fleet").err();
     assertTrue(warning.matches(".*outlast their authority root, which expires at .*\n"), warning);
-    assertEquals("", Run.of("certs", "--dir=" + folder, TRUCK, "--days=199").err());
+    assertEquals("", Run.of("certs", "--dir=" + folder, "--keep-key", TRUCK, "--days=199").err());
   }
 
   @Test
