@@ -79,6 +79,8 @@ public final class OutboundQueue {
   }
 
   /**
+   * Sends a message.
+   *
    * @throws IllegalArgumentException if the message is nested too deeply or too large; nothing is
    *     sent then
    */
@@ -94,6 +96,8 @@ public final class OutboundQueue {
   }
 
   /**
+   * Sends a message whose payload is encoded.
+   *
    * @param onDequeued runs on the event loop when the message has left this queue; never runs if
    *     the connection ends first
    */

@@ -19,6 +19,8 @@ public final class TickCounter {
   private int silentTicks;
 
   /**
+   * Returns what to do at the end of an interval.
+   *
    * @param visible whether the peer is visible; a hidden node may send ticks only in response to
    *     ticks
    * @param received whether bytes arrived since the last call

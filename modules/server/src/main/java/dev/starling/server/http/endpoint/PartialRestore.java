@@ -129,7 +129,7 @@ final class PartialRestore implements BackupReader.Content, SavedValues {
   private static boolean isEqual(Entry entry, Value.Dictionary has) {
     SharedEntry saved = expiring(entry.key(), entry.value());
     SharedEntry present = expiring(entry.key(), has);
-    return saved != null && present != null
+    return (saved != null && present != null)
         ? saved.value().equals(present.value())
         : entry.value().equals(has);
   }

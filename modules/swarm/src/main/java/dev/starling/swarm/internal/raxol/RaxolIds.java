@@ -22,6 +22,8 @@ final class RaxolIds {
   /** Receives each id that overlays must delete. */
   interface Replaced {
     /**
+     * Takes one such id.
+     *
      * @param hasReturned whether an overlay has it again, although Raxol has written another one
      */
     void accept(OverlayKey key, Term id, boolean hasReturned);
