@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.starling.erldist.connection.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -14,7 +15,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -58,12 +58,6 @@ class SlowListenersTest {
     write.apply(MANY).toCompletableFuture().join();
   }
 
-  private static void until(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      Thread.sleep(5);
-    }
-  }
-
   @Test
   void aBlockedWatchGetsAllOfAnImportAndDelaysNobody() throws InterruptedException {
     Map<Integer, Integer> copy = new ConcurrentHashMap<>();
@@ -84,7 +78,7 @@ class SlowListenersTest {
 
     goOn.complete(true);
     Map<Integer, Integer> all = map.entries();
-    until(() -> copy.equals(all));
+    Await.until("the copy equals the map", () -> copy.equals(all));
     watch.loaded().toCompletableFuture().join();
   }
 
@@ -128,7 +122,8 @@ class SlowListenersTest {
               "map products.*use watch",
               "set blocked.*use watch",
               "the overlay.*subscribe\\(listener, missed\\)")) {
-        until(
+        Await.until(
+            "a warning matches " + words,
             () ->
                 lines.stream()
                     .anyMatch(

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.Quorum;
+import dev.starling.erldist.connection.Await;
 import dev.starling.erldist.support.Ports;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -88,10 +89,8 @@ class UpdateTest {
     return result;
   }
 
-  private static void awaitWaiter(Swarm node) throws InterruptedException {
-    while (node.gauges().getOrDefault("locks_waiting", 0L) == 0) {
-      Thread.sleep(5);
-    }
+  private static void awaitWaiter(Swarm node) {
+    Await.until("a thread waits", () -> node.gauges().getOrDefault("locks_waiting", 0L) != 0);
   }
 
   private void assertEachNumberIsDrawnOnce(ExecutorService executor, int callers, int each)
