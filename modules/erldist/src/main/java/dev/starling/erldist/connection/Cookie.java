@@ -108,10 +108,6 @@ public final class Cookie {
   }
 
   /**
-   * Returns whether {@code digest} proves that the peer knows this cookie. Compares in constant
-   * time.
-   */
-  /**
    * Returns a code for {@code data} that only those who know the cookie can compute, 32 bytes. It
    * authenticates data outside of a connection. Compare codes in constant time.
    *
