@@ -191,7 +191,7 @@ final class LockBenchmark {
     mutex.release();
   }
 
-  static void increment(CuratorFramework curator) throws Exception {
+  private static void increment(CuratorFramework curator) throws Exception {
     long n = ByteBuffer.wrap(curator.getData().forPath("/n")).getLong();
     curator.setData().forPath("/n", ByteBuffer.allocate(Long.BYTES).putLong(n + 1).array());
   }
@@ -338,10 +338,14 @@ final class LockBenchmark {
         ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
   }
 
-  /** Returns the median of the samples, and their range. */
   private static String spread(
       String format, List<long[]> samples, ToDoubleFunction<long[]> figure) {
-    double[] sorted = samples.stream().mapToDouble(figure).sorted().toArray();
+    return spread(format, samples.stream().mapToDouble(figure).toArray());
+  }
+
+  /** Returns the median of the samples, and their range. */
+  static String spread(String format, double[] samples) {
+    double[] sorted = Arrays.stream(samples).sorted().toArray();
     return String.format(
         Locale.ROOT,
         format + " (" + format + " to " + format + ")",

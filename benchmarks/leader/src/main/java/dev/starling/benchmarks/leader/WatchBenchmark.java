@@ -8,7 +8,6 @@ import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.Watch;
 import java.lang.management.ManagementFactory;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -93,15 +92,12 @@ final class WatchBenchmark {
         "| listener | changes in a burst | processor time of a change, microseconds |");
     System.out.println("| --- | --- | --- |");
     for (int i = 0; i < rows.size(); i++) {
-      Arrays.sort(micros[i]);
       System.out.printf(
           Locale.ROOT,
-          "| `%s` | %,d | %.1f (%.1f to %.1f) |%n",
+          "| `%s` | %,d | %s |%n",
           rows.get(i).method(),
           rows.get(i).burst(),
-          micros[i][samples / 2],
-          micros[i][0],
-          micros[i][samples - 1]);
+          LockBenchmark.spread("%.1f", micros[i]));
     }
   }
 }
