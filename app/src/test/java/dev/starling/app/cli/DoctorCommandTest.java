@@ -128,6 +128,7 @@ class DoctorCommandTest {
     "x@127.0.0.1 --cookie right, connection, does not know x@127.0.0.1; start the node",
     "b@127.0.0.1 --cookie right --gossip-secret x, gossip, set the same --gossip-secret",
     "b@127.0.0.1 --cookie right --strategy none, discovery, --strategy epmd --hosts b@127.0.0.1",
+    "beam@127.0.0.9 --cookie right, connection, start Erlang's epmd first",
     "b@short --cookie right, name, give all nodes long names or all short ones",
     "b@nowhere.invalid --cookie right, address, does not know the host nowhere.invalid"
   })

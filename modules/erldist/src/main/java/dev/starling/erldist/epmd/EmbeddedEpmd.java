@@ -16,8 +16,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -28,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * The EPMD server of this process, for hosts where no other process runs one. The process that
  * listens on 127.0.0.1 holds the name table for all nodes on the host. On the node's own addresses,
  * this process answers from its table. If another process holds the table but does not listen
- * there, for example because its node uses loopback only, this process forwards lookups to it. Must
- * be used on the event loop.
+ * there, for example because its node uses loopback only, this process forwards lookups to it. The
+ * holder of the table also answers on the {@link HostLoopbacks}. Must be used on the event loop.
  */
 final class EmbeddedEpmd {
   private static final Logger LOG = BackgroundLogger.of(EmbeddedEpmd.class.getName());
@@ -52,7 +54,12 @@ final class EmbeddedEpmd {
   private final EpmdLimits limits;
   private final EpmdServer forwarder;
   private final Supplier<Collection<InetAddress>> ownAddresses;
+  private final HostLoopbacks loopbacks;
   private final Set<InetAddress> claimed = new HashSet<>();
+
+  /** Grows once this process holds the table. Written by the threads that resolve the name. */
+  private final Set<InetAddress> addressesOfName = ConcurrentHashMap.newKeySet();
+
   private @Nullable EpmdServer table;
   private @Nullable Future<?> nextClaim;
   private boolean claiming;
@@ -67,12 +74,14 @@ final class EmbeddedEpmd {
       EpmdClient client,
       int port,
       Supplier<Collection<InetAddress>> ownAddresses,
+      HostLoopbacks loopbacks,
       EpmdLimits limits) {
     this.loop = loop;
     this.port = port;
     this.limits = limits;
     this.forwarder = new EpmdServer(loop, new ForwardingDirectory(client, loopback()), limits);
     this.ownAddresses = ownAddresses;
+    this.loopbacks = loopbacks;
     // The process that holds the table listens there.
     claimed.addAll(List.of(Addresses.LOOPBACK_IPV4, Addresses.LOOPBACK_IPV6));
   }
@@ -106,9 +115,20 @@ final class EmbeddedEpmd {
               // Nodes that use distribution over IPv6 register there. The host may not support
               // IPv6.
               server.listen(new InetSocketAddress(Addresses.LOOPBACK_IPV6, port));
+              loopbacks.find(this::handleAddressesOfName);
               result.complete(null);
             });
     return result;
+  }
+
+  /** Called on another thread. */
+  private void handleAddressesOfName(List<InetAddress> found) {
+    addressesOfName.addAll(found);
+    try {
+      loop.execute(() -> listenOn(found));
+    } catch (RejectedExecutionException e) {
+      // The node has stopped before the name server answered.
+    }
   }
 
   /**
@@ -133,12 +153,21 @@ final class EmbeddedEpmd {
   }
 
   private CompletionStage<Void> claim(Collection<InetAddress> own) {
+    if (!closed) {
+      nextClaim = loop.schedule(this::claimRest, CLAIM_INTERVAL_MS, TimeUnit.MILLISECONDS);
+    }
+    // The previous holder of the table may not have released them at the first attempt.
+    listenOn(addressesOfName);
+    return listenOn(own);
+  }
+
+  private CompletionStage<Void> listenOn(Collection<InetAddress> addresses) {
     CompletionStage<Void> tried = CompletableFuture.completedStage(null);
     if (closed) {
       return tried;
     }
     EpmdServer server = table != null ? table : forwarder;
-    for (InetAddress address : own) {
+    for (InetAddress address : addresses) {
       if (claimed.add(address)) {
         CompletionStage<Void> listening =
             server
@@ -151,7 +180,6 @@ final class EmbeddedEpmd {
         tried = tried.thenCombine(listening, (before, now) -> null);
       }
     }
-    nextClaim = loop.schedule(this::claimRest, CLAIM_INTERVAL_MS, TimeUnit.MILLISECONDS);
     return tried;
   }
 

@@ -3,6 +3,7 @@ package dev.starling.erldist.epmd;
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.NodeResolver;
+import dev.starling.erldist.internal.ThisHost;
 import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -58,7 +59,12 @@ public final class EpmdService implements NodeResolver {
     this.local =
         mode == EpmdPolicy.AUTO
             ? new EmbeddedEpmd(
-                loop, client, builder.port, builder.ownAddresses(), EpmdLimits.DEFAULT)
+                loop,
+                client,
+                builder.port,
+                builder.ownAddresses(),
+                new HostLoopbacks(builder.hostName, builder.lookup),
+                EpmdLimits.DEFAULT)
             : null;
   }
 
@@ -198,6 +204,7 @@ public final class EpmdService implements NodeResolver {
     private Duration timeout = Duration.ofSeconds(3);
     private FixedPorts fixedPorts = FixedPorts.none();
     private HostResolver.Lookup lookup = InetAddress::getAllByName;
+    private HostLoopbacks.HostName hostName = ThisHost::name;
 
     private Builder(EventLoop loop) {
       this.loop = loop;
@@ -220,8 +227,8 @@ public final class EpmdService implements NodeResolver {
 
     /**
      * The addresses on which the node accepts connections. If this process serves an EPMD, it
-     * listens on them as well as on loopback. The wildcard address stands for all current and
-     * future addresses of the host.
+     * listens on them as well as on loopback, including each loopback address of the host's name.
+     * The wildcard address stands for all current and future addresses of the host.
      */
     public Builder addresses(Collection<InetAddress> addresses) {
       this.addresses = List.copyOf(addresses);
@@ -245,6 +252,11 @@ public final class EpmdService implements NodeResolver {
 
     Builder lookup(HostResolver.Lookup lookup) {
       this.lookup = lookup;
+      return this;
+    }
+
+    Builder hostName(HostLoopbacks.HostName hostName) {
+      this.hostName = hostName;
       return this;
     }
 

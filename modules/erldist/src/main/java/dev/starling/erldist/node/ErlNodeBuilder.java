@@ -7,12 +7,11 @@ import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.epmd.EpmdPolicy;
 import dev.starling.erldist.epmd.EpmdService;
 import dev.starling.erldist.epmd.FixedPorts;
+import dev.starling.erldist.internal.ThisHost;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ErlNodeBuilder {
   private static final System.Logger LOGGER = System.getLogger(ErlNode.class.getName());
-  private static final Path LINUX_HOST_NAME = Path.of("/proc/sys/kernel/hostname");
   private static final long MAX_CREATION = 0xffff_ffffL;
   private static final int MAX_PORT = 0xffff;
 
@@ -204,8 +202,7 @@ public final class ErlNodeBuilder {
   /** Adds the host name of this machine, like {@code erl -sname}. */
   private static NodeName onThisHost(String alive) {
     String host = hostName();
-    int dot = host.indexOf('.');
-    NodeName name = new NodeName(alive, dot < 0 ? host : host.substring(0, dot));
+    NodeName name = new NodeName(alive, ThisHost.shorten(host));
     if (name.isLoopback()) {
       LOGGER.log(
           System.Logger.Level.WARNING,
@@ -222,10 +219,7 @@ public final class ErlNodeBuilder {
   /** Returns the name of this host, which may not be resolvable. */
   private static String hostName() {
     try {
-      if (Files.isReadable(LINUX_HOST_NAME)) {
-        return Files.readString(LINUX_HOST_NAME).strip();
-      }
-      return InetAddress.getLocalHost().getHostName();
+      return ThisHost.name();
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "the name of this host cannot be found; give the node name as name@host", e);
