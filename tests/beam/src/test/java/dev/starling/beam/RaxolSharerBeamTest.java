@@ -1,8 +1,10 @@
 package dev.starling.beam;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.Mesh;
@@ -245,10 +247,8 @@ class RaxolSharerBeamTest {
   @Test
   void linkedOverlaysWithASharerEachKeepOneEntryForATextAndAnAtom() throws IOException {
     String overlay = "Raxol.Swarm.TacticalOverlay";
-    Elixir x = raxol("x");
-    Elixir y = raxol("y");
-    x.eval(overlay + ".cast({:set_peers, [:\"y@127.0.0.1\"]})");
-    y.eval(overlay + ".cast({:set_peers, [:\"x@127.0.0.1\"]})");
+    Elixir x = linked("x", "y");
+    Elixir y = linked("y", "x");
     Swarm a = node("a", it -> it.hidden(true), "x");
     Swarm b = node("b", it -> it.hidden(true), "a", "y");
     awaitSharer("a", x, b);
@@ -274,7 +274,23 @@ class RaxolSharerBeamTest {
 
     // An annotation does not contain its id, so b has sent it to y as "u" again.
     Await.until("the copy", SOON, () -> ids.apply("annotations").equals("[:u] [:u, \"u\"]"));
-    for (Elixir raxol : List.of(y, x, y)) {
+    sendWholeStates(y, x, y);
+    Await.until("one annotation", SOON, () -> ids.apply("annotations").equals("[:u] [:u]"));
+    assertEquals("[:u] [:u]", ids.apply("entities"));
+  }
+
+  private Elixir linked(String name, String peer) throws IOException {
+    Elixir raxol = raxol(name);
+    cast(raxol, "{:set_peers, [:\"%s\"]}".formatted(peer + HOST));
+    return raxol;
+  }
+
+  private static void cast(Elixir raxol, String request) {
+    raxol.eval("Raxol.Swarm.TacticalOverlay.cast(%s)".formatted(request));
+  }
+
+  private static void sendWholeStates(Elixir... senders) {
+    for (Elixir raxol : senders) {
       raxol.eval(
           """
           state = :sys.get_state(Overlay)
@@ -282,10 +298,106 @@ class RaxolSharerBeamTest {
           for peer <- state.peers, do: :rpc.cast(peer, Overlay, :receive_full_state, [Overlay, node(), whole])
           Process.sleep(1000)
           """
-              .replace("Overlay", overlay));
+              .replace("Overlay", "Raxol.Swarm.TacticalOverlay"));
     }
-    Await.until("one annotation", SOON, () -> ids.apply("annotations").equals("[:u] [:u]"));
-    assertEquals("[:u] [:u]", ids.apply("entities"));
+  }
+
+  /** Returns the field {@code heading} of the entity and of the annotation with an id. */
+  private static String headings(Swarm node, String id) {
+    return Stream.of(OverlayKind.ENTITY, OverlayKind.ANNOTATION)
+        .map(kind -> node.overlay().snapshot().get(kind, id))
+        .map(value -> value == null ? "none" : Long.toString(value.integer("heading")))
+        .collect(Collectors.joining(" "));
+  }
+
+  private static void write(Elixir raxol, String id, int heading) {
+    cast(raxol, "{:update_entity, \"%s\", %%{heading: %d}}".formatted(id, heading));
+    cast(raxol, "{:add_annotation, \"%s\", %%{heading: %d}}".formatted(id, heading));
+  }
+
+  private static void write(Swarm node, String id, int heading) {
+    node.overlay().updateEntity(id, Map.of("heading", heading));
+    node.overlay().addAnnotation(id, Value.map(Map.of("heading", Value.of(heading))));
+  }
+
+  private static void awaitHeadings(String expected, String id, Swarm... nodes) {
+    for (Swarm node : nodes) {
+      Await.until(id + " is " + expected, SOON, () -> headings(node, id).equals(expected));
+    }
+  }
+
+  @Test
+  void oldValuesOfLinkedOverlaysWithASharerEachUndoNoLaterWrite() throws IOException {
+    Elixir x = linked("x", "y");
+    Elixir y = linked("y", "x");
+    Swarm a = node("a", it -> it.hidden(true), "x");
+    Swarm b = node("b", it -> it.hidden(true), "a", "y");
+    awaitSharer("a", x, b);
+    awaitSharer("b", y, a);
+
+    for (String id : List.of("changed", "removed", "changed twice")) {
+      write(x, id, 1);
+      awaitHeadings("1 1", id, a, b);
+    }
+    write(b, "changed", 2);
+    write(b, "changed twice", 2);
+    b.overlay().removeEntity("removed");
+    b.overlay().removeAnnotation("removed");
+    awaitHeadings("none none", "removed", a, b);
+    sendWholeStates(y);
+    assertEquals("2 2, none none", headings(b, "changed") + ", " + headings(b, "removed"));
+
+    // Now it is an old value of Starling that y has with a stamp that only a knows.
+    write(x, "changed twice", 3);
+    awaitHeadings("3 3", "changed twice", a, b);
+    write(a, "changed twice", 4);
+    awaitHeadings("4 4", "changed twice", a, b);
+    sendWholeStates(x);
+    write(a, "changed twice", 5);
+    awaitHeadings("5 5", "changed twice", a, b);
+    sendWholeStates(y);
+    assertEquals("5 5", headings(b, "changed twice"));
+    assertEquals(
+        "%{heading: 5}", y.eval("elem(Raxol.Swarm.TacticalOverlay.view(), 2)[\"changed twice\"]"));
+  }
+
+  @Test
+  void anEntityThatOnlyItsWritersSharerHasSeenDoesNotReturn() throws IOException {
+    Elixir x = linked("x", "y");
+    Elixir y = linked("y", "x");
+    Swarm a = node("a", it -> it.hidden(true), "x");
+    awaitSharer("a", x, a);
+    Swarm b = node("b", it -> it.hidden(true), "a", "x", "y");
+    awaitSharer("b", y, a);
+
+    // As if a had shared it, and it had been removed before it was sent to b.
+    y.eval(
+        """
+        register = %Raxol.Swarm.CRDT.LWWRegister{value: %{node: :"x@127.0.0.1"}, timestamp: 1, node: :"x@127.0.0.1"}
+        Raxol.Swarm.TacticalOverlay.receive_delta(nil, nil, [{:update_entity, "unseen", register}])
+        """);
+    sendWholeStates(y);
+    assertNull(b.overlay().snapshot().entity("unseen"));
+  }
+
+  @Test
+  void writesOfAnOverlayWithoutASharerArriveAlsoIfTheyRepeatAValue() throws IOException {
+    Elixir x = linked("x", "y");
+    Elixir y = linked("y", "x");
+    Swarm b = node("b", it -> it.hidden(true), "y");
+    awaitSharer("b", y, b);
+
+    write(b, "u", 1);
+    for (int heading : List.of(2, 1, 2)) {
+      write(x, "u", heading);
+      Await.until(
+          "the write of x",
+          SOON,
+          () -> {
+            sendWholeStates(y);
+            return headings(b, "u").equals(heading + " " + heading);
+          });
+    }
   }
 
   @Test

@@ -172,7 +172,7 @@ public final class RaxolRecords {
   }
 
   /** Returns a record without the parts that differ between equal entries. */
-  private static Term content(OverlayKind kind, Term record) {
+  public static Term content(OverlayKind kind, Term record) {
     if (!(shared(record) instanceof MapTerm map)) {
       return record;
     }

@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.raxol;
 
+import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
@@ -58,6 +59,11 @@ final class RaxolSync implements ProcessHandler {
   private final RaxolOverlays overlays;
   private final RaxolRegisters registers;
   private final RaxolWaypoints waypoints;
+  private final RaxolEchoes echoes = new RaxolEchoes(System::nanoTime);
+
+  /** The connected BEAM nodes whose overlays another node of this swarm shares. */
+  private final Set<String> sharedByOthers = new HashSet<>();
+
   private @Nullable Subscription changes;
 
   RaxolSync(ErlNode node, LocalSwarm swarm) {
@@ -99,6 +105,9 @@ final class RaxolSync implements ProcessHandler {
 
   /** Leaves an overlay to another node. Forgets everything if this node then has none. */
   synchronized void leave(String beam) {
+    if (sharedByOthers.add(beam)) {
+      sharedByOthers.removeIf(other -> !isConnected(other));
+    }
     if (overlays.contains(beam)) {
       LOG.log(Level.INFO, "another node now shares data with the Raxol overlay of {0}", beam);
       detach(beam);
@@ -141,6 +150,7 @@ final class RaxolSync implements ProcessHandler {
       String beam = each.beam();
       RaxolState theirs = each.state();
       overlays.add(beam, theirs, each.clock());
+      sharedByOthers.remove(beam);
       LOG.log(Level.INFO, "sharing data with the Raxol overlay of {0}", beam);
       followIfNeeded();
       if (overlays.count() == 1) {
@@ -270,7 +280,41 @@ final class RaxolSync implements ProcessHandler {
 
   private void mergeRegisters(String beam, RaxolState theirs) {
     Map<String, RaxolClock> clocks = overlays.clocks();
-    forEachRegister(theirs, (key, register) -> merge(beam, key, register, clocks));
+    forEachRegister(theirs, (key, register) -> mergeUnlessShared(beam, key, register, clocks));
+  }
+
+  /**
+   * Same as {@link #merge}, unless the write reaches the shared state another way. To write it a
+   * second time would undo a later change.
+   */
+  private void mergeUnlessShared(
+      String beam, OverlayKey key, Register register, Map<String, RaxolClock> clocks) {
+    Register known = registers.get(key);
+    if (known != null && (!register.isNewerThan(known) || known.hasValueOf(register))) {
+      merge(beam, key, register, clocks);
+    } else if (echoes.includes(key, register.value())) {
+      // Keeps only its stamp, so that the present value gets a higher one.
+      var unused = registers.merge(key, register, writer.writtenMillis(key));
+      export(key);
+    } else if (!hasOtherSharer(register)) {
+      echoes.forget(key);
+      merge(beam, key, register, clocks);
+    }
+  }
+
+  /**
+   * Returns whether another node shares the overlay that wrote an entity. If the entity was changed
+   * again at once, this node has never had that value.
+   */
+  private boolean hasOtherSharer(Register register) {
+    return register.value() instanceof MapTerm record
+        && record.get("node") instanceof Atom author
+        && sharedByOthers.contains(author.name())
+        && isConnected(author.name());
+  }
+
+  private boolean isConnected(String node) {
+    return swarm.monitor().health(node).filter(NodeHealth::connected).isPresent();
   }
 
   private void apply(String beam, Term operation) {
@@ -298,6 +342,7 @@ final class RaxolSync implements ProcessHandler {
     if (known != null && register.hasStampOf(known) && register.hasValueOf(known)) {
       return;
     }
+    echoes.note(key, register.value());
     if (registers.merge(key, register, atMillis)) {
       overlays.forwardUpdates(beam, registers.updates(key));
     } else {
@@ -379,6 +424,10 @@ final class RaxolSync implements ProcessHandler {
     }
     if (event instanceof SwarmEvent.OverlayChanged change) {
       OverlayKey key = new OverlayKey(change.kind(), change.id());
+      Value.Dictionary after = change.after();
+      if (after != null && key.kind() != OverlayKind.WAYPOINT && registers.differs(key, after)) {
+        echoes.note(key, RaxolRecords.of(key, after));
+      }
       export(key, isRepetition(key, change));
       if (key.kind() == OverlayKind.WAYPOINT) {
         waypoints.sendReceipts(overlays.nodes(), List.of(key));
