@@ -15,6 +15,9 @@ defmodule Starling.Client do
   then learns the other members of their swarm, so it outlasts a deployment that replaces all names.
   With `config :starling, follow: false`, a client with a list uses only the nodes in it.
 
+  With `nodes: :auto`, a request in the client's first seven seconds waits for the first node, but
+  no longer than a `:timeout` or `:wait` that it was given. Without distribution it fails at once.
+
   The client stays with one node until that leaves, becomes unready, or is silent for three seconds.
   It also returns to a node that comes earlier in the list. Requests do not pass through its process.
   """
@@ -24,12 +27,18 @@ defmodule Starling.Client do
   require Logger
 
   alias Starling.Client.{Peer, Watcher}
-  alias Starling.{Directory, Feed, Telemetry}
+  alias Starling.{Directory, Feed, Telemetry, Wire}
 
   @type option :: {:name, atom()} | {:nodes, :auto | node() | [node()]}
 
   @typedoc false
-  @type t :: %{pid: pid(), table: :ets.table(), name: atom() | [node()], listed: [node()]}
+  @type t :: %{
+          pid: pid(),
+          table: :ets.table(),
+          name: atom() | [node()],
+          listed: [node()],
+          started: integer()
+        }
 
   @tick_ms 500
 
@@ -38,6 +47,9 @@ defmodule Starling.Client do
 
   # How long a caller waits for a node: as long as Erlang tries to connect.
   @wait_ticks 14
+
+  # How long discovery may need to connect the first node. Its strategies poll every five seconds.
+  @boot_ms 7_000
 
   # Further members are not watched until one of these is gone.
   @max_peers 16
@@ -127,6 +139,12 @@ defmodule Starling.Client do
   end
 
   @doc false
+  # Returns whether it is too early to say that discovery finds no node.
+  @spec booting?(t()) :: boolean()
+  def booting?(client),
+    do: client.listed == [] and Node.alive?() and Wire.now() < client.started + @boot_ms
+
+  @doc false
   # Dials all nodes now, and waits for one whose watcher is not among those `tried`.
   @spec await(t(), [pid()], :any | :listed) :: {:ok, Peer.route()} | {:error, Starling.reason()}
   def await(client, tried, among \\ :any), do: call(client, {:await, tried, among})
@@ -167,7 +185,7 @@ defmodule Starling.Client do
         do: :ets.new(name, [:named_table, :public, :ordered_set]),
         else: :ets.new(__MODULE__, [:public, :ordered_set])
 
-    client = %{pid: self(), table: table, name: name, listed: listed}
+    client = %{pid: self(), table: table, name: name, listed: listed, started: Wire.now()}
     :ets.insert(table, client: client)
     peers = for {node, i} <- Enum.with_index(Enum.uniq(listed)), do: {node, %Peer{place: i}}
 
@@ -363,7 +381,8 @@ defmodule Starling.Client do
 
     cond do
       :noproc in errors -> :noproc
-      errors != [] or state.tick >= @settle_ticks -> :noconnection
+      errors != [] -> :noconnection
+      state.tick >= @settle_ticks and not booting?(state.client) -> :noconnection
       true -> nil
     end
   end

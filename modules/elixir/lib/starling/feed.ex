@@ -184,10 +184,11 @@ defmodule Starling.Feed do
   defp subscribe(feed, client, topic) do
     first = Enum.take(Client.routes(client), 1)
 
+    # A subscription can begin without a node, so it does not wait for the client's first one.
     answer =
       if bound?(client, topic),
         do: on_listed(client, topic, []),
-        else: Request.on_any(client, @announce_ms, fn _client, route -> ask(route, topic) end)
+        else: Request.on_any(client, @announce_ms, fn _, route -> ask(route, topic) end, 0)
 
     case answer do
       {:ok, route} ->

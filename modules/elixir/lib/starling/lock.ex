@@ -127,14 +127,15 @@ defmodule Starling.Lock do
   @spec take(Starling.nodes(), String.t(), [option()], boolean()) ::
           {:ok, t()} | {:error, Starling.reason()}
   defp take(nodes, name, options, kill?) do
+    limit = options[:wait]
     options = Map.new(Keyword.validate!(options, [:at_least, :at_most, :owner, :data, wait: 0]))
     options = Map.reject(options, &(&1 == {:at_most, :infinity}))
-    take_in_turns(nodes, name, options, kill?)
+    take_in_turns(nodes, name, options, kill?, limit)
   end
 
   # A node limits how long one request may wait.
-  @spec take_in_turns(Starling.nodes(), String.t(), map(), boolean()) :: term()
-  defp take_in_turns(nodes, name, options, kill?) do
+  @spec take_in_turns(Starling.nodes(), String.t(), map(), boolean(), timeout() | nil) :: term()
+  defp take_in_turns(nodes, name, options, kill?, limit) do
     turn = Request.millis(:wait, options.wait)
     until = Wire.now() + turn
 
@@ -143,9 +144,9 @@ defmodule Starling.Lock do
     end
 
     with {:error, {:taken, _}} when turn != options.wait <-
-           Request.run(nodes, :lock, turn, attempt) do
+           Request.run(nodes, :lock, turn, attempt, limit) do
       rest = with millis when is_integer(millis) <- options.wait, do: millis - turn
-      take_in_turns(nodes, name, %{options | wait: rest}, kill?)
+      take_in_turns(nodes, name, %{options | wait: rest}, kill?, rest)
     end
   end
 

@@ -24,6 +24,7 @@ defmodule Starling.Request do
 
   @catch_up_ms 2_000
   @busy_pause_ms 5
+  @boot_pause_ms 20
 
   @typedoc "With `:next`, the request may go to another node."
   @type attempt :: (Client.t(), Peer.route() -> {:next, {:error, term()}} | term())
@@ -49,6 +50,7 @@ defmodule Starling.Request do
   @doc "Writes shared data."
   @spec write(Starling.nodes(), tuple(), keyword()) :: :ok | {:error, Starling.reason()}
   def write(nodes, request, options) do
+    limit = options[:timeout]
     options = Keyword.validate!(options, ack: :local, timeout: 4_000)
     timeout = millis(:timeout, options[:timeout])
 
@@ -57,7 +59,7 @@ defmodule Starling.Request do
       ask(route, {:ack, options[:ack], timeout, request}, timeout)
     end
 
-    with :ok <- run(nodes, name(request), timeout, attempt) do
+    with :ok <- run(nodes, name(request), timeout, attempt, limit) do
       if options[:ack] not in [:majority, :all] and
            name(request) not in [:count, :delete_counter],
          do: Process.put({__MODULE__, List.wrap(nodes)}, unsecured_writes(nodes) + 1)
@@ -87,14 +89,14 @@ defmodule Starling.Request do
     end
   end
 
-  @doc "Same as `on_any/3` for a function of the package, which it reports to telemetry."
-  @spec run(Starling.nodes(), atom(), non_neg_integer(), attempt()) :: term()
-  def run(nodes, name, duration_ms, attempt) do
+  @doc "Same as `on_any/4` for a function of the package, which it reports to telemetry."
+  @spec run(Starling.nodes(), atom(), non_neg_integer(), attempt(), timeout() | nil) :: term()
+  def run(nodes, name, duration_ms, attempt, limit \\ nil) do
     began = System.monotonic_time()
 
     {client, answer} =
       case Client.find(nodes) do
-        {:ok, client} -> {client.name, on_any(client, duration_ms, attempt)}
+        {:ok, client} -> {client.name, on_any(client, duration_ms, attempt, limit)}
         error -> {nodes, error}
       end
 
@@ -107,15 +109,19 @@ defmodule Starling.Request do
     answer
   end
 
-  @doc "Makes an attempt on one node after the other, until one has a final answer."
-  @spec on_any(Client.t(), non_neg_integer(), attempt()) :: term()
-  def on_any(client, duration_ms, attempt) do
+  @doc """
+  Makes an attempt on one node after the other, until one has a final answer. `limit` is the time
+  that the user has given the request, if any. It bounds the wait for a client's first node.
+  """
+  @spec on_any(Client.t(), non_neg_integer(), attempt(), timeout() | nil) :: term()
+  def on_any(client, duration_ms, attempt, limit) do
     now = Wire.now()
 
     call = %{
       client: client,
       attempt: attempt,
       began: now,
+      limit: limit,
       until: now + duration_ms + @patience_ms
     }
 
@@ -133,13 +139,25 @@ defmodule Starling.Request do
         failure
 
       {nil, _} ->
-        case Client.await(call.client, tried) do
-          {:ok, route} -> try_on(call, route, tried, failure)
-          error -> failure || error
-        end
+        await_node(call, tried, failure)
 
       {route, _} ->
         try_on(call, route, tried, failure)
+    end
+  end
+
+  @spec await_node(map(), [pid()], {:error, term()} | nil) :: term()
+  defp await_node(call, tried, failure) do
+    in_time? = not is_integer(call.limit) or Wire.now() < call.began + call.limit
+
+    if in_time? and Client.booting?(call.client) and Client.routes(call.client) == [] do
+      Process.sleep(@boot_pause_ms)
+      next(call, tried, failure)
+    else
+      case Client.await(call.client, tried) do
+        {:ok, route} -> try_on(call, route, tried, failure)
+        error -> failure || error
+      end
     end
   end
 

@@ -23,12 +23,14 @@ defmodule Starling.Topic do
     given = options[:timeout] && Request.millis(:timeout, options[:timeout])
     timeout = given || if(priority == :critical, do: 60_000, else: 3_000)
 
-    Request.run(nodes, :publish, timeout, fn _client, route ->
+    attempt = fn _client, route ->
       # An earlier release always waits for the final outcome.
       with {:error, {:unknown_request, _}} <-
              Request.ask(route, {:publish, name, value, priority, timeout}, timeout),
            do: Request.ask(route, {:publish, name, value, priority}, given || 60_000)
-    end)
+    end
+
+    Request.run(nodes, :publish, timeout, attempt, given)
   end
 
   @doc """
