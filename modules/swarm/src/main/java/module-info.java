@@ -9,6 +9,7 @@ module dev.starling.swarm {
   requires dev.starling.journal;
   requires java.logging;
   requires static transitive org.jspecify;
+  requires static com.fasterxml.jackson.annotation;
   requires static tools.jackson.databind;
 
   exports dev.starling.swarm;

@@ -7,6 +7,7 @@ import static java.lang.reflect.Modifier.isPublic;
 import static java.lang.reflect.Modifier.isStatic;
 import static java.util.stream.Collectors.joining;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
@@ -39,7 +40,7 @@ import java.util.stream.Stream;
  *
  * <p>Inherited members count as members, so a method may move to a supertype. Enums, sealed types
  * and records are closed: a switch or pattern over one must name all its parts, so a new part is a
- * new demand.
+ * new demand. So is a new getter of a record, which serializers write as a further field.
  */
 final class JavaApi {
   private final Surface surface = new Surface();
@@ -131,7 +132,18 @@ final class JavaApi {
           Arrays.stream(type.getRecordComponents())
               .map(RecordComponent::getName)
               .collect(joining(", ", "a pattern for (", ")")));
+      Arrays.stream(type.getMethods())
+          .filter(JavaApi::isSerializedGetter)
+          .forEach(getter -> surface.demand(type.getName(), "a field for " + erased(getter)));
     }
+  }
+
+  private static boolean isSerializedGetter(Method method) {
+    return method.getName().matches("(get|is)[A-Z].*")
+        && method.getParameterCount() == 0
+        && !isStatic(method.getModifiers())
+        && method.getDeclaringClass() != Object.class
+        && !method.isAnnotationPresent(JsonIgnore.class);
   }
 
   private void addClasses(List<String> files, List<String> packages) throws ClassNotFoundException {

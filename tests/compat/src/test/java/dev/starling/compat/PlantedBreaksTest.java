@@ -3,6 +3,7 @@ package dev.starling.compat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -47,6 +48,8 @@ class PlantedBreaksTest {
           record A(int x) { public A() { this(0); } } | record A(int x) {}                      | has lost: new()
           record A(int x) {}                     | record A(int x, int y) { public A(int x) { this(x, 0); } } | now demands a pattern for (x, y)
           record A(int x, int y) {}              | record A(int y, int x) {}                    | now demands a pattern for (y, x)
+          record A(int x) {}                     | record A(int x) { public boolean isOdd() { return true; } } | now demands a field for isOdd()
+          record A(int x) {}                     | record A(int x) implements B {} interface B { default int getY() { return 0; } } | now demands a field for getY()
           enum A { X }                           | enum A { X, Y }                              | now demands a case for Y
           sealed interface A { enum B implements A {} } | sealed interface A { enum B implements A {} enum C implements A {} } | now demands a case for dev.starling.A$C
           sealed interface A { enum B implements A {} } | sealed interface A { enum B implements A {} } enum C implements A {} | now demands a default case
@@ -65,6 +68,7 @@ class PlantedBreaksTest {
           interface A { void f(); }       | interface A { @Deprecated default void f() {} }
           class A { public void f() {} }  | class A extends B {} class B { public void f() {} }
           record A(int x) {}              | record A(int x) { public int y() { return 0; } }
+          record A(int x) {}              | record A(int x) { @com.fasterxml.jackson.annotation.JsonIgnore public int getY() { return 0; } }
           enum A { X }                    | enum A { X; public static final A Y = X; }
           @interface A {}                 | @interface A { int n() default 0; }
           """)
@@ -132,8 +136,11 @@ class PlantedBreaksTest {
     Path classes = Files.createTempDirectory(folder, "version");
     Path source = classes.resolve("A.java");
     Files.writeString(source, "package dev.starling; public " + declaration);
+    String jackson =
+        Path.of(JsonIgnore.class.getProtectionDomain().getCodeSource().getLocation().toURI())
+            .toString();
     String[] arguments = {
-      "-proc:none", "-cp", classes.toString(), "-d", classes.toString(), source.toString()
+      "-proc:none", "-cp", jackson, "-d", classes.toString(), source.toString()
     };
     assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments));
     try (URLClassLoader loader = new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
