@@ -15,6 +15,7 @@ import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.TypeRef;
 import dev.starling.core.api.ValueException;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
@@ -128,6 +129,31 @@ class MapUpdateTest extends ThreeVoters {
       assertThrows(AssertionError.class, () -> map("b").update("n", MapUpdateTest::never));
     }
     assertNothingWritten();
+  }
+
+  @Test
+  void aChangeOfTheOldValueIsExplainedAndOtherFailuresPassThrough() {
+    SharedMap<String, List<Integer>> lists =
+        swarm.node("b").map("lists", String.class, new TypeRef<List<Integer>>() {});
+    Function<Optional<List<Integer>>, List<Integer>> append =
+        old -> {
+          List<Integer> list = old.orElseGet(ArrayList::new);
+          list.add(1);
+          return list;
+        };
+    lists.update("n", append);
+    String message =
+        assertThrows(UnsupportedOperationException.class, () -> lists.update("n", append))
+            .getMessage();
+    assertTrue(String.valueOf(message).matches(".*maps/lists/n.*unmodifiable.*copy"), message);
+
+    RuntimeException own = new UnsupportedOperationException();
+    Function<Optional<List<Integer>>, List<Integer>> refuse =
+        old -> {
+          throw own;
+        };
+    assertSame(own, assertThrows(RuntimeException.class, () -> lists.update("n", refuse)));
+    assertEquals(Optional.of(List.of(1)), lists.get("n"));
   }
 
   @Test

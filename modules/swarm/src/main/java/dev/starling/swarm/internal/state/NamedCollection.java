@@ -86,7 +86,9 @@ record NamedCollection(
   }
 
   CompletionStage<Void> put(String key, SharedEntry entry) {
-    OverlayKey place = new SharedKey(kind, name, key).toOverlayKey();
+    SharedKey shared = new SharedKey(kind, name, key);
+    OverlayKey place = shared.toOverlayKey();
+    locks.handlePut(shared, entry.ttlMillis());
     Value.Dictionary stored = entry.toStored();
     return writes.put(place, stored, List.of(index.draft(place, stored)));
   }

@@ -51,7 +51,7 @@ public final class SharedData {
   @SuppressWarnings("unchecked") // V is Value.
   public <K, V> SharedMap<K, V> map(String name, Class<K> keyType, Class<V> valueType) {
     Codec<V> codec = valueType == Value.class ? (Codec<V>) VALUES : Codec.of(valueType);
-    return new MapView<>(collection(SharedKind.MAP, name), keyType, codec, true);
+    return new MapView<>(collection(SharedKind.MAP, name), keyType, codec, true, 0);
   }
 
   /**
