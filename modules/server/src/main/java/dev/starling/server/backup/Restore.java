@@ -10,6 +10,7 @@ import dev.starling.core.overlay.store.Origins;
 import dev.starling.core.restricted.base.HistoryWait;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Dot;
+import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import dev.starling.server.internal.RestoreWrites;
@@ -19,6 +20,7 @@ import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.host.HostedNode;
 import dev.starling.swarm.internal.host.RestoredStore;
+import dev.starling.swarm.internal.host.RestoredStore.Put;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashSet;
@@ -88,13 +90,20 @@ public final class Restore {
   private final @Nullable String whyHistoryIsSkipped;
   private final Tally values = new Tally();
   private final Tally counters = new Tally();
-  private final RestoreWrites writes = new RestoreWrites(this::report);
+
+  /** The node's own values that are written again. Their keys have counted as present. */
+  private final Tally rewritten = new Tally();
+
+  private final RestoreWrites writes;
 
   /** The keys whose saved value the swarm has lost, while it still has what that has replaced. */
   private final Set<OverlayKey> lost = new HashSet<>();
 
   /** Whether restricted leaves may be keeping newer values until the restore has ended. */
   private boolean awaitsHistory;
+
+  /** The ages of entries count on the swarm's clock, which is this far ahead of the machine's. */
+  private final long leadMillis;
 
   private Progress progress = (done, total) -> {};
 
@@ -103,6 +112,8 @@ public final class Restore {
     this.swarm = swarm;
     this.store = swarm.overlay().raw();
     this.saved = saved;
+    this.leadMillis = swarm instanceof HostedNode node ? node.stampLeadMillis() : 0;
+    this.writes = new RestoreWrites(store, this::report);
   }
 
   /**
@@ -150,6 +161,7 @@ public final class Restore {
       restoreValue(entry, noHistory == null ? entry.dot() : null, mode, before);
       writes.report();
     }
+    writes.submitGroup();
     restoreCounters(mode, counted);
     List<String> reasons = writes.finish();
     endWaitOfBases();
@@ -250,28 +262,77 @@ public final class Restore {
       throws IOException, InterruptedException {
     OverlayKey key = entry.key();
     Write<OverlayKey, Value.Dictionary> had = before.write(key);
-    Write<OverlayKey, Value.Dictionary> has = current().write(key);
+    CausalStore<OverlayKey, Value.Dictionary> current = current();
+    Write<OverlayKey, Value.Dictionary> has = current.write(key);
     boolean isNew = dot == null || !before.vector().contains(dot);
     boolean isMerged = isNew && has != null && has.dot().equals(dot);
+    Write<OverlayKey, Value.Dictionary> beaten =
+        isMerged && mode != Mode.OVERWRITE ? beatenWrite(key, before, current) : null;
+    Put put = new Put(key, entry.value(), present -> mayReplace(present, entry, has, mode));
     if (dot != null && lost.contains(key) && Objects.equals(has, had)) {
-      put(key, entry.value(), values);
-    } else if (has == null && !isNew && mode == Mode.MERGE) {
+      writes.put(put, values);
+    } else if (has == null && mode == Mode.MERGE && !(isNew && hasExpired(entry))) {
       values.leftOut++;
     } else if (has == null) {
-      putSaved(entry, before);
+      putSaved(put, entry, before);
     } else if (mode == Mode.OVERWRITE && !has.value().equals(entry.value())) {
-      put(key, entry.value(), values);
-    } else if (!isMerged || (had != null && had.value().equals(entry.value()))) {
+      writes.put(put, values);
+    } else if (beaten != null && !beaten.value().equals(entry.value())) {
       values.present++;
-    } else if (had != null && mode != Mode.OVERWRITE && !saved.hasSeen(had.dot())) {
-      // The node's value was written independently, and has lost only by its timestamp.
+      writes.put(new Put(key, beaten.value(), has::equals), rewritten);
+    } else if (!isMerged || beaten != null || (had != null && had.value().equals(entry.value()))) {
       values.present++;
-      put(key, had.value(), new Tally());
-    } else if (SharedKey.isShared(key) && SharedEntry.ttlMillis(entry.value()) > 0) {
-      putSaved(entry, before); // Its life begins again.
+    } else if (ttlMillis(entry) > 0) {
+      putSaved(put, entry, before); // Its life begins again.
     } else {
       values.restored++;
     }
+  }
+
+  /**
+   * Returns whether the saved value may be written. Runs on the event loop.
+   *
+   * @param seen what the key had when the write was decided on
+   */
+  private boolean mayReplace(
+      @Nullable Write<OverlayKey, Value.Dictionary> present,
+      SavedData.Entry entry,
+      @Nullable Write<OverlayKey, Value.Dictionary> seen,
+      Mode mode) {
+    if (mode == Mode.OVERWRITE || Objects.equals(present, seen)) {
+      return true;
+    }
+    return present == null && (mode != Mode.MERGE || hasExpired(entry));
+  }
+
+  /**
+   * Returns the node's value that was written independently of the backup, and has lost only by its
+   * timestamp; null if there is none. It may have been written just before the merge.
+   */
+  private @Nullable Write<OverlayKey, Value.Dictionary> beatenWrite(
+      OverlayKey key,
+      CausalStore<OverlayKey, Value.Dictionary> before,
+      CausalStore<OverlayKey, Value.Dictionary> current) {
+    Write<OverlayKey, Value.Dictionary> beaten = null;
+    for (Write<OverlayKey, Value.Dictionary> write : current.writes(key)) {
+      boolean wasHidden = before.vector().contains(write.dot()) && !write.equals(before.write(key));
+      if (!wasHidden
+          && !saved.hasSeen(write.dot())
+          && (beaten == null || write.stamp() > beaten.stamp())) {
+        beaten = write;
+      }
+    }
+    return beaten;
+  }
+
+  private static long ttlMillis(SavedData.Entry entry) {
+    return SharedKey.isShared(entry.key()) ? SharedEntry.ttlMillis(entry.value()) : 0;
+  }
+
+  /** If a merged entry vanishes before its time, a program has removed it. */
+  private boolean hasExpired(SavedData.Entry entry) {
+    long ageMillis = System.currentTimeMillis() + leadMillis - HybridClock.millisOf(entry.stamp());
+    return ttlMillis(entry) > 0 && ageMillis >= ttlMillis(entry);
   }
 
   private void restoreCounters(Mode mode, Map<String, Long> before)
@@ -285,7 +346,10 @@ public final class Restore {
         counters.leftOut++;
       } else if (has == null || (mode == Mode.OVERWRITE && has != wanted)) {
         long missing = wanted - (has == null ? 0 : has);
-        writes.submit(() -> swarm.counter(name).add(missing), () -> "counter " + name, counters);
+        writes.submit(
+            () -> swarm.counter(name).add(missing).thenApply(done -> 1),
+            () -> "counter " + name,
+            counters);
       } else if (has.equals(before.get(name))) {
         counters.present++;
       } else {
@@ -299,24 +363,17 @@ public final class Restore {
    * A restricted leaf sends what it has done since the backup only after the restore. A lost value
    * would win against that if it got the present timestamp.
    */
-  private void putSaved(SavedData.Entry entry, CausalStore<OverlayKey, Value.Dictionary> before)
+  private void putSaved(
+      Put put, SavedData.Entry entry, CausalStore<OverlayKey, Value.Dictionary> before)
       throws IOException, InterruptedException {
-    OverlayKey key = entry.key();
     Dot dot = entry.dot();
     boolean wasLost = awaitsHistory || (dot != null && !before.vector().contains(dot));
     if (wasLost && isBase(before) && store instanceof RestoredStore base) {
       writes.submit(
-          () -> base.putSaved(key, entry.value(), entry.stamp()),
-          () -> RestoreWrites.describe(key),
-          values);
+          () -> base.putSaved(put, entry.stamp()), () -> RestoreWrites.describe(put.key()), values);
     } else {
-      put(key, entry.value(), values);
+      writes.put(put, values);
     }
-  }
-
-  private void put(OverlayKey key, Value.Dictionary value, Tally tally)
-      throws IOException, InterruptedException {
-    writes.submit(() -> store.put(key, value), () -> RestoreWrites.describe(key), tally);
   }
 
   private static Counts counts(Tally tally) {

@@ -4,7 +4,10 @@ import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.SharedKey;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.swarm.RawStore;
 import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.internal.host.RestoredStore;
+import dev.starling.swarm.internal.host.RestoredStore.Put;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,9 +24,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The writes of a restore. Keeps a bounded number of them under way, counts their outcomes, and
  * reports the progress about once a second. Not thread-safe.
+ *
+ * <p>Programs go on writing, and a restore decides from a snapshot. So the event loop checks the
+ * condition of each value again, in the step that writes it.
  */
 public final class RestoreWrites {
   private static final int MAX_PENDING_WRITES = 1_024;
+
+  /** Values that share one step of the event loop, and one entry of the journal. */
+  private static final int MAX_GROUP = 64;
+
   private static final int MAX_REASONS = 10;
   private static final int MAX_STALLED_SECONDS = 120;
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -45,15 +55,35 @@ public final class RestoreWrites {
     void report() throws IOException;
   }
 
-  /** A write in progress; {@code what} names it, and {@code tally} counts its outcome. */
-  private record Pending(CompletableFuture<?> write, Supplier<String> what, Tally tally) {}
+  /**
+   * A write in progress.
+   *
+   * @param written completes with the number of its entries that were written
+   * @param group its values if there are several, else empty
+   * @param what names it
+   * @param tally counts its outcome
+   */
+  private record Pending(
+      CompletableFuture<Integer> written, List<Put> group, Supplier<String> what, Tally tally) {
+    int size() {
+      return Math.max(1, group.size());
+    }
+  }
 
+  private final RawStore store;
   private final Reporter reporter;
   private final List<String> reasons = new ArrayList<>();
   private final Queue<Pending> pending = new ArrayDeque<>();
+  private int pendingWrites;
   private long reportedNanos = System.nanoTime();
 
-  public RestoreWrites(Reporter reporter) {
+  /** The values that are not submitted yet, and what counts them. */
+  private final List<Put> group = new ArrayList<>();
+
+  private Tally groupTally = new Tally();
+
+  public RestoreWrites(RawStore store, Reporter reporter) {
+    this.store = store;
     this.reporter = reporter;
   }
 
@@ -65,34 +95,94 @@ public final class RestoreWrites {
         : JsonNames.of(place.kind()) + " " + place.collection() + ", " + place.key();
   }
 
-  /** Begins a write, and waits for earlier ones if there are many. */
-  public void submit(Supplier<CompletionStage<?>> write, Supplier<String> what, Tally tally)
+  /** Writes a value soon. If its condition fails by then, it counts as present. */
+  public void put(Put put, Tally tally) throws IOException, InterruptedException {
+    if (group.size() == MAX_GROUP || !tally.equals(groupTally)) {
+      submitGroup();
+    }
+    group.add(put);
+    groupTally = tally;
+  }
+
+  /**
+   * Begins a write of one entry, and waits for earlier ones if there are many.
+   *
+   * @param write completes with 1, or with 0 if it has kept what is present
+   */
+  public void submit(Supplier<CompletionStage<Integer>> write, Supplier<String> what, Tally tally)
       throws IOException, InterruptedException {
-    CompletableFuture<?> result;
+    begin(write, List.of(), what, tally);
+    limitPending();
+  }
+
+  /** Begins the writes that {@link #put} has collected. */
+  public void submitGroup() throws IOException, InterruptedException {
+    if (!group.isEmpty()) {
+      begin(List.copyOf(group), groupTally);
+      group.clear();
+      limitPending();
+    }
+  }
+
+  private void begin(List<Put> puts, Tally tally) {
+    Put first = puts.get(0);
+    if (store instanceof RestoredStore node) {
+      List<Put> several = puts.size() > 1 ? puts : List.of();
+      begin(() -> node.putAll(puts), several, () -> describe(first.key()), tally);
+      return;
+    }
+    // A program's own implementation of the store has no conditional writes.
+    for (Put put : puts) {
+      begin(
+          () -> store.put(put.key(), put.value()).thenApply(done -> 1),
+          List.of(),
+          () -> describe(put.key()),
+          tally);
+    }
+  }
+
+  private void begin(
+      Supplier<CompletionStage<Integer>> write,
+      List<Put> puts,
+      Supplier<String> what,
+      Tally tally) {
+    CompletableFuture<Integer> result;
     try {
       result = write.get().toCompletableFuture();
     } catch (OverlayException e) {
       result = CompletableFuture.failedFuture(e);
     }
-    pending.add(new Pending(result, what, tally));
-    if (pending.size() >= MAX_PENDING_WRITES) {
+    Pending begun = new Pending(result, puts, what, tally);
+    pending.add(begun);
+    pendingWrites += begun.size();
+  }
+
+  private void limitPending() throws IOException, InterruptedException {
+    if (pendingWrites >= MAX_PENDING_WRITES) {
       settle(MAX_PENDING_WRITES / 2);
     }
   }
 
   /** Waits for all writes, and returns why the first ten were refused. */
   public List<String> finish() throws IOException, InterruptedException {
+    submitGroup();
     settle(0);
     return List.copyOf(reasons);
   }
 
   /** Waits for the oldest writes until at most {@code keep} are pending. */
   private void settle(int keep) throws IOException, InterruptedException {
-    while (pending.size() > keep) {
+    while (pendingWrites > keep) {
       Pending oldest = pending.remove();
-      OverlayException refusal = await(oldest.write());
+      pendingWrites -= oldest.size();
+      OverlayException refusal = await(oldest.written());
       if (refusal == null) {
-        oldest.tally().restored++;
+        int written = oldest.written().join();
+        oldest.tally().restored += written;
+        oldest.tally().present += oldest.size() - written;
+      } else if (oldest.size() > 1) {
+        // One by one, so that each gets its own outcome.
+        oldest.group().forEach(put -> begin(List.of(put), oldest.tally()));
       } else {
         oldest.tally().refused++;
         if (reasons.size() < MAX_REASONS) {

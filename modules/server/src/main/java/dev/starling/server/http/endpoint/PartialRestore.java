@@ -7,6 +7,7 @@ import dev.starling.core.api.Value;
 import dev.starling.crdt.CausalStore;
 import dev.starling.server.backup.BackupReader;
 import dev.starling.server.backup.Restore;
+import dev.starling.server.internal.JsonNames;
 import dev.starling.server.internal.KeySelection;
 import dev.starling.server.internal.RestoreMemory;
 import dev.starling.server.internal.RestoreWrites;
@@ -14,11 +15,16 @@ import dev.starling.server.internal.SavedValues;
 import dev.starling.swarm.RawStore;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.HostedNode;
+import dev.starling.swarm.internal.host.RestoredStore.Put;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +36,8 @@ final class PartialRestore implements BackupReader.Content, SavedValues {
    * The fields of {@link Restore.Summary}, where {@code leftOut} counts the expired entries.
    *
    * @param unmatched the patterns that select nothing in the backup
+   * @param matched the first maps and sets of which something is selected
+   * @param matchedElsewhere the number of selected entries in further maps and sets
    */
   record Result(
       Restore.Counts values,
@@ -37,7 +45,14 @@ final class PartialRestore implements BackupReader.Content, SavedValues {
       long removed,
       String noHistory,
       List<String> reasons,
-      List<String> unmatched) {}
+      List<String> unmatched,
+      List<Match> matched,
+      long matchedElsewhere) {}
+
+  /** A map or set, and how many of its entries are selected. */
+  record Match(String kind, String name, long entries) {}
+
+  private static final int MAX_MATCHES = 100;
 
   /** A selected value; {@code writtenMillis} is 0 if the backup does not tell its age. */
   private record Entry(OverlayKey key, Value.Dictionary value, long writtenMillis) {}
@@ -50,6 +65,12 @@ final class PartialRestore implements BackupReader.Content, SavedValues {
 
   /** The entries that needed a write when they were read. */
   private final Queue<Entry> wanted = new ArrayDeque<>();
+
+  /** The selected entries of the first collections, which have an empty key here. */
+  private final Map<SharedKey, Long> matched =
+      new TreeMap<>(Comparator.comparing(SharedKey::kind).thenComparing(SharedKey::collection));
+
+  private long matchedElsewhere;
 
   /** The ages of entries count on the swarm's clock, which is this far ahead of the machine's. */
   private final long leadMillis;
@@ -72,25 +93,48 @@ final class PartialRestore implements BackupReader.Content, SavedValues {
 
   @Override
   public void saved(OverlayKey key, Value.Dictionary value, long writtenMillis, boolean hidden) {
+    if (hidden || !keys.select(key)) {
+      return;
+    }
+    countMatch(SharedKey.of(key));
     Entry entry = new Entry(key, value, writtenMillis);
-    if (!hidden && keys.select(key) && valueToWrite(entry) != null) {
+    if (valueToWrite(entry) != null) {
       memory.reserve(key.heapBytes() + value.heapBytes(), current());
       wanted.add(entry);
     }
+  }
+
+  private void countMatch(@Nullable SharedKey place) {
+    if (place == null) {
+      return;
+    }
+    SharedKey collection = new SharedKey(place.kind(), place.collection(), "");
+    if (matched.size() < MAX_MATCHES || matched.containsKey(collection)) {
+      matched.merge(collection, 1L, Long::sum);
+    } else {
+      matchedElsewhere++;
+    }
+  }
+
+  private List<Match> matches() {
+    List<Match> matches = new ArrayList<>();
+    matched.forEach(
+        (place, entries) ->
+            matches.add(new Match(JsonNames.of(place.kind()), place.collection(), entries)));
+    return matches;
   }
 
   /** Changes the swarm, and blocks until the node has stored everything. Call it once. */
   Result apply(Restore.Progress progress) throws IOException, InterruptedException {
     RawStore store = swarm.overlay().raw();
     long total = values.sum() + wanted.size();
-    RestoreWrites writes = new RestoreWrites(() -> progress.report(values.sum(), total));
+    RestoreWrites writes = new RestoreWrites(store, () -> progress.report(values.sum(), total));
     while (!wanted.isEmpty()) {
       Entry entry = wanted.remove();
       // Programs have gone on writing, and entries have aged, since this one was read.
       Value.Dictionary value = valueToWrite(entry);
       if (value != null) {
-        writes.submit(
-            () -> store.put(entry.key(), value), () -> RestoreWrites.describe(entry.key()), values);
+        writes.put(new Put(entry.key(), value, present -> overwrite || present == null), values);
       }
       writes.report();
     }
@@ -101,7 +145,9 @@ final class PartialRestore implements BackupReader.Content, SavedValues {
         0,
         "only some keys were selected",
         reasons,
-        keys.unmatched());
+        keys.unmatched(),
+        matches(),
+        matchedElsewhere);
   }
 
   /** Returns the value with the rest of its life, or counts why none is written. */

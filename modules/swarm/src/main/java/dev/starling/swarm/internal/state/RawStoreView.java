@@ -12,6 +12,9 @@ import dev.starling.swarm.RawStore;
 import dev.starling.swarm.internal.host.FirstData;
 import dev.starling.swarm.internal.host.RestoredStore;
 import dev.starling.swarm.internal.loop.CoreAccess;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -59,12 +62,33 @@ record RawStoreView(OverlayWrites writes, CoreAccess loop) implements RestoredSt
   }
 
   @Override
-  public CompletionStage<Void> putSaved(OverlayKey key, Value.Dictionary value, long stamp) {
+  public CompletionStage<Integer> putAll(List<Put> puts) {
     return writes.write(
-        value.heapBytes(),
+        puts.stream().mapToLong(put -> put.value().heapBytes()).sum(),
         (overlay, now, outcome) -> {
-          overlay.putSaved(now, key, value, stamp, outcome);
-          return null;
+          Map<OverlayKey, Value.Dictionary> values = new LinkedHashMap<>();
+          for (Put put : puts) {
+            if (put.condition().test(overlay.staged().write(put.key()))) {
+              values.put(put.key(), put.value());
+            }
+          }
+          overlay.putAll(now, values, outcome);
+          return values.size();
+        });
+  }
+
+  @Override
+  public CompletionStage<Integer> putSaved(Put put, long stamp) {
+    return writes.write(
+        put.value().heapBytes(),
+        (overlay, now, outcome) -> {
+          var present = overlay.staged().write(put.key());
+          if (!put.condition().test(present) || (present != null && present.stamp() > stamp)) {
+            outcome.done();
+            return 0;
+          }
+          overlay.putSaved(now, put.key(), put.value(), stamp, outcome);
+          return 1;
         });
   }
 
