@@ -49,6 +49,22 @@ class ClearCommandTest {
   }
 
   @Test
+  void sendsFewRequestsAlsoForTheLongestKeys() throws Exception {
+    try (ServedSwarm node = new ServedSwarm();
+        EarlierRelease proxy = new EarlierRelease(node.server.url())) {
+      for (int i = 1_000; i < 1_600; i++) {
+        node.put("seen", "\u0001".repeat(184) + i, i);
+      }
+      assertEquals(
+          new Run(0, "removed 600 entries of the map seen\n", ""),
+          Run.of("map", "clear", "seen", "--yes", "--url", proxy.url()));
+      assertEquals(0, node.map("seen").size());
+      assertEquals(
+          List.of("POST", "POST"), proxy.methods.stream().filter(it -> !it.equals("GET")).toList());
+    }
+  }
+
+  @Test
   void onlyCountsWithoutYes() throws Exception {
     try (ServedSwarm node = new ServedSwarm()) {
       String name = "a/\u202e";
@@ -114,6 +130,7 @@ class ClearCommandTest {
           "removed 199 entries of the set s\n",
           Run.of("set", "clear", "s", "--yes", "--url", server.url()).out());
       assertTrue(server.ports.size() <= 16, server.ports::toString);
+      assertEquals(1, server.refusedBatches.get());
     }
   }
 
@@ -138,10 +155,15 @@ class ClearCommandTest {
     }
   }
 
-  /** Has 200 elements, of which one expires. After the first reading, its pages never end. */
+  /**
+   * An earlier release with 200 elements, of which one expires. After the first reading, its pages
+   * never end.
+   */
   private static final class GrowingSet implements AutoCloseable {
     /** The clients of all removals. */
     final Set<Integer> ports = ConcurrentHashMap.newKeySet();
+
+    final AtomicInteger refusedBatches = new AtomicInteger();
 
     volatile Duration pageTime = Duration.ZERO;
 
@@ -165,6 +187,10 @@ class ClearCommandTest {
         exchange.getResponseHeaders().set("Starling-Api", "1");
         if (exchange.getRequestMethod().equals("GET")) {
           list(exchange);
+        } else if (exchange.getRequestMethod().equals("POST")) {
+          refusedBatches.incrementAndGet();
+          exchange.getRequestBody().readAllBytes();
+          exchange.sendResponseHeaders(405, -1);
         } else if (ports.add(exchange.getRemoteAddress().getPort()) || !closesConnections) {
           boolean hasExpired = exchange.getRequestURI().getPath().endsWith("/1007");
           exchange.sendResponseHeaders(hasExpired ? 404 : 204, -1);

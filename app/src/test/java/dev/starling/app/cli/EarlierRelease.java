@@ -9,7 +9,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
  * A proxy that makes a node look like the first release: it lacks routes and ignores parameters.
@@ -22,6 +24,9 @@ final class EarlierRelease implements AutoCloseable {
           "/api/v1/tags",
           "/api/v1/node/tags",
           "/api/v1/shards");
+
+  /** Those of all requests so far. */
+  final Queue<String> methods = new ConcurrentLinkedQueue<>();
 
   private final HttpClient client =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -41,6 +46,7 @@ final class EarlierRelease implements AutoCloseable {
 
   private void forward(HttpExchange exchange) throws IOException {
     try (exchange) {
+      methods.add(exchange.getRequestMethod());
       String path = exchange.getRequestURI().getRawPath();
       String query = String.valueOf(exchange.getRequestURI().getRawQuery());
       String target = LATER.stream().anyMatch(path::startsWith) ? "/none" : path;

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RestoreOnlyCommandTest {
   private static final String ODD_KEY = "a/b c&only=+%\n\u001bé";
   private static final Map<String, Integer> DAMAGED = Map.of("c", 0, "new", 7);
+
+  private static final String ALL_PRICES = "matched 3 entries of the map prices\n";
 
   private ServedSwarm node;
   private String file;
@@ -52,16 +55,17 @@ class RestoreOnlyCommandTest {
   @Test
   void bringsBackOneKeyAndThenTheMapAndLeavesTheRest() {
     assertEquals(
-        new Run(0, "restored 1 values; 0 were there already\n", ""),
+        new Run(
+            0, "restored 1 values; 0 were there already\n", "matched 1 entry of the map prices\n"),
         node.run("restore", file, "--only", "maps/prices/" + ODD_KEY));
     assertEquals(
-        new Run(0, "restored 1 values; 2 were there already\n", ""),
+        new Run(0, "restored 1 values; 2 were there already\n", ALL_PRICES),
         node.run("restore", "--only", "maps/prices/*", file));
     assertEquals(Map.of("a", 10, ODD_KEY, 10, "c", 0, "new", 7), node.map("prices").entries());
     for (int round = 0; round < 2; round++) {
       node.put("prices", "c", round);
       assertEquals(
-          new Run(0, "restored 1 values; 2 were there already\n", ""),
+          new Run(0, "restored 1 values; 2 were there already\n", ALL_PRICES),
           node.run("restore", file, "--only", "maps/prices/*", "--overwrite"));
       assertEquals(Map.of("a", 10, ODD_KEY, 10, "c", 10, "new", 7), node.map("prices").entries());
     }
@@ -78,7 +82,8 @@ class RestoreOnlyCommandTest {
         new Run(
             0,
             "restored 2 values; 0 were there already\n",
-            "starling restore: no key in the file matches maps/\\u001b/*\n"),
+            "matched 1 entry of the set prices\n"
+                + "starling restore: no key in the file matches maps/\\u001b/*\n"),
         node.run(
             "restore",
             file,
@@ -89,6 +94,19 @@ class RestoreOnlyCommandTest {
     assertEquals(Set.of("a"), node.swarm.set("prices", String.class).elements());
     assertEquals(Set.of("truck"), node.swarm.overlay().snapshot().entities().keySet());
     assertEquals(DAMAGED, node.map("prices").entries());
+  }
+
+  @Test
+  void namesTheNeighborsOfANameWithASlash() {
+    List.of("eu/fr", "eu-\u202efr", "us/fr").forEach(name -> node.put(name, "a", 1));
+    IntStream.range(0, 103).forEach(i -> node.put("many" + i, "a", 1));
+    node.run("backup", file);
+    assertEquals(
+        "matched 1 entry of the map eu-\\u202efr\nmatched 1 entry of the map eu/fr\n",
+        node.run("restore", file, "--only=maps/eu*fr/*").err());
+    List<String> lines = node.run("restore", file, "--only=maps/many*/*").err().lines().toList();
+    assertEquals(
+        List.of("matched 3 entries of further maps and sets"), lines.subList(100, lines.size()));
   }
 
   @Test

@@ -11,7 +11,12 @@ import dev.starling.erldist.internal.Causes;
 import dev.starling.server.backup.BackupException;
 import dev.starling.server.backup.BackupReader;
 import dev.starling.server.backup.BackupWriter;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -20,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.function.LongConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,7 +40,11 @@ import picocli.CommandLine.Parameters;
           + " read it. \"starling restore\" brings the data back."
     })
 public final class BackupCommand extends AppCommand {
-  @Parameters(paramLabel = "FILE", description = "File to write. Replaced once all data is there.")
+  @Parameters(
+      paramLabel = "FILE",
+      description =
+          "File to write, which is replaced once all data is there. - is standard output. That, a pipe"
+              + " or a character device gets the data as it arrives, so check the exit code.")
   private Path file = Path.of("");
 
   @Option(
@@ -49,23 +59,18 @@ public final class BackupCommand extends AppCommand {
   @Override
   public Integer call() throws NotReachableException, ApiException {
     try {
-      Path temporary = createTemporary();
-      try {
-        ProgressLine progress = new ProgressLine(err(), System::nanoTime);
-        // Earlier releases ignore the parameter, and answer in format 1.
-        client
-            .client()
-            .download(
-                "/api/v1/backup?format="
-                    + BackupWriter.FORMAT
-                    + (incomplete ? "&incomplete=true" : ""),
-                temporary,
-                bytes -> progress.report(() -> "received " + ProgressLine.mebibytes(bytes)));
-        String content = check(temporary);
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        out().println("saved " + content + " in " + file);
-      } finally {
-        Files.deleteIfExists(temporary);
+      switch (BackupTarget.of(file)) {
+        case FILE -> out().println("saved " + replaceFile() + " in " + file);
+        case STREAM -> {
+          try (OutputStream pipe = Files.newOutputStream(file, StandardOpenOption.WRITE)) {
+            out().println("wrote " + stream(pipe, file.toString()) + " to " + file);
+          }
+        }
+        case STANDARD_OUTPUT -> {
+          // The text writer would change some characters, and with them the checksum.
+          String content = stream(new FileOutputStream(FileDescriptor.out), "standard output");
+          err().println("wrote " + content + " to standard output");
+        }
       }
     } catch (BackupException e) {
       throw new ApiException("the response of " + client.url() + " " + e.getMessage());
@@ -75,6 +80,90 @@ public final class BackupCommand extends AppCommand {
     }
     out().flush();
     return ExitCode.DONE;
+  }
+
+  /** Earlier releases ignore the format, and answer in format 1. */
+  private String request() {
+    return "/api/v1/backup?format=" + BackupWriter.FORMAT + (incomplete ? "&incomplete=true" : "");
+  }
+
+  private LongConsumer progress() {
+    ProgressLine progress = new ProgressLine(err(), System::nanoTime);
+    return bytes -> progress.report(() -> "received " + ProgressLine.mebibytes(bytes));
+  }
+
+  /** Returns a description of the content. */
+  private String replaceFile() throws IOException, NotReachableException, ApiException {
+    Path temporary = createTemporary();
+    temporary.toFile().deleteOnExit(); // A signal skips the finally block.
+    try {
+      client.client().download(request(), temporary, progress());
+      String content = check(temporary);
+      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+      return content;
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+  }
+
+  /** Passes the backup on while it checks it. Returns a description of the content. */
+  private String stream(OutputStream target, String name)
+      throws NotReachableException, ApiException {
+    StringBuilder content = new StringBuilder();
+    client
+        .client()
+        .read(
+            request(),
+            body -> {
+              String why;
+              try {
+                content.append(check(new CopiedInput(body, target, progress())));
+                return;
+              } catch (BackupException e) {
+                why = "the response of " + client.url() + " " + e.getMessage();
+              } catch (IOException e) {
+                why = "the response of " + client.url() + " broke off: " + Causes.describe(e);
+              } catch (UncheckedIOException e) {
+                why = "cannot write: " + Causes.describe(e);
+              }
+              throw new ApiException(name + " has not received a usable backup: " + why);
+            });
+    return content.toString();
+  }
+
+  /** Copies what is read. A failure of the copy is unchecked. */
+  private static final class CopiedInput extends InputStream {
+    private final InputStream in;
+    private final OutputStream copy;
+    private final LongConsumer copied;
+    private long total;
+
+    CopiedInput(InputStream in, OutputStream copy, LongConsumer copied) {
+      this.in = in;
+      this.copy = copy;
+      this.copied = copied;
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      int count = in.read(into, offset, length);
+      if (count > 0) {
+        try {
+          copy.write(into, offset, count);
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+        total += count;
+        copied.accept(total);
+      }
+      return count;
+    }
   }
 
   /** Creates a file beside the final one that only its owner can read. */
@@ -110,9 +199,13 @@ public final class BackupCommand extends AppCommand {
     try (FileChannel channel =
         FileChannel.open(saved, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
       channel.force(true);
-      BackupReader backup = new BackupReader(Channels.newInputStream(channel));
-      long entries = backup.read(new BackupReader.Content() {});
-      return entries + " entries of " + Printable.of(backup.node());
+      return check(Channels.newInputStream(channel));
     }
+  }
+
+  private static String check(InputStream saved) throws IOException {
+    BackupReader backup = new BackupReader(saved);
+    long entries = backup.read(new BackupReader.Content() {});
+    return entries + " entries of " + Printable.of(backup.node());
   }
 }

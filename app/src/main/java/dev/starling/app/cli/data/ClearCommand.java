@@ -3,24 +3,30 @@ package dev.starling.app.cli.data;
 import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.cli.text.Printable;
 import dev.starling.app.cli.text.ProgressLine;
+import dev.starling.app.client.AnyJson;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
+import dev.starling.app.client.KeptConnection;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.app.client.Pages;
 import java.net.HttpURLConnection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Removes the entries of a map or set one by one. No route removes a whole collection, because an
+ * Removes the entries of a map or set in batches. No route removes a whole collection, because an
  * empty variable in place of a key would then erase it.
  */
 abstract class ClearCommand extends SharedCommand {
   static final String DETAILS =
       "This is not atomic: readers see them go one by one, and what is written meanwhile may stay."
           + " After an interruption, run the command again.";
+
+  /** However its keys are escaped, such a request is below the 1 MiB that proxies accept. */
+  private static final int BATCH_KEYS = 500;
 
   @Option(
       names = "--yes",
@@ -31,6 +37,9 @@ abstract class ClearCommand extends SharedCommand {
 
   private final AtomicLong removed = new AtomicLong();
   private long total;
+
+  /** Becomes false for a node of an earlier release, which takes one key in each request. */
+  private boolean takesBatches = true;
 
   /** The last key at the start. A program that keeps adding keys must not keep the command busy. */
   private String lastKey = "";
@@ -80,19 +89,44 @@ abstract class ClearCommand extends SharedCommand {
   private void removeAll(String kinds, String name, ProgressLine progress)
       throws NotReachableException, ApiException {
     ApiClient api = api();
+    Runnable report = () -> progress.report(() -> "removing: " + removed + " of " + entries(total));
     Pages.read(
         api,
         path(kinds, name),
         page -> {
           List<String> keys = keys(page);
+          int done = removeBatches(api, path(kinds, name), keys, report);
           ParallelRequests.send(
-              keys,
+              keys.subList(done, keys.size()),
               (key, connection) -> {
                 remove(api.over(connection), path(kinds, name, key));
-                progress.report(() -> "removing: " + removed + " of " + entries(total));
+                report.run();
               });
           return keys.isEmpty() || keys.get(keys.size() - 1).compareTo(lastKey) < 0;
         });
+  }
+
+  /** Returns how many of the keys it has sent, which is all unless the node takes no batches. */
+  private int removeBatches(ApiClient api, String path, List<String> keys, Runnable report)
+      throws NotReachableException, ApiException {
+    int done = 0;
+    try (KeptConnection connection = new KeptConnection()) {
+      while (takesBatches && done < keys.size()) {
+        List<String> batch = keys.subList(done, Math.min(done + BATCH_KEYS, keys.size()));
+        byte[] body = AnyJson.MAPPER.writeValueAsBytes(Map.of("remove", batch));
+        removed.addAndGet(api.over(connection).send("POST", path, body).asLong(0));
+        done += batch.size();
+        report.run();
+      }
+    } catch (ApiException e) {
+      // A proxy with a small limit for bodies also lets single keys pass.
+      if (e.status() != HttpURLConnection.HTTP_BAD_METHOD
+          && e.status() != HttpURLConnection.HTTP_ENTITY_TOO_LARGE) {
+        throw e;
+      }
+      takesBatches = false;
+    }
+    return done;
   }
 
   private void remove(ApiClient api, String path) throws NotReachableException, ApiException {

@@ -10,7 +10,6 @@ import dev.starling.app.cli.text.TextTable;
 import dev.starling.app.client.AnyJson;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
-import dev.starling.erldist.input.TextFile;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.server.backup.BackupException;
 import java.io.IOException;
@@ -46,7 +45,8 @@ public final class InspectCommand extends AppCommand {
   @Parameters(
       paramLabel = "FILE",
       arity = "0..1",
-      description = "File that \"starling backup\" has written.")
+      description =
+          "File that \"starling backup\" has written, plain or in gzip; - for standard input.")
   private @Nullable Path file;
 
   @Mixin private final JsonOption json = new JsonOption();
@@ -61,11 +61,13 @@ public final class InspectCommand extends AppCommand {
     } else if (file.toString().isEmpty()) {
       throw new ParameterException(commandLine(), "FILE is empty; leave it out to inspect a node");
     } else {
-      try (InputStream in = TextFile.open(file)) {
+      try (InputStream in = BackupInput.open(file)) {
         found.readBackup(in);
       } catch (IOException e) {
         String why =
-            e instanceof BackupException ? file + " " + e.getMessage() : Causes.describe(e);
+            e instanceof BackupException
+                ? BackupInput.nameOf(file) + " " + e.getMessage()
+                : Causes.describe(e);
         err().println("starling inspect: " + Printable.of(why));
         return ExitCode.FAILED;
       }

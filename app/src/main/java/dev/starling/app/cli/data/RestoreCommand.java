@@ -11,7 +11,6 @@ import dev.starling.app.client.NotReachableException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.problem.Plural;
-import dev.starling.erldist.input.TextFile;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.server.backup.BackupException;
 import dev.starling.server.backup.BackupReader;
@@ -21,7 +20,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,7 +45,8 @@ import tools.jackson.databind.JsonNode;
           + " the others.",
       "Values that exist are kept, unless you add --overwrite. Restoring twice has the same result"
           + " as restoring once, and nothing is counted twice if a node returns with its old disk."
-          + " A damaged file changes nothing.",
+          + " A damaged file changes nothing. Once the node has received the file, Ctrl-C does not"
+          + " stop the restore.",
       "To get one map back and leave all other data alone, use --only."
     })
 public final class RestoreCommand extends AppCommand {
@@ -59,7 +58,9 @@ public final class RestoreCommand extends AppCommand {
   @Parameters(
       paramLabel = "FILE",
       arity = "0..1",
-      description = "File that \"starling backup\" has written. Required without --none.")
+      description =
+          "File that \"starling backup\" has written, plain or in gzip; - for standard input."
+              + " Required without --none.")
   private @Nullable Path file;
 
   @Option(names = "--overwrite", description = "Also replaces existing values and counters.")
@@ -125,10 +126,10 @@ public final class RestoreCommand extends AppCommand {
       throw new ParameterException(
           commandLine(), "--values-only excludes --overwrite and --keep-removals");
     }
-    try (InputStream in = TextFile.open(file)) {
-      return restore(in, Files.size(file)) ? ExitCode.DONE : ExitCode.FAILED;
+    try (BackupInput in = BackupInput.open(file)) {
+      return restore(in, in.size()) ? ExitCode.DONE : ExitCode.FAILED;
     } catch (BackupException e) {
-      complain(file + " " + e.getMessage());
+      complain(BackupInput.nameOf(file) + " " + e.getMessage());
     } catch (IOException | UncheckedIOException e) {
       complain(Causes.describe(e));
     } finally {
@@ -174,8 +175,8 @@ public final class RestoreCommand extends AppCommand {
     if (!only.isEmpty() && !mayKnowOnly(api)) {
       throw lacksOnly();
     }
-    try {
-      return upload(api, in, size);
+    try (InterruptNotice watched = InterruptNotice.watch(in, this::complain)) {
+      return upload(api, watched, size);
     } catch (ApiException e) {
       throw e.status() != CONTENT_TOO_LARGE
           ? e
@@ -239,6 +240,7 @@ public final class RestoreCommand extends AppCommand {
   private boolean print(JsonNode summary) {
     JsonNode values = summary.path("values");
     JsonNode counters = summary.path("counters");
+    printMatches(summary);
     printCounts(values, "values");
     if (counters.valueStream().anyMatch(count -> count.asLong(0) > 0)) {
       printCounts(counters, "counters");
@@ -259,6 +261,21 @@ public final class RestoreCommand extends AppCommand {
       complain("the node refused " + Plural.of(refused, "value"));
     }
     return summary.path("reasons").isEmpty();
+  }
+
+  /** A star in a name can match more than was meant. Scripts read the standard output. */
+  private void printMatches(JsonNode summary) {
+    for (JsonNode match : summary.path("matched")) {
+      String collection = match.path("kind").asString("") + " " + match.path("name").asString("");
+      printMatch(match.path("entries").asLong(0), "the " + Printable.of(collection));
+    }
+    printMatch(summary.path("matchedElsewhere").asLong(0), "further maps and sets");
+  }
+
+  private void printMatch(long entries, String where) {
+    if (entries > 0) {
+      err().println("matched " + SharedCommand.entries(entries) + " of " + where);
+    }
   }
 
   private void printCounts(JsonNode counts, String what) {

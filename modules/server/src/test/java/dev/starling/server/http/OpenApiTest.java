@@ -204,6 +204,10 @@ class OpenApiTest {
       get(list, list + "?limit=1");
     }
     get("maps/m/k", "counters/c");
+    for (String list : List.of("maps/m", "sets/s")) {
+      call(204, "PUT " + list + "/gone", list.equals("maps/m") ? "1" : "");
+      assertEquals("1", call(200, "POST " + list + "?ack=all", "{\"remove\":[\"gone\",\"x\"]}"));
+    }
     call(422, "GET entries?limit=0", "");
     call(200, "POST restore", call(200, "GET backup?format=2", ""));
     call(200, "POST restore?mode=fill_only&only=sets/s/*", call(200, "GET backup?format=2", ""));

@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.Locale;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The calls for named maps, sets and counters. */
 class SharedTest {
@@ -61,6 +63,31 @@ class SharedTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"maps", "sets"})
+  void removesAListOfKeys(String kinds) throws Exception {
+    String path = API + kinds + "/m";
+    for (String place : List.of("/a", "/b", "/c", "?segment=", "2/a")) {
+      assertEquals(204, api.send("PUT", path + place, "1").statusCode());
+    }
+    String all = api.get(path).body();
+    String longest = "\"" + "x".repeat(188) + "\",";
+    assertAnswer(200, "0", remove(path, ""));
+    assertEquals(422, remove(path, "\"a\",7").statusCode());
+    assertEquals(422, remove(path, "\"a\",\"" + "x".repeat(189) + "\"").statusCode());
+    assertEquals(413, remove(path, longest.repeat(1_000) + "\"a\"").statusCode());
+    assertEquals(all, api.get(path).body());
+
+    assertAnswer(200, "1", remove(path, longest.repeat(999) + "\"a\""));
+    assertAnswer(200, "2", remove(path, "\"a\",\"b\",\"b\",\"\""));
+    assertAnswer(200, kinds.equals("maps") ? "{\"c\":1}" : "[\"c\"]", api.get(path));
+    assertAnswer(200, "[\"m\",\"m2\"]", api.get(API + kinds));
+  }
+
+  private HttpResponse<String> remove(String path, String keys) throws Exception {
+    return api.send("POST", path, "{\"remove\":[" + keys + "]}");
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "PUT,    maps/LONG/a,           1,       422, a name has 1 to 64 bytes",
     "PUT,    maps/a/LONG,           1,       422, a key has at most 188 bytes",
@@ -71,7 +98,9 @@ class SharedTest {
     "DELETE, sets/a/b,              '',      404, There is no",
     "POST,   counters/a,            {},      422, 64-bit integer",
     "POST,   maps/a/b,              1,       405, takes GET or PUT or DELETE only",
-    "PUT,    maps/a,                1,       405, takes GET only",
+    "PUT,    maps/a,                1,       405, takes GET or POST only",
+    "POST,   maps/a,                {},      422, needs a list of strings",
+    "POST,   sets/a,                [],      422, an object is accepted",
   })
   void invalidRequestsAreExplained(
       String method, String path, String body, int status, String words) throws Exception {

@@ -45,6 +45,7 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
     return List.of(
         new SharedEndpoint(HttpMethod.GET, MAPS, node, names(SharedKind.MAP)),
         new SharedEndpoint(HttpMethod.GET, MAPS + NAME, node, SharedEndpoint::entries),
+        new SharedEndpoint(HttpMethod.POST, MAPS + NAME, node, SharedEndpoint::removeEntries),
         new SharedEndpoint(HttpMethod.GET, MAPS + ENTRY, node, SharedEndpoint::value),
         new SharedEndpoint(HttpMethod.PUT, MAPS + ENTRY, node, SharedEndpoint::put),
         new SharedEndpoint(HttpMethod.DELETE, MAPS + ENTRY, node, SharedEndpoint::removeEntry),
@@ -56,6 +57,7 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
             (exchange, swarm) ->
                 CollectionLists.entries(
                     exchange, swarm, Listing.Kind.SET, set(exchange, swarm).name())),
+        new SharedEndpoint(HttpMethod.POST, SETS + NAME, node, SharedEndpoint::removeElements),
         new SharedEndpoint(HttpMethod.PUT, SETS + ENTRY, node, SharedEndpoint::add),
         new SharedEndpoint(HttpMethod.DELETE, SETS + ENTRY, node, SharedEndpoint::removeElement),
         new SharedEndpoint(HttpMethod.GET, COUNTERS, node, SharedEndpoint::counters),
@@ -146,6 +148,18 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
       throw absent(map.name(), key, MAPS);
     }
     exchange.status(HttpStatus.NO_CONTENT);
+  }
+
+  private static void removeEntries(Exchange exchange, Swarm swarm) {
+    SharedMap<String, Value> map = map(exchange, swarm);
+    RemovalList keys = RemovalList.read(exchange, SharedKind.MAP, map.name());
+    exchange.json(WriteAck.of(exchange).write(map, map::withAck, it -> keys.remove(it::remove)));
+  }
+
+  private static void removeElements(Exchange exchange, Swarm swarm) {
+    SharedSet<String> set = set(exchange, swarm);
+    RemovalList keys = RemovalList.read(exchange, SharedKind.SET, set.name());
+    exchange.json(WriteAck.of(exchange).write(set, set::withAck, it -> keys.remove(it::remove)));
   }
 
   private static void add(Exchange exchange, Swarm swarm) {
