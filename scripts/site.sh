@@ -38,7 +38,7 @@ install_tools() {
 # Maven's javadoc:aggregate would show the packages that modules export only to each other, and not the Spring starter,
 # which is no module. So all sources are documented as one tree.
 write_javadoc() {
-  local folder work=${javadoc%/*} starter=modules/spring-boot-starter
+  local folder work=${javadoc%/*} starter=modules/spring-boot-starter bucket4j=modules/bucket4j
   need_java
   need_maven
   say "writing the Javadoc"
@@ -46,13 +46,14 @@ write_javadoc() {
   mkdir -p "$work/java"
   for folder in modules/*/src/main/java/dev; do cp -R "$folder" "$work/java"; done
   sed -n 's/^ *exports \([a-z.]*\);.*/\1/p' modules/*/src/main/java/module-info.java >"$work/packages"
-  # The starter depends on all libraries. The phase compiles nothing here, but lets Maven find the other modules.
-  mvn -B -q -pl $starter -am -Dmaven.main.skip -Dmaven.test.skip test-compile \
+  # These two depend on all libraries. The phase compiles nothing here, but lets Maven find the other modules.
+  mvn -B -q -pl $starter,$bucket4j -am -Dmaven.main.skip -Dmaven.test.skip test-compile \
     dependency:build-classpath -DexcludeGroupIds=dev.starling -Dmdep.outputFile=target/site.classpath
   "${JAVA_HOME:+$JAVA_HOME/bin/}javadoc" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -quiet -encoding UTF-8 \
     -Xdoclint:all,-missing -Werror -notimestamp -doctitle 'Starling API' -windowtitle 'Starling API' \
     -header '<a href="{@docRoot}/../index.html">Manual</a>' -sourcepath "$work/java" \
-    -classpath "$(<$starter/target/site.classpath)" -d "$work/unfinished" "@$work/packages" dev.starling.spring
+    -classpath "$(<$starter/target/site.classpath):$(<$bucket4j/target/site.classpath)" \
+    -d "$work/unfinished" "@$work/packages" dev.starling.spring
   mv "$work/unfinished" $javadoc
   rm -rf "$work/java"
 }

@@ -1,5 +1,6 @@
 package dev.starling.compat;
 
+import dev.starling.bucket4j.SwarmProxyManager;
 import dev.starling.core.api.Value;
 import dev.starling.crdt.Dot;
 import dev.starling.discovery.gossip.Gossip;
@@ -43,6 +44,7 @@ final class Surfaces {
         .addModuleOf(Simulation.class)
         .addModuleOf(SwarmServer.class)
         .addModuleOf(SwarmLockProvider.class)
+        .addModuleOf(SwarmProxyManager.class)
         .addPackageOf(SwarmProperties.class)
         .surface();
   }

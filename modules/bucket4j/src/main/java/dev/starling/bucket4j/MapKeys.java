@@ -1,0 +1,40 @@
+package dev.starling.bucket4j;
+
+import dev.starling.core.api.SharedKey;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/**
+ * Turns any key of a bucket into a key of a map. Nodes of all releases must agree on the result, or
+ * each would have a bucket of its own.
+ */
+final class MapKeys {
+  private static final String HASHED = "sha256:";
+
+  private MapKeys() {}
+
+  /** A key that looks like a hash is hashed, too, so that no client can name another's bucket. */
+  static String of(String key) {
+    byte[] utf8 = key.getBytes(StandardCharsets.UTF_8);
+    boolean fits =
+        utf8.length <= SharedKey.MAX_KEY_BYTES
+            && new String(utf8, StandardCharsets.UTF_8).equals(key);
+    return fits && !key.startsWith(HASHED) ? key : HASHED + hash(key);
+  }
+
+  /** Hashes UTF-16, since UTF-8 has the same bytes for all unpaired surrogates. */
+  private static String hash(String key) {
+    ByteBuffer chars = ByteBuffer.allocate(key.length() * Character.BYTES);
+    key.chars().forEach(each -> chars.putChar((char) each));
+    try {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      digest.update(chars.flip());
+      return HexFormat.of().formatHex(digest.digest());
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+}
