@@ -2,8 +2,11 @@ package dev.starling.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.platform.commons.support.AnnotationSupport.findAnnotatedMethods;
+import static org.junit.platform.commons.support.HierarchyTraversalMode.TOP_DOWN;
 
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -16,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** Compiles and runs the examples that use the test kit. */
 @Tag("slow")
@@ -52,6 +56,16 @@ class TestkitPageTest {
     assertPrintsItsComments("Tutorial", source, folder);
   }
 
+  @Test
+  void theJunitTestOfTheGuidePasses(@TempDir Path folder) throws Exception {
+    try (URLClassLoader loader = compile("SeatsTest", javaBlocks("testkit.md").get(0), folder)) {
+      Class<?> example = loader.loadClass("SeatsTest");
+      List<Method> tests = findAnnotatedMethods(example, Test.class, TOP_DOWN);
+      assertEquals(1, tests.size());
+      ReflectionSupport.invokeMethod(tests.get(0), ReflectionSupport.newInstance(example));
+    }
+  }
+
   private static List<String> javaBlocks(String guide) throws IOException {
     String page = Files.readString(Path.of("..", "..", "docs", "guides", guide));
     return JAVA.matcher(page).results().map(block -> block.group(1)).toList();
@@ -59,19 +73,20 @@ class TestkitPageTest {
 
   private void assertPrintsItsComments(String name, String source, Path folder) throws Exception {
     List<String> expected = PRINTED.matcher(source).results().map(line -> line.group(1)).toList();
-    Path file = folder.resolve(name + ".java");
-    Files.writeString(
-        file,
-        source.replace("System.out.println", "OUT.add").replaceFirst("public class .*", LIST));
-    String[] options = {"-proc:none", "-cp", System.getProperty("java.class.path"), "" + file};
-    assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, options));
-
-    URL[] path = {folder.toUri().toURL()};
-    try (URLClassLoader loader = new URLClassLoader(path, getClass().getClassLoader())) {
+    String printing =
+        source.replace("System.out.println", "OUT.add").replaceFirst("public class .*", LIST);
+    try (URLClassLoader loader = compile(name, printing, folder)) {
       Class<?> example = loader.loadClass(name);
       example.getMethod("main", String[].class).invoke(null, (Object) new String[0]);
       assertFalse(expected.isEmpty());
       assertEquals(expected.toString(), example.getField("OUT").get(null).toString());
     }
+  }
+
+  private URLClassLoader compile(String name, String source, Path folder) throws IOException {
+    Path file = Files.writeString(folder.resolve(name + ".java"), source);
+    String[] options = {"-proc:none", "-cp", System.getProperty("java.class.path"), "" + file};
+    assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, options));
+    return new URLClassLoader(new URL[] {folder.toUri().toURL()}, getClass().getClassLoader());
   }
 }
