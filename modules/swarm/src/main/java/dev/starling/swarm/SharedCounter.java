@@ -20,6 +20,9 @@ import java.util.function.LongConsumer;
  * <p>What a node has counted is lost only if no other node has received it and its data are lost,
  * too. The name of a node that counts has at most 188 bytes of UTF-8.
  *
+ * <p>A counter cannot enforce a limit, since a node sees the additions of others late, and it never
+ * expires. For rate limits and stocks, see {@code docs/guides/recipes.md}.
+ *
  * <p>Writes become visible, complete and fail as those of {@link Overlay}. A restricted leaf has no
  * counters: reads and writes fail with an {@link dev.starling.core.api.OverlayException}.
  */
