@@ -221,7 +221,7 @@ public final class LockServer {
     Answer answer = answer(request, result, valid, after == null ? List.of() : List.of(after));
     boolean acquires = request.action() == Action.TRY || request.action() == Action.WAIT;
     if (valid > 0) {
-      answer = answer.with(stamps.next(now, valid), queues.isWanted(request.name()));
+      answer = answer.with(stamps.next(now, valid), queues.isWanted(now, request.name()));
     }
     return acquires && result == Result.DONE
         ? answer.with(releasedWrites.of(request.name()))
@@ -280,7 +280,7 @@ public final class LockServer {
   }
 
   private Result release(Now now, @Nullable LockEntry entry, Request request) {
-    queues.remove(request.name(), request.claim());
+    queues.withdraw(request.name(), request.claim());
     if (entry == null) {
       return forced.contains(request.claim()) ? Result.GONE : Result.DONE;
     }
