@@ -63,7 +63,8 @@ upgrade_tests() {
     4 | 5) echo "$all,$deployments,$later" ;;
     6) echo "$all,$deployments,$later,RestrictedRestoreTest#*Release*,SealedOrdersBeamTest#*Release" ;;
     7) echo "$all,$deployments,$later,RestrictedRestoreTest#theLastRelease*,RaxolSharerBeamTest#*Release*" ;;
-    *) echo "$all,$deployments,$later,RestrictedRestoreTest#theLastRelease*" ;;
+    8) echo "$all,$deployments,$later,RestrictedRestoreTest#theLastRelease*" ;;
+    *) echo "$all,$deployments,$later,RestrictedRestoreTest#theLastRelease*,UpdateUpgradeTest" ;;
   esac
 }
 

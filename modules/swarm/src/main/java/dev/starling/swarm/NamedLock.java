@@ -87,7 +87,8 @@ public interface NamedLock {
    * Takes the lock, and waits for it if necessary.
    *
    * @param wait with zero, this method waits as {@link #tryAcquire} does. A commander that has not
-   *     answered yet always gets one second
+   *     answered yet always gets one second. The wait can also overrun by a second, if the lock
+   *     becomes free as it ends and this request is the next of its node
    * @throws LockException with {@link LockException.Reason#TAKEN} if the lock is still taken after
    *     that time. A node that has lost the majority throws without waiting for the deadline
    * @throws InterruptedException if the thread is interrupted; the request is withdrawn
@@ -114,9 +115,9 @@ public interface NamedLock {
    * conditions. {@link #leaseOfThread} gives its fencing token.
    *
    * <p>Its methods throw a {@link LockException} where {@link #acquire} does, except that {@code
-   * tryLock} returns false if the lock is taken. If the lease was lost while the thread held it,
-   * {@code unlock} counts as usual and then throws one, and locking again before the last {@code
-   * unlock} fails.
+   * tryLock} returns false if the lock is taken. Its wait can likewise overrun by a second. If the
+   * lease was lost while the thread held it, {@code unlock} counts as usual and then throws one,
+   * and locking again before the last {@code unlock} fails.
    *
    * <p>What the thread writes to the shared data meanwhile is {@linkplain
    * SharedMap#guardedBy(Lease) guarded}. The last {@code unlock} waits until that is {@linkplain

@@ -253,7 +253,7 @@ class HandoverTest {
   }
 
   /** A store in memory. */
-  private static final class Store implements LeaseStore {
+  static final class Store implements LeaseStore {
     private StoredLease lease = new StoredLease("0", "", 1, Duration.ZERO);
 
     @Override

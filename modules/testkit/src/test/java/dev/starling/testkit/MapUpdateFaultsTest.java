@@ -1,18 +1,26 @@
 package dev.starling.testkit;
 
+import static dev.starling.testkit.DurableFleet.A;
+import static dev.starling.testkit.DurableFleet.B;
+import static dev.starling.testkit.DurableFleet.C;
+import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.starling.core.api.Quorum;
+import dev.starling.core.api.TypeRef;
+import dev.starling.swarm.SharedMap;
 import dev.starling.testkit.MapUpdateScenario.Trouble;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@link MapUpdateScenario} with many seeds. */
 @Tag("full")
@@ -20,6 +28,8 @@ class MapUpdateFaultsTest {
   private static final long FIRST = Long.getLong("starling.firstSeed", 1);
   private static final int SEEDS =
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 100 : 10);
+  private static final String LOST =
+      "update 0 of x is CONFIRMED, has run 1 times, and is there 0 times";
   private static final Quorum THREE = Quorum.majorityOf(3);
 
   @Test
@@ -40,12 +50,16 @@ class MapUpdateFaultsTest {
         failures.add(option + e);
       }
       scenario.checker.counts.forEach((kind, count) -> counts.merge(kind, count, Integer::sum));
+      scenario.expiry.counts.forEach((kind, count) -> counts.merge(kind, count, Integer::sum));
     }
     System.out.printf("updates of a map: %,d seeds, %s%n", SEEDS, counts);
     assertEquals("", String.join("\n", failures));
     assertTrue(counts.getOrDefault("CONFIRMED present", 0) > 100 * SEEDS);
     for (String kind :
         List.of(
+            "hung disks",
+            "claim won",
+            "claim lost",
             "REFUSED unrun",
             "REFUSED absent",
             "UNKNOWN absent",
@@ -56,22 +70,62 @@ class MapUpdateFaultsTest {
   }
 
   @Test
-  void theCheckerFindsWhatAPartitionLosesWithoutVoters() {
-    assertFinds(Quorum.ONE, Trouble.PARTITION);
-  }
+  void theCheckersFindWhatAPartitionLosesWithoutVoters() {
+    VirtualSwarm swarm = new VirtualSwarm(1, true, Quorum.ONE);
+    swarm.add("a", "b");
+    swarm.nodes().forEach(node -> swarm.configure(node, it -> it.quorum(Quorum.ONE)));
+    swarm.start("a", "b");
+    swarm.advance(ofSeconds(15));
+    swarm.cut("a", "b");
+    swarm.advance(ofSeconds(60));
+    AppendChecker appends = new AppendChecker();
+    ExpiryChecker claims = new ExpiryChecker(swarm::elapsed);
 
-  @Test
-  void theCheckerFindsWhatAPowerCutLosesWithoutDurableAcks() {
-    assertFinds(THREE, Trouble.POWER_CUT);
-  }
-
-  private static void assertFinds(Quorum quorum, Trouble trouble) {
-    for (int seed = 1; seed <= 8; seed++) {
-      List<String> found = new MapUpdateScenario(seed, quorum, false).run(List.of(trouble));
-      if (found.stream().anyMatch(it -> it.contains("CONFIRMED"))) {
-        return;
-      }
+    for (String node : swarm.nodes()) {
+      AppendChecker.Call append = appends.begin("x");
+      append.confirm(lists(swarm, node).update("x", append::append));
+      ExpiryChecker.Call claim = claims.begin("x");
+      claims.noteWrite(claim.number);
+      var map = swarm.node(node).map("claims", String.class, Integer.class);
+      claim.succeed(map.putIfAbsent("x", claim.number).orElse(claim.number));
     }
-    fail("no confirmed update was lost");
+    swarm.healAll();
+    swarm.advance(ofSeconds(60));
+
+    assertEquals(List.of(LOST), appends.judge(lists(swarm, "a").entries()));
+    assertTrue(claims.judge().get(0).startsWith("x belongs to 0"));
+  }
+
+  private static SharedMap<String, List<Integer>> lists(VirtualSwarm swarm, String node) {
+    return swarm.node(node).map("lists", String.class, new TypeRef<List<Integer>>() {});
+  }
+
+  /** The writer returns last, and the disks of the others were too slow for its update. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theCheckerFindsWhatAPowerCutLosesWithoutDurableAcks(boolean durableAcks) {
+    DurableFleet fleet = new DurableFleet(1, durableAcks);
+    AppendChecker checker = new AppendChecker();
+    Consumer<String> append =
+        node -> {
+          AppendChecker.Call call = checker.begin("x");
+          call.confirm(
+              lists(fleet.swarm, node)
+                  .update(
+                      "x",
+                      old -> {
+                        List.of(A, C).forEach(other -> fleet.disks.stall(other, ofSeconds(1)));
+                        return call.append(old);
+                      }));
+        };
+
+    append.accept(B);
+    DurableFleet.VOTERS.forEach(fleet.swarm::cutPower);
+    fleet.start(A, C);
+    append.accept(A);
+    fleet.start(B);
+
+    assertEquals(
+        durableAcks ? List.of() : List.of(LOST), checker.judge(lists(fleet.swarm, C).entries()));
   }
 }

@@ -12,6 +12,7 @@ import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.TypeRef;
+import dev.starling.core.api.Value;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.SharedMap;
@@ -25,16 +26,19 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Threads on voters, a spare and a leaf call {@link SharedMap#update} during random faults. Most
- * faults hit a node during a call, or at the moment at which one is confirmed.
+ * faults hit a node during a call, or at the moment at which one is confirmed. Further threads
+ * claim keys that expire. The wall clocks of the nodes are wrong.
  */
 final class MapUpdateScenario {
   private static final Codec<List<Integer>> NUMBERS = new TypeRef<>() {};
@@ -47,6 +51,9 @@ final class MapUpdateScenario {
     PAUSE,
     CRASH,
     DISK,
+    /** It outlasts its round, in which the other nodes must go on. */
+    HUNG_DISK,
+    CLOCK_STEP,
     /** Of all nodes. The writer, whose own disk has its write, returns after the others. */
     POWER_CUT
   }
@@ -57,6 +64,7 @@ final class MapUpdateScenario {
   }
 
   final AppendChecker checker = new AppendChecker();
+  final ExpiryChecker expiry;
   private final SplittableRandom random;
   private final VirtualSwarm swarm;
   private final Map<String, Set<TaskThread>> threads = new TreeMap<>();
@@ -65,6 +73,9 @@ final class MapUpdateScenario {
   /** The node of the last call that has reached each step. */
   private final Map<Step, String> reached = new HashMap<>();
 
+  /** The nodes that have had an update confirmed, for each key. */
+  private final Map<String, Set<String>> served = new TreeMap<>();
+
   private int confirmed;
   private boolean stopping;
 
@@ -72,7 +83,9 @@ final class MapUpdateScenario {
     random = new SplittableRandom(seed);
     swarm = new VirtualSwarm(seed, true, quorum);
     swarm.add("a", "b", "c", "d", LEAF);
+    expiry = new ExpiryChecker(swarm::elapsed);
     for (String node : swarm.nodes()) {
+      stepClock(node);
       swarm.configure(
           node,
           it -> {
@@ -103,6 +116,10 @@ final class MapUpdateScenario {
       Map<String, List<Integer>> last = map("a").entries();
       swarm.nodes().forEach(node -> assertEquals(last, map(node).entries(), node));
       errors.addAll(checker.judge(last));
+      errors.addAll(expiry.judge());
+      // After a stop of all nodes, a clock that is behind prolongs the life of an entry.
+      swarm.advance(ofMinutes(3));
+      swarm.nodes().forEach(node -> assertEquals(Map.of(), claims(node).entries(), node));
       return errors;
     } finally {
       swarm.nodes().forEach(node -> end(node, swarm::kill));
@@ -111,6 +128,31 @@ final class MapUpdateScenario {
 
   private SharedMap<String, List<Integer>> map(String node) {
     return swarm.node(node).map("lists", String.class, NUMBERS);
+  }
+
+  /** Its codec is told when a claim is about to write. */
+  private SharedMap<String, Integer> claims(String node) {
+    Codec<Integer> numbers =
+        new Codec<>() {
+          @Override
+          public Value encode(Integer number) {
+            expiry.noteWrite(number);
+            return Value.of(number);
+          }
+
+          @Override
+          public Integer decode(Value value) {
+            return value.as(Integer.class);
+          }
+        };
+    return swarm
+        .node(node)
+        .map("claims", String.class, numbers)
+        .expireAfterWrite(ExpiryChecker.TTL);
+  }
+
+  private void stepClock(String node) {
+    swarm.stepClock(node, ofMillis(random.nextInt(-20_000, 20_000)));
   }
 
   private void recover() {
@@ -134,6 +176,7 @@ final class MapUpdateScenario {
     SimulatedProcess process = swarm.world().requireProcess(node);
     TaskThread.begin(() -> work(node, map(node), () -> true), process, own);
     TaskThread.begin(() -> workUnderLeases(node), process, own);
+    TaskThread.begin(() -> claim(node), process, own);
   }
 
   private void strike(Trouble trouble) {
@@ -161,11 +204,27 @@ final class MapUpdateScenario {
       case PAUSE -> swarm.stop(node);
       case CRASH -> end(node, swarm::kill);
       case DISK -> swarm.world().disks().makeReadOnly(node);
+      case HUNG_DISK -> hangDisk(node);
+      case CLOCK_STEP -> stepClock(node);
       case POWER_CUT -> {
+        expiry.noteStop();
         swarm.nodes().forEach(each -> end(each, swarm::cutPower));
         swarm.nodes().stream().filter(other -> !other.equals(node)).forEach(this::start);
       }
     }
+  }
+
+  private void hangDisk(String node) {
+    swarm.world().disks().stall(node, ofSeconds(50));
+    swarm.advance(ofSeconds(20));
+    served.clear();
+    swarm.advance(ofSeconds(10));
+    for (String key : KEYS) {
+      if (served.getOrDefault(key, Set.of()).stream().allMatch(node::equals)) {
+        errors.add("beside the hung disk of %s, nobody updates %s".formatted(node, key));
+      }
+    }
+    checker.counts.merge("hung disks", 1, Integer::sum);
   }
 
   private void end(String node, Consumer<String> how) {
@@ -204,11 +263,40 @@ final class MapUpdateScenario {
                   return call.append(old);
                 }));
         confirmed++;
+        served.computeIfAbsent(key, first -> new TreeSet<>()).add(node);
         reached.put(Step.CONFIRMED, node);
       } catch (LockException | OverlayException e) {
         call.refuse();
       } catch (OutcomeUnknownException e) {
         checker.counts.merge("told of an unknown outcome", 1, Integer::sum);
+      } catch (RuntimeException e) {
+        errors.add(node + " throws " + e);
+      }
+    }
+  }
+
+  /** A claim by {@code update} renews the entry of the winner, so these come more seldom. */
+  private void claim(String node) {
+    while (!stopping) {
+      sleep(random.nextInt(1, 3_000));
+      boolean renews = random.nextInt(8) == 0;
+      String key = renews ? "renewed" : any(KEYS);
+      ExpiryChecker.Call call = expiry.begin(key);
+      try {
+        if (renews) {
+          Function<Optional<Integer>, Integer> keep =
+              old -> {
+                expiry.noteWrite(call.number);
+                return old.orElse(call.number);
+              };
+          call.succeed(claims(node).update(key, keep));
+        } else {
+          call.succeed(claims(node).putIfAbsent(key, call.number).orElse(call.number));
+        }
+      } catch (LockException | OverlayException e) {
+        call.refuse();
+      } catch (OutcomeUnknownException e) {
+        expiry.counts.merge("claim unknown", 1, Integer::sum);
       } catch (RuntimeException e) {
         errors.add(node + " throws " + e);
       }
