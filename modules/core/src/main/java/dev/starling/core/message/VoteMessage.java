@@ -70,6 +70,10 @@ public sealed interface VoteMessage extends TopologyMessage {
       return new Request(term, number, birth, won, seats, admitted, leaseMillis, voters, other);
     }
 
+    public Request withLease(long millis) {
+      return new Request(term, number, birth, won, seats, admitted, millis, voters, verdict);
+    }
+
     @Override
     public void check(MessageCheck check) {
       check.term("term", term);

@@ -12,7 +12,9 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Before each change it sends a request, and waits for the answers of two majorities. That of
  * the present set shows that the set is stored in this term, so that no candidate with an older one
  * can win any more. That of the next set shows that the change does not cost the quorum. With
- * {@code durableAcks}, the change also waits for the {@link SeatGuard}.
+ * {@code durableAcks}, the change also waits for the {@link SeatGuard}, and beside a failing disk
+ * for a {@link DiskProbe}.
  */
 final class Command {
   /**
@@ -48,6 +51,8 @@ final class Command {
   private @Nullable VoterSet planned;
 
   private long planNumber;
+  private @Nullable DiskProbe probe;
+  private boolean yieldsForDisk;
   private int wanted;
   private boolean settled;
   private boolean anyoneStays = true;
@@ -105,8 +110,13 @@ final class Command {
     return settled && own.hasAnswered(peer, setNumber);
   }
 
+  /** Returns whether the disk of this node fails, and the other voters can do without it. */
+  boolean yieldsForDisk() {
+    return yieldsForDisk;
+  }
+
   /** Returns whether the other voters could elect one of them without the vote of this node. */
-  boolean isDispensable(Now now) {
+  private boolean isDispensable(Now now, Predicate<PeerState> canStore) {
     VoterSet voters = electorate.voters();
     Predicate<PeerState> votes =
         peer ->
@@ -114,6 +124,7 @@ final class Command {
                 && own.isSupportedBy(now, peer)
                 && !peer.isLeaving()
                 && FailingDisks.isSound(peer)
+                && canStore.test(peer)
                 && peer.state.memory() != VoteMemory.FRESH;
     return voters != null
         && !disks.areRecovering(now)
@@ -133,6 +144,10 @@ final class Command {
     while (voters != null && changeVoters(now, voters)) {
       voters = electorate.voters();
     }
+    yieldsForDisk =
+        electorate.notes.diskFails()
+            && isDispensable(now, peer -> true)
+            && isDispensable(now, probeDisks(now));
     told.keySet().removeIf(node -> electorate.peers.get(node) == null);
     for (PeerState peer : electorate.peers.all()) {
       if (peer.connected) {
@@ -180,14 +195,48 @@ final class Command {
         || withData == null
         || !isConfirmed(voters, next)
         || !disks.canStore(next)
-        || !electorate.locks.mayChangeVoters(own.term)) {
+        || !electorate.locks.mayChangeVoters(own.term)
+        || awaitsProbe(now, voters, next)) {
       return false;
     }
+    probe = null;
     electorate.voter.adopt(now, next);
     guard.handleChanged();
     wanted = next.wanted() == voters.wanted() ? wanted : 0;
     setNumber = next.isDissolved() ? setNumber : renew(now);
     return true;
+  }
+
+  /**
+   * Returns whether a spare must wait for its seat. Beside a failing disk, the larger majority has
+   * no disk to spare, and only a commander could undo the change.
+   */
+  private boolean awaitsProbe(Now now, VoterSet voters, VoterSet next) {
+    if (next.seats().size() <= voters.seats().size() || disks.areAllSound()) {
+      return false;
+    }
+    List<Long> stored =
+        electorate.peers.reachable().stream()
+            .filter(probeDisks(now))
+            .map(PeerState::voter)
+            .filter(next::hasSeat)
+            .toList();
+    return 1 + stored.size() < next.majority() || stored.stream().allMatch(voters::hasSeat);
+  }
+
+  /** Returns which members have just stored a vote. Asks them to, unless it has lately done so. */
+  private Predicate<PeerState> probeDisks(Now now) {
+    if (probe == null || probe.isOver(now)) {
+      Set<PeerState> asked =
+          electorate.peers.reachable().stream()
+              .filter(peer -> own.isSupportedBy(now, peer) && !peer.notes().diskFails())
+              .collect(Collectors.toSet());
+      // They may still have the vote of the last probe.
+      long shorterMillis = probe != null && probe.shorterMillis() == 1 ? 2 : 1;
+      probe = new DiskProbe(asked, renew(now), shorterMillis, now.nanos() + electorate.leaseNanos);
+    }
+    DiskProbe current = probe;
+    return peer -> current.asked().contains(peer) && own.hasAnswered(peer, current.number());
   }
 
   /**
@@ -251,7 +300,7 @@ final class Command {
                 supports,
                 supports && peer.isSettled() && profile.stage() == Profile.Stage.SERVING,
                 order.rank(peer).tier() == 0));
-      } else if (peer.notes().diskWaits() && electorate.isSeated(peer)) {
+      } else if (isSilent(peer, supports) && electorate.isSeated(peer)) {
         // It goes after its replacement has come, since its disk may recover. If it went first, the
         // smaller set could depend for good on a disk that has just begun to hang.
         silent.add(new SeatPlan.Member(peer.seat(), profile, false, supports, false, false));
@@ -259,6 +308,12 @@ final class Command {
     }
     others.addAll(silent);
     return others;
+  }
+
+  /** A voter whose disk hangs in a probe loses its vote a moment before it announces the cause. */
+  private boolean isSilent(PeerState peer, boolean supports) {
+    return peer.notes().diskWaits()
+        || (!supports && probe != null && FailingDisks.isSound(peer) && !disks.areAllSound());
   }
 
   /** Such a voter is the first to go if there are too many. */
@@ -302,7 +357,8 @@ final class Command {
         || (verdict != Verdict.NONE && verdict != last.verdict())) {
       long sinceNanos = last == null ? now.nanos() : last.sinceNanos();
       told.put(peer.node, new Told(request.number(), verdict, sinceNanos));
-      effects.send(peer.node, request.with(verdict));
+      VoteMessage.Request asked = probe == null ? request : probe.adapt(now, peer, request);
+      effects.send(peer.node, asked.with(verdict));
     }
   }
 

@@ -55,6 +55,13 @@ final class FailingDisks {
     }
   }
 
+  /** Returns whether no disk is known to fail or to be slow, including that of this node. */
+  boolean areAllSound() {
+    return !electorate.notes.diskFails()
+        && !electorate.notes.diskWaits()
+        && electorate.peers.reachable().stream().allMatch(FailingDisks::isSound);
+  }
+
   /** Returns whether a member counts as absent because of its disk. */
   boolean excludes(PeerState peer) {
     if (!electorate.isSeated(peer)) {

@@ -568,7 +568,7 @@ final class QuorumElection implements Election {
                 || order.hasSuccessor(command::isPrepared)
             : electorate.locks.mayPassCommand(now, order.yieldsToPromoted(command::isPrepared));
     // Without a disk that works, a commander could not pass on any seat.
-    if (yields || (electorate.notes.diskFails() && command.isDispensable(now))) {
+    if (yields || command.yieldsForDisk()) {
       release(now);
     }
   }
