@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that has ended without leaving is a problem until it is replaced or given up. */
 class LostMembersTest {
@@ -63,6 +65,48 @@ class LostMembersTest {
     swarm.advance(WHILE.multipliedBy(2));
 
     assertEquals(List.of(), problemsOf("a"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 500, 2_000, 4_000})
+  void aMemberCanBeReplacedBeforeItIsSuspect(int millis) {
+    swarm.start("d");
+    swarm.add("f");
+    for (List<String> oldAndNew : List.of(List.of("b", "e"), List.of("e", "f"))) {
+      swarm.advance(WHILE);
+      swarm.cutPower(oldAndNew.get(0));
+      swarm.advance(Duration.ofMillis(millis));
+      swarm.start(oldAndNew.get(1));
+      swarm.advance(WHILE.multipliedBy(2));
+      assertEquals(List.of(), problemsOf("a"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"d", "e"})
+  void aRestartOrRolloutJustAfterACrashReplacesNothing(String next) {
+    swarm.start("d");
+    swarm.advance(WHILE);
+    swarm.cutPower("b");
+    swarm.leave("d");
+    swarm.advance(Duration.ofSeconds(2));
+    swarm.start(next);
+    swarm.advance(WHILE.multipliedBy(2));
+
+    assertTrue(problemsOf("a").contains("b"), problemsOf("a").toString());
+  }
+
+  @Test
+  void aMemberThatHasJoinedBeforeACrashReplacesNothing() {
+    swarm.start("d");
+    swarm.advance(WHILE);
+    swarm.start("e");
+    assertTrue(swarm.advanceUntil(() -> swarm.node("a").monitor().health("e").isPresent(), WHILE));
+    swarm.advance(Duration.ofSeconds(2));
+    swarm.cutPower("b");
+    swarm.advance(WHILE.multipliedBy(2));
+
+    assertEquals(List.of("b"), problemsOf("a"));
   }
 
   private NodeStatus statusOf(String node) {

@@ -50,8 +50,8 @@ final class MonitoredNode {
   private long downSinceNanos;
 
   /**
-   * How many members of its kind were live, including itself, when it became suspect or when it
-   * went down, whichever is less. Its replacement can join between the two.
+   * How many members of its kind were live, including itself, when it fell silent, became suspect
+   * or went down, whichever is least. Its replacement can join in between.
    */
   private int liveBeforeDown;
 
@@ -85,7 +85,7 @@ final class MonitoredNode {
     return status;
   }
 
-  /** Changes the status. {@code live} counts the members of its kind that are not down yet. */
+  /** Changes the status. {@code live} counts those of its kind that were live beside it. */
   void become(Now now, NodeStatus to, IntSupplier live) {
     if (status == NodeStatus.HEALTHY) {
       liveBeforeDown = live.getAsInt();

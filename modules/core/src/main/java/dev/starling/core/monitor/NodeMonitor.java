@@ -81,6 +81,7 @@ public final class NodeMonitor implements PeerListener, Timed {
   private final WatchSchedule schedule;
   private final EndedIncarnations ended;
   private final MemberList members;
+  private final LiveChanges liveChanges = new LiveChanges();
   private final Membership membership;
   private final IndirectProbes probes;
   private final IndirectHealth indirect;
@@ -201,6 +202,7 @@ public final class NodeMonitor implements PeerListener, Timed {
     }
     places.take(member.node, isLeaf);
     members.put(member);
+    countLive(now, member, 1);
     schedule.memberChanged(member);
     emitStatus(now, member, null);
     effects.emit(new SwarmEvent.NodeUp(now.epochMillis(), member.node, member.kind()));
@@ -690,12 +692,23 @@ public final class NodeMonitor implements PeerListener, Timed {
 
   void setStatus(Now now, MonitoredNode member, NodeStatus to) {
     NodeStatus from = member.status();
-    member.become(now, to, () -> members.live(member.kind()));
+    member.become(now, to, () -> members.live(member.kind()) - growthInSilence(member));
     if (from == NodeStatus.DOWN || to == NodeStatus.DOWN) {
+      countLive(now, member, to == NodeStatus.DOWN ? -1 : 1);
       places.handleStatus(member);
       schedule.memberChanged(member);
     }
     emitStatus(now, member, from);
+  }
+
+  private void countLive(Now now, MonitoredNode member, int change) {
+    if (!peers.isLeaf(member.node)) {
+      liveChanges.add(now, member.kind(), change);
+    }
+  }
+
+  private int growthInSilence(MonitoredNode member) {
+    return liveChanges.growthAfter(member.silence.earliestFailureNanos(), member.kind());
   }
 
   private void emitStatus(Now now, MonitoredNode member, @Nullable NodeStatus from) {

@@ -62,6 +62,11 @@ final class Silence {
     return nowNanos - sinceNanos;
   }
 
+  /** Returns when the member may have failed, at the earliest. */
+  long earliestFailureNanos() {
+    return WatchSchedule.later(lastSignNanos, sinceNanos - pace.intervalNanos);
+  }
+
   /** Returns the time until the member is suspect; zero or less if it is. */
   long untilSuspectNanos(long nowNanos) {
     return pace.suspectAfterNanos - nanos(nowNanos);
