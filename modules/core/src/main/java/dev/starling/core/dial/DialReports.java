@@ -38,7 +38,7 @@ public final class DialReports {
       events.emit(new SwarmEvent.DiscoveryFailed(now.epochMillis(), strategy, node, detail));
     }
     boolean isStranger = candidate.isStranger() && !candidate.sighting.isConfigured();
-    if (!candidate.sighting.holds(now) && members.isReplaced(node)) {
+    if (isUnmissed(now, candidate, failure)) {
       solved(node);
     } else if (!expected
         && !candidate.is(Candidate.Standing.REMEMBERED)
@@ -50,6 +50,15 @@ public final class DialReports {
           node,
           failure.mayBeOutage() && isCrowded.getAsBoolean() ? CROWDED_TEXT : detail);
     }
+  }
+
+  /** A BEAM node cannot announce that it leaves, and takes no shared data with it. */
+  private boolean isUnmissed(Now now, Candidate candidate, DialFailure failure) {
+    Sighting sighting = candidate.sighting;
+    boolean isGoneBeam = members.isBeam(candidate.node) && failure != DialFailure.REJECTED;
+    return sighting.holds(now)
+        ? isGoneBeam && !sighting.isNamed()
+        : isGoneBeam || members.isReplaced(candidate.node);
   }
 
   void solved(String node) {

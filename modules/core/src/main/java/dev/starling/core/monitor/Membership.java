@@ -30,6 +30,12 @@ public final class Membership implements MembershipView {
   }
 
   @Override
+  public boolean isBeam(String node) {
+    MonitoredNode member = members.get(node);
+    return member != null && member.kind() == PeerKind.BEAM;
+  }
+
+  @Override
   public boolean isMember(String node) {
     return members.get(node) != null;
   }

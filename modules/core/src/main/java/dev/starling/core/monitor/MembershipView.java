@@ -19,6 +19,11 @@ public interface MembershipView {
     return false;
   }
 
+  /** Returns whether a node is a member, and a plain BEAM node. */
+  default boolean isBeam(String node) {
+    return false;
+  }
+
   /** Returns all other members, sorted by name, including those that are down. */
   List<NodeHealth> snapshot(Now now);
 

@@ -68,6 +68,11 @@ final class ConnectorBench implements Transport {
           public boolean isLive(String node) {
             return !down.contains(node);
           }
+
+          @Override
+          public boolean isBeam(String node) {
+            return node.startsWith("beam@");
+          }
         };
     Punctuality slowness = new Punctuality(HealthConfig.DEFAULT, problems, node -> false);
     paths = new PathProblems(4_000_000_000L, peers, slowness, () -> false, problems);

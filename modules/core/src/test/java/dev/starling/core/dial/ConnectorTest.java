@@ -397,6 +397,25 @@ class ConnectorTest {
   }
 
   @Test
+  void aBeamNodeIsMissedOnlyWhileSettingsOrDiscoveryNameIt() {
+    List<String> nodes = List.of("beam@listed", "beam@found", "beam@mentioned", "beam@visitor");
+    bench.sighted("beam@listed", FOREVER);
+    bench.sighted("beam@found", HOUR);
+    for (String node : nodes) {
+      bench.steadyMember(node);
+      bench.connector.handleBroken(bench.now(), node);
+    }
+    bench.connector.handleReported(bench.now(), "beam@mentioned");
+    nodes.forEach(node -> bench.failTimes(1, node, DialFailure.TIMEOUT));
+    assertEquals(Set.of("beam@listed", "beam@found"), bench.failing());
+
+    bench.advance(HOUR);
+    bench.failTimes(1, "beam@found", DialFailure.REFUSED);
+    bench.failTimes(1, "beam@visitor", DialFailure.REJECTED);
+    assertEquals(Set.of("beam@listed", "beam@visitor"), bench.failing());
+  }
+
+  @Test
   void aNodeThatLeftAndReturnsWithAnotherCookieOrFailsAgainIsAProblemAtOnce() {
     bench.sighted(B, FOREVER);
     bench.steadyMember(B);
