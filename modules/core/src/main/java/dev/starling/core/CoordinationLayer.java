@@ -62,7 +62,8 @@ final class CoordinationLayer {
                 network.discovery,
                 () -> network.connector.isContacting() || network.peers.isAnyoneJoining(),
                 network.connector::isAnyoneSilent,
-                later::isViewIncomplete),
+                later::isViewIncomplete,
+                network.connector::refusals),
             new TopologyManager.Disk(
                 start.kept().vote(),
                 this::store,

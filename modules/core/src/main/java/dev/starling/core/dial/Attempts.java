@@ -20,6 +20,7 @@ final class Attempts {
   private int count;
   private boolean retriedAtOnce;
   private @Nullable DialFailure failure;
+  private @Nullable String refusal;
   private @Nullable Long dialedNanos;
   private @Nullable Long connectedNanos;
   private @Nullable Long answeredNanos;
@@ -31,6 +32,11 @@ final class Attempts {
 
   void handleFailed(DialFailure cause) {
     failure = cause;
+    refusal = cause == DialFailure.SUPERSEDED ? refusal : null;
+  }
+
+  void handleRefused(String reason) {
+    refusal = reason;
   }
 
   void handleConnected(Now now) {
@@ -43,6 +49,7 @@ final class Attempts {
     if (connectedNanos != null && now.nanos() - connectedNanos >= STEADY_NANOS) {
       count = 0;
       heardNanos = null;
+      refusal = null;
       retriedAtOnce = false;
     }
   }
@@ -89,6 +96,14 @@ final class Attempts {
   /** Returns why the last dial has failed; null if there was a connection since. */
   @Nullable DialFailure failure() {
     return failure;
+  }
+
+  /**
+   * Returns why the node refuses this one; null if it does not. A refusal may follow the handshake,
+   * so a new connection does not end it before it is steady.
+   */
+  @Nullable String refusal() {
+    return refusal;
   }
 
   /** Returns whether the last dial failed in a way that the end of an outage may cure. */

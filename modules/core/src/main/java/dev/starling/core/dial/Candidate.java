@@ -165,6 +165,11 @@ final class Candidate {
     return isStranger() && attempts.count() == 0;
   }
 
+  @Nullable Refusal refusal() {
+    String reason = attempts.refusal();
+    return reason == null ? null : new Refusal(node, reason, sighting.isConfigured());
+  }
+
   boolean isWanted(Now now) {
     return !isStranger() || sighting.holds(now);
   }

@@ -18,6 +18,7 @@ import dev.starling.core.port.Timed;
 import dev.starling.core.port.Transport;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Decides which nodes to dial, and when to retry. It never closes a connection.
@@ -480,6 +482,15 @@ public final class Connector implements PeerListener, Timed {
     candidates.dropIfUnwanted(now, candidate);
   }
 
+  /** After a failed dial, call {@link #handleDialFailed} first. */
+  @Override
+  public void handleIncompatible(String node, String reason) {
+    Candidate candidate = candidates.get(node);
+    if (candidate != null) {
+      candidate.attempts.handleRefused(reason);
+    }
+  }
+
   @Override
   public void handleForgotten(String node) {
     Candidate candidate = candidates.get(node);
@@ -573,6 +584,20 @@ public final class Connector implements PeerListener, Timed {
     return candidate != null
         && candidate.attempts.failure() != null
         && !candidate.is(Standing.UNNEEDED);
+  }
+
+  /** Returns the nodes that {@linkplain #handleIncompatible refuse} this one, sorted by name. */
+  public List<Refusal> refusals() {
+    return Stream.concat(candidates.unconnected().stream(), candidates.connected())
+        .map(Candidate::refusal)
+        .filter(Objects::nonNull)
+        .sorted(Comparator.comparing(Refusal::node))
+        .toList();
+  }
+
+  /** Returns whether this node has seen a node leave, and has not met it since. */
+  public boolean hasLeft(String node) {
+    return reports.departures.includes(node);
   }
 
   /** Returns whether a dial has failed, and the node may run nevertheless. */

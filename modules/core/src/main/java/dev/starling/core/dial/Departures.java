@@ -28,6 +28,10 @@ final class Departures {
     leftNanos.remove(node);
   }
 
+  boolean includes(String node) {
+    return leftNanos.containsKey(node);
+  }
+
   /** Returns whether a failure only shows that the node is gone. One that rejects is back. */
   boolean explains(Now now, String node, DialFailure failure) {
     Long since = leftNanos.get(node);

@@ -214,12 +214,17 @@ public final class Lifecycle implements Protocol {
   }
 
   private void followElection(Now now) {
+    boolean isFirst = votersVersion == 0 && topology.voters().version() != 0;
     if (topology.voters().version() != votersVersion) {
       // New voters must reach each other, although the nodes that knew them all may be gone soon.
       votersVersion = topology.voters().version();
       topology.voters().missing().forEach(node -> connector.handleReachable(now, node));
     }
     Participation own = topology.participation(now);
+    if ((isFirst && options.joinOnly()) || own.isRefusedByVoters()) {
+      // Discovery may hide them from a node with wrong settings, and only a dial shows a refusal.
+      topology.voters().missing().forEach(node -> connector.handleReported(now, node));
+    }
     String subject = options.leases() == null ? "majority" : "lease-store";
     reportedProblem = report(now, subject, reportedProblem, own.problem());
     reportedDifference = report(now, "settings", reportedDifference, own.difference());
@@ -301,7 +306,7 @@ public final class Lifecycle implements Protocol {
     // The commander counts no vote before its node has the data, so meeting it must be enough.
     Commander commander = topology.commander();
     boolean metSwarm = commander != null && own.stageOf(commander.node()) != null;
-    boolean mayStartEmpty = !options.joinOnly() || metSwarm || own.unready() == null;
+    boolean mayStartEmpty = !options.joinOnly() || metSwarm || !own.awaitsVote();
     if (!hasData && (hasSource || (hasAll && mayStartEmpty && own.hasSearched()))) {
       hasData = true;
       own.enter(now, Stage.SERVING);

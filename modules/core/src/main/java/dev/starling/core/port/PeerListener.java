@@ -23,6 +23,13 @@ public interface PeerListener extends HealthListener {
   /** A message was dropped, because its sender lacks the right for it. */
   default void handleRefused(String from, Message message) {}
 
+  /**
+   * A node runs, but its cookie, certificates, swarm name or rights keep it apart from this one.
+   *
+   * @param reason the cause, in a few words
+   */
+  default void handleIncompatible(String node, String reason) {}
+
   /** A message with shared state could not be read. It will not be sent again. */
   default void handleLost(Now now, String from) {}
 

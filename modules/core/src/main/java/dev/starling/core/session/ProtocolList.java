@@ -149,6 +149,11 @@ public final class ProtocolList implements Protocol {
   }
 
   @Override
+  public void handleIncompatible(String node, String reason) {
+    protocols.forEach(each -> each.handleIncompatible(node, reason));
+  }
+
+  @Override
   public void handleRefused(String from, Message message) {
     protocols.forEach(each -> each.handleRefused(from, message));
   }

@@ -118,6 +118,7 @@ public final class Refusals implements Timed {
       Problems.Cause cause = reason.startsWith(SUSPENSION) ? SUSPENDED : REFUSED;
       problems.occurred(now, cause, node, 1, self + " refuses " + node + ": " + reason);
     }
+    protocols.handleIncompatible(node, "the rights of this node do not admit it");
     links.send(node, new SessionMessage.Refused(reason));
     told.putIfAbsent(node, now.nanos() + CLOSE_NANOS);
     if (told.size() > MAX_TOLD) {
@@ -128,6 +129,7 @@ public final class Refusals implements Timed {
   void handleRefusedBy(Now now, String node, String reason) {
     Problems.Cause cause = reason.startsWith(LeafPlaces.FULL) ? LeafPlaces.NO_ROOM : REFUSED;
     problems.occurred(now, cause, node, 1, node + " refuses " + self + ": " + reason);
+    protocols.handleIncompatible(node, "its rights do not admit this node");
   }
 
   /** A dial that was made while the refused connection lingered has had no result until now. */

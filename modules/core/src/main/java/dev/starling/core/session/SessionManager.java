@@ -446,6 +446,7 @@ public final class SessionManager implements Timed, HealthListener {
     }
     refusals.cancel(node);
     if (swarm.refuses(now, node, hello.swarm())) {
+      protocols.handleIncompatible(node, "the swarm names differ");
       close(now, node);
       // An earlier member may have had this name and address.
       monitor.handleLeft(now, node);

@@ -1,7 +1,10 @@
 package dev.starling.core.topology;
 
+import dev.starling.core.dial.Refusal;
 import dev.starling.core.problem.DiscoveryStatus;
+import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** How far this node is in finding the others. One that has just started waits for that. */
 public final class Contacts {
@@ -9,6 +12,7 @@ public final class Contacts {
   private final BooleanSupplier contacting;
   private final BooleanSupplier unanswered;
   private final BooleanSupplier learning;
+  private final Supplier<List<Refusal>> refusals;
 
   /**
    * Joins what discovery, the connections and the partial view know.
@@ -21,11 +25,17 @@ public final class Contacts {
       DiscoveryStatus discovery,
       BooleanSupplier contacting,
       BooleanSupplier unanswered,
-      BooleanSupplier learning) {
+      BooleanSupplier learning,
+      Supplier<List<Refusal>> refusals) {
     this.discovery = discovery;
     this.contacting = contacting;
     this.unanswered = unanswered;
     this.learning = learning;
+    this.refusals = refusals;
+  }
+
+  List<Refusal> refusals() {
+    return refusals.get();
   }
 
   boolean isContacting() {

@@ -21,6 +21,7 @@ interface Election {
       Now now,
       Electorate electorate,
       Founding founding,
+      Contacts contacts,
       PeerView sessions,
       RandomGenerator random,
       ProtocolEffects effects) {
@@ -29,7 +30,7 @@ interface Election {
     }
     return switch (electorate.mode) {
       case SENIORITY -> new SeniorityElection(electorate, founding, effects);
-      case OPEN, SEATS -> new QuorumElection(now, electorate, random, effects);
+      case OPEN, SEATS -> new QuorumElection(now, electorate, contacts, random, effects);
       case STORE ->
           new LeaseElection(
               now,
@@ -49,6 +50,11 @@ interface Election {
   /** Returns whether the others wait for the commander's lease to end, or to be released. */
   default boolean hasLease() {
     return true;
+  }
+
+  /** Returns which voters keep a join-only node out of its swarm, and why; otherwise null. */
+  default @Nullable String refusal() {
+    return null;
   }
 
   /** A member sent a message about votes. */

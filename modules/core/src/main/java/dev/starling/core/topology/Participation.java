@@ -97,7 +97,17 @@ public final class Participation {
 
   /** Returns why this node cannot vote or take over a vote; null if it can. */
   public @Nullable String unready() {
-    return status.unready();
+    return isRefusedByVoters() ? election.refusal() : status.unready();
+  }
+
+  /** Returns whether this node would be {@link #unready} even if no voter refused it. */
+  public boolean awaitsVote() {
+    return status.unready() != null;
+  }
+
+  /** Returns whether this node is join-only, and voters that run keep it from any majority. */
+  public boolean isRefusedByVoters() {
+    return election.refusal() != null;
   }
 
   /** Returns whether this node has looked for others for long enough to find any that exist. */

@@ -64,7 +64,12 @@ final class QuorumElection implements Election {
   /** When this node started, or last commanded or followed a commander. */
   private long commandedNanos;
 
-  QuorumElection(Now now, Electorate electorate, RandomGenerator random, ProtocolEffects effects) {
+  QuorumElection(
+      Now now,
+      Electorate electorate,
+      Contacts contacts,
+      RandomGenerator random,
+      ProtocolEffects effects) {
     this.electorate = electorate;
     this.peers = electorate.peers;
     this.voter = electorate.voter;
@@ -74,7 +79,7 @@ final class QuorumElection implements Election {
     this.prospects = new Prospects(electorate, order);
     this.vacancy = new Vacancy(now, this::timeoutNanos, random);
     this.rules = new VoteRules(electorate, recovery, vacancy, order);
-    this.report = new QuorumReport(electorate, recovery, vacancy);
+    this.report = new QuorumReport(electorate, contacts, recovery, vacancy);
     this.suspension = new MachineSuspension(now);
     this.commandedNanos = now.nanos();
   }
@@ -130,6 +135,11 @@ final class QuorumElection implements Election {
   @Override
   public ElectionStatus status(Now now, boolean commanded) {
     return report.status(now, commanded);
+  }
+
+  @Override
+  public @Nullable String refusal() {
+    return report.refusal();
   }
 
   /** Other pauses need no handling, since each read compares the leases with the clock. */

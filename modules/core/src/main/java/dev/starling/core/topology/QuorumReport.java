@@ -2,6 +2,7 @@ package dev.starling.core.topology;
 
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Voters;
+import dev.starling.core.dial.Refusal;
 import dev.starling.core.message.Vote;
 import dev.starling.core.message.VoteRule;
 import dev.starling.core.message.VoterSet;
@@ -11,7 +12,9 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the voters that this node can reach, and explains what it and the swarm wait for. */
@@ -20,6 +23,7 @@ final class QuorumReport {
   private static final int LASTING_LEASES = 3;
 
   private final Electorate electorate;
+  private final Contacts contacts;
   private final VoteRecovery recovery;
   private final Vacancy vacancy;
 
@@ -33,9 +37,11 @@ final class QuorumReport {
   private boolean hadMajority;
 
   private String lastDenial = "";
+  private @Nullable String refusal;
 
-  QuorumReport(Electorate electorate, VoteRecovery recovery, Vacancy vacancy) {
+  QuorumReport(Electorate electorate, Contacts contacts, VoteRecovery recovery, Vacancy vacancy) {
     this.electorate = electorate;
+    this.contacts = contacts;
     this.recovery = recovery;
     this.vacancy = vacancy;
   }
@@ -67,7 +73,12 @@ final class QuorumReport {
         vacancy.lengthNanos(now) > LASTING_LEASES * Math.max(electorate.leaseNanos, 5_000_000_000L);
     // An observer may be the node of "starling doctor", which ends before a vacancy has lasted.
     boolean mayBeGone = hadMajority || longVacant || !electorate.selfVotes();
-    String why = commanded && met ? "" : why(quorum, present, seats, mayBeGone);
+    boolean joins = electorate.options.joinOnly() && !hasKnownCommander && !commanded;
+    refusal = joins ? findRefusal(set, quorum) : null;
+    String why =
+        commanded && met
+            ? ""
+            : Objects.requireNonNullElseGet(refusal, () -> why(quorum, present, seats, mayBeGone));
 
     // Discovery may list only ready nodes, so the first ones of a swarm are ready without others.
     boolean first = !hasKnownCommander && isAmongFirst(set);
@@ -89,6 +100,34 @@ final class QuorumReport {
         unready,
         problem,
         problem != null && hadMajority && !met);
+  }
+
+  /** See {@link Election#refusal}. */
+  @Nullable String refusal() {
+    return refusal;
+  }
+
+  /**
+   * Returns why so many voters refuse this node that the rest are no majority; otherwise null.
+   * Without a set, a safe quorum is more than half of all, and the listed hosts stand for the
+   * voters.
+   */
+  private @Nullable String findRefusal(@Nullable VoterSet set, Quorum quorum) {
+    List<Refusal> refusals =
+        contacts.refusals().stream()
+            .filter(each -> set == null ? each.configured() : set.names().contains(each.node()))
+            .toList();
+    int tolerated = set == null ? quorum.size() - 1 : set.seats().size() - set.majority();
+    if (refusals.size() <= tolerated) {
+      return null;
+    }
+    return ("this node is join-only, and so many voters refuse it that the rest are no majority: %s."
+            + " Correct its cookie, swarm name, certificates or rights. If all nodes are to change"
+            + " them without an overlap, restart all together")
+        .formatted(
+            refusals.stream()
+                .map(each -> each.node() + " (" + each.reason() + ")")
+                .collect(Collectors.joining(", ")));
   }
 
   /** Returns whether this node starts a new swarm, or restarts one from its data directory. */

@@ -129,7 +129,7 @@ public final class TopologyManager implements Protocol, ElectionView {
               disk.durable(),
               sessions.isLeaf());
       Founding founding = new Founding(electorate, swarm, lastReady);
-      election = Election.start(now, electorate, founding, sessions, random, effects);
+      election = Election.start(now, electorate, founding, contacts, sessions, random, effects);
       shown = new ShownTopology(electorate, effects);
       snapshots = new TopologySnapshots(electorate, election, members, health);
       participation = new Participation(now, electorate, election, this::changed);

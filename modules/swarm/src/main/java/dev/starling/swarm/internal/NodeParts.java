@@ -19,6 +19,7 @@ import dev.starling.core.register.Register;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.ErlNodeBuilder;
+import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.LeaseStore;
 import dev.starling.swarm.Self;
 import dev.starling.swarm.SwarmException;
@@ -146,7 +147,12 @@ final class NodeParts {
     this.bundles =
         new Bundles(node, memory.largestMessageBytes(), new Compressors(memory.compressionBytes()));
     ErlTransport transport =
-        new ErlTransport(node, settings.discovery().bases(), bundles, new TransportOutcomes());
+        new ErlTransport(
+            node,
+            settings.discovery().bases(),
+            settings.network().epmd() != EpmdMode.NONE,
+            bundles,
+            new TransportOutcomes());
     this.leases = leaseCalls();
     this.loop =
         new CoreLoop(
@@ -432,12 +438,16 @@ final class NodeParts {
             + " To call a particular base, give it an address of its own";
 
     @Override
-    public void dialFailed(String to, DialFailure failure, String detail, List<String> nodesThere) {
+    public void dialFailed(
+        String to, DialFailure failure, String detail, List<String> nodesThere, boolean isRefusal) {
       boolean isFound = reports.dialUnderOwnName(to, nodesThere);
       DialFailure counted = isFound ? DialFailure.SUPERSEDED : failure;
       loop.input(
           (core, now) -> {
             core.connector().handleDialFailed(now, to, counted, detail);
+            if (isRefusal) {
+              core.connector().handleIncompatible(to, detail);
+            }
             if (!core.connector().isRequested(to)) {
               connector.handleDialFailed(
                   to, settings.discovery().bases().isEmpty() ? detail : detail + BY_NAME);

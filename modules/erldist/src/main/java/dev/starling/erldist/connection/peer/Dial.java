@@ -87,6 +87,9 @@ final class Dial implements HandshakeHandler.Listener {
   /** Whether TLS failed, so that this dial continues without. */
   private boolean plain;
 
+  /** Why TLS has failed at the current address; null if it has not. */
+  private @Nullable Throwable tlsError;
+
   /** Whether the current attempt uses an address that may be outdated. */
   private boolean guessed;
 
@@ -502,6 +505,8 @@ final class Dial implements HandshakeHandler.Listener {
       endWith(shared);
       return;
     }
+    SslHandler tls = context.pipeline().get(SslHandler.class);
+    tlsError = tls == null ? tlsError : tls.handshakeFuture().cause();
     boolean isTlsStalled = message.equals(TlsFailures.NO_ANSWER) && !mayBePlain;
     if (failure == ConnectFailure.TIMEOUT || isTlsStalled) {
       table.stalls().handleHandshakeStalled(node, table.tls() != null && !plain);
@@ -566,6 +571,11 @@ final class Dial implements HandshakeHandler.Listener {
                 ConnectFailure.CLOSED,
                 "if this is a load balancer, it may have no running base: " + message)
             : new ConnectException(node, failure, message, nodesThere);
+    if (tlsError != null) {
+      outcome.addSuppressed(
+          tlsError); // Not the cause, since the dial may have gone on without TLS.
+      tlsError = null;
+    }
     boolean isOfAddress =
         failure != ConnectFailure.LOCAL
             && failure != ConnectFailure.LISTENING

@@ -191,7 +191,8 @@ public final class ChangeLog {
     }
     NodeHealth member = core.monitor().members().health(now, node);
     if (member == null) {
-      return " has left";
+      // A node that has started after a crash has never known the member.
+      return core.connector().hasLeft(node) ? " has left" : " is not connected to this node";
     }
     if (member.status() == NodeStatus.DOWN) {
       return " is down";

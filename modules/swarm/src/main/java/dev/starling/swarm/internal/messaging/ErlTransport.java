@@ -44,6 +44,7 @@ public final class ErlTransport implements Transport {
   private final ErlNode node;
   private final Outcomes outcomes;
   private final List<String> addresses;
+  private final boolean usesEpmd;
   private final TermWriter.Senders senders;
   private final Bundles bundles;
   private final ListenerChecks checks;
@@ -63,8 +64,14 @@ public final class ErlTransport implements Transport {
      * A connection attempt failed.
      *
      * @param nodesThere the names of other nodes that were found at the address of {@code node}
+     * @param isRefusal whether the node runs, and its settings do not fit those of this one
      */
-    void dialFailed(String node, DialFailure failure, String detail, List<String> nodesThere);
+    void dialFailed(
+        String node,
+        DialFailure failure,
+        String detail,
+        List<String> nodesThere,
+        boolean isRefusal);
 
     /** A dial of {@code host:port} has led to a node, whose connection is reported already. */
     void foundAt(String address, String node);
@@ -88,7 +95,9 @@ public final class ErlTransport implements Transport {
   }
 
   /** Creates a transport that dials node names, and these {@code addresses} of bases. */
-  public ErlTransport(ErlNode node, List<String> addresses, Bundles bundles, Outcomes outcomes) {
+  public ErlTransport(
+      ErlNode node, List<String> addresses, boolean usesEpmd, Bundles bundles, Outcomes outcomes) {
+    this.usesEpmd = usesEpmd;
     this.addresses = addresses;
     this.node = node;
     this.outcomes = outcomes;
@@ -136,9 +145,12 @@ public final class ErlTransport implements Transport {
       return;
     }
     if (cause(error) instanceof ConnectException failed) {
-      outcomes.dialFailed(to, failure(error), failed.reason(), failed.nodesFound());
+      DialFailure failure = failure(error);
+      boolean isRefusal =
+          failure == DialFailure.REJECTED && DialRefusals.isRefusal(failed, usesEpmd);
+      outcomes.dialFailed(to, failure, failed.reason(), failed.nodesFound(), isRefusal);
     } else {
-      outcomes.dialFailed(to, failure(error), Causes.describe(error), List.of());
+      outcomes.dialFailed(to, failure(error), Causes.describe(error), List.of(), false);
     }
   }
 
@@ -152,7 +164,7 @@ public final class ErlTransport implements Transport {
       dialled(to, error);
     } else if (isParted(to)) {
       String detail = to + ": it has disconnected this node; it is dialled again after a minute";
-      outcomes.dialFailed(to, DialFailure.UNREACHABLE, detail, List.of());
+      outcomes.dialFailed(to, DialFailure.UNREACHABLE, detail, List.of(), false);
     } else {
       dial(to);
     }
