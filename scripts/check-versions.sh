@@ -67,8 +67,32 @@ versions+=(1.0.0)
 git clone -q --depth 1 "file://$PWD" "$work/shallow"
 (
   cd "$work/shallow"
+  state() { find .git -type f -exec cksum {} + | sort; }
+  before=$(state)
+  expect 0.10.2
+  [ "$(state)" = "$before" ] || fail "the shallow clone has changed"
+
+  # Only a setting of the clone leads to the remote. That has another name, has moved on, and gives out only its branches.
+  git remote rename origin upstream
+  git remote set-url upstream hidden:clone
   cannot_count 'git fetch --unshallow'
-  git fetch -q --unshallow
+  git config --file "$work/login" "url.file://$work/.insteadOf" hidden:
+  git config "includeIf.gitdir:$work/shallow/.git.path" "$work/login"
+  git config protocol.version 0
+  git -C ../clone config uploadpack.allowFilter true
+  (cd ../clone && commit)
+  expect 0.10.2
+
+  # A remote that hangs gets 60 s, and no process stays behind.
+  git remote set-url upstream starling.invalid:clone
+  git config ssh.variant simple
+  git config core.sshCommand "echo \$\$ >'$work/pid'; exec sleep 300 #"
+  SECONDS=0
+  ! scripts/install.sh --print 2>/dev/null || fail "--print has counted without a history"
+  ((SECONDS >= 59 && SECONDS < 90)) || fail "--print has waited $SECONDS s"
+  [[ $(ps -o stat= -p "$(<"$work/pid")") != [RS]* ]] || fail "the fetch goes on"
+
+  git fetch -q --unshallow "file://$work/clone"
   expect 0.10.2
 )
 printf '%040d\n' 1 >>tests/compat/releases.txt

@@ -37,19 +37,72 @@ commit=$(git -C "$root" rev-parse HEAD)
 # Without the letter, Maven and Gradle would take a commit that has only digits for a number.
 suffix=-g${commit:0:8}
 
+# borrow_settings REPOSITORY: exports the Git settings that only the clone has, such as its remotes and a build server's login.
+borrow_settings() {
+  local shared entry count=${GIT_CONFIG_COUNT:-0}
+  shared=$'\n'$(git --git-dir="$1" config --list)$'\n'
+  while IFS= read -rd '' entry; do
+    # A key without a value means true.
+    [[ $entry = *$'\n'* ]] || entry+=$'\ntrue'
+    case ${entry%%$'\n'*} in include.* | includeif.* | extensions.* | core.bare | core.worktree) continue ;; esac
+    [[ $shared != *$'\n'"${entry/$'\n'/=}"$'\n'* ]] || continue
+    export "GIT_CONFIG_KEY_$count=${entry%%$'\n'*}" "GIT_CONFIG_VALUE_$count=${entry#*$'\n'}"
+    count=$((count + 1))
+  done < <(git -C "$root" config --list -z)
+  export GIT_CONFIG_COUNT=$count
+}
+
+# fetch_history REPOSITORY: fetches the commit and its ancestors from a remote of the clone, without their files.
+# Fails if that needs a prompt, or takes 60 s.
+fetch_history() (
+  deadline=$((SECONDS + 60)) detached=() fetching=
+  git init -q --bare --template= "$1" && borrow_settings "$1" || exit 1
+  export GIT_TERMINAL_PROMPT=0 GIT_ASKPASS='' GCM_INTERACTIVE=never SSH_ASKPASS=false SSH_ASKPASS_REQUIRE=force
+  # Git and its helpers get a process group, so that all can be ended. Where possible, they also lose the terminal.
+  if command -v setsid; then detached=(setsid); else set -m; fi
+  trap '[ -z "$fetching" ] || kill -KILL -- "-$fetching"' EXIT
+  for remote in origin $(git -C "$root" remote | grep -vx origin); do
+    # Some servers give out only branches and tags.
+    for wanted in "$commit" '+refs/*:refs/fetched/*'; do
+      ${detached[@]+"${detached[@]}"} git -C "$root" --git-dir="$1" -c gc.auto=0 -c maintenance.auto=false -c core.hooksPath=/dev/null \
+        fetch -q --no-tags --no-recurse-submodules --filter=tree:0 "$remote" "$wanted" &
+      fetching=$!
+      while kill -0 "$fetching"; do
+        [ "$SECONDS" -lt "$deadline" ] || exit 1
+        sleep 0.1
+      done
+      fetching=
+      ! offline --git-dir="$1" rev-list --quiet "$commit" || exit 0
+    done
+  done
+  exit 1
+) </dev/null >/dev/null 2>&1
+
+# Runs Git, and keeps it from fetching what a partial copy lacks.
+offline() { GIT_ALLOW_PROTOCOL=none git "$@"; }
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
 # Prints 0.R.N for the Nth commit after release R - 1, so that versions sort by age. Fails and says why if it cannot count.
 count_version() {
-  local releases last
+  local releases last history=(-C "$root")
   releases=$(git -C "$root" show "$commit:tests/compat/releases.txt" 2>/dev/null | awk NF) || true
   last=${releases##*$'\n'}
   if [ "$(git -C "$root" rev-parse --is-shallow-repository)" = true ]; then
-    say "a shallow clone cannot count its commits for the version; complete it with: git fetch --unshallow"
-  elif [ -z "$last" ]; then
+    history=("--git-dir=$work/history")
+    if ! fetch_history "$work/history"; then
+      say "a shallow clone cannot count its commits for the version, and its history could not be fetched;" \
+        "complete it with: git fetch --unshallow"
+      return 1
+    fi
+  fi
+  if [ -z "$last" ]; then
     say "this commit lists no release in tests/compat/releases.txt, so there is none to count from"
-  elif ! git -C "$root" merge-base --is-ancestor "$last" "$commit" 2>/dev/null; then
+  elif ! offline "${history[@]}" merge-base --is-ancestor "$last" "$commit" 2>/dev/null; then
     say "this commit does not descend from the release ${last:0:8}, so there is none to count from; use a clone with the original history"
   else
-    echo "0.$(($(wc -l <<<"$releases") + 1)).$(git -C "$root" rev-list --count "$last..$commit")"
+    echo "0.$(($(wc -l <<<"$releases") + 1)).$(offline "${history[@]}" rev-list --count "$last..$commit")"
     return
   fi
   return 1
@@ -66,9 +119,6 @@ fi
 need_java && need_maven || exit 1
 [ -z "$(git -C "$root" status --porcelain --untracked-files=no)" ] ||
   fail "there are changes that are not committed; the version names a commit, so commit or stash them"
-
-work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
 
 install() {
   local numbers version
