@@ -20,7 +20,14 @@ launch() {
   [ "${1:-}" = lock ] || [ . -ef "$PWD" ] || cd "$PWD" 2>/dev/null || cd /
 
   case "${1:-}" in
-    node | sim) flags=("@${BASH_SOURCE[0]%/*}/node.jvmopts") ;;
+    node | sim)
+      flags=("@${BASH_SOURCE[0]%/*}/node.jvmopts")
+      # The JVM reads the variables in this order, and the last option counts.
+      options="${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_OPTS:-} ${_JAVA_OPTIONS:-}"
+      # Without the quick compiler, the classes that this file leaves to it would be interpreted.
+      [[ ${options##*-XX:+TieredCompilation} == *-XX:-TieredCompilation* ]] ||
+        flags+=("@${BASH_SOURCE[0]%/*}/handshakes.jvmopts")
+      ;;
     # Short commands do not profit from the optimizing compiler.
     *) flags=(-XX:MaxDirectMemorySize=256m -XX:+ExitOnOutOfMemoryError -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
   esac

@@ -52,7 +52,7 @@ write_tree() {
   available=$("$java" --list-modules | cut -d @ -f 1 | grep -xE "$modules" | paste -sd ,)
   mkdir -p "$tree"/{app,bin,share/man/man1,share/bash-completion/completions}
   "${java%java}jlink" --add-modules "$available" --no-header-files --no-man-pages --output "$tree/runtime"
-  cp -r "$root"/app/target/{starling-app.jar,lib} "$root"/deploy/{launch.sh,prepare.sh,node.jvmopts} \
+  cp -r "$root"/app/target/{starling-app.jar,lib} "$root"/deploy/{launch.sh,prepare.sh,node.jvmopts,handshakes.jvmopts} \
     "$root/scripts/class-archive.sh" "$tree/app/"
   install -m 755 "$root/deploy/starling.sh" "$tree/bin/starling"
   cp "$root"/{LICENSE,CHANGELOG.md} "$tree/"

@@ -37,6 +37,7 @@ record Platform(String name, String java) {
   private List<String> command(List<Object> arguments) {
     List<String> command = new ArrayList<>(List.of(java, "-Xmx192m", "-XX:TieredStopAtLevel=1"));
     command.add("@" + text(Path.of("../../deploy/node.jvmopts")));
+    command.add("@" + text(Path.of("../../deploy/handshakes.jvmopts")));
     command.addAll(List.of("-jar", text(Path.of("../../app/target/starling-app.jar"))));
     for (Object argument : arguments) {
       command.add(argument instanceof Path path ? text(path) : argument.toString());

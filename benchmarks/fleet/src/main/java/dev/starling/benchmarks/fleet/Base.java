@@ -24,11 +24,16 @@ final class Base {
   Base(Path folder, int index, Options options) throws IOException {
     this.folder = folder;
     this.log = folder.resolve("base" + index + ".log");
-    command.addAll(List.of("@" + System.getProperty("fleet.jvmopts"), "-Xms1g", "-Xmx1g"));
+    String deploy = System.getProperty("fleet.deploy");
+    String javaOptions = System.getenv().getOrDefault("JAVA_OPTS", "");
+    command.addAll(List.of("@" + deploy + "/node.jvmopts", "-Xms1g", "-Xmx1g"));
+    if (!javaOptions.contains("-XX:-TieredCompilation")) {
+      command.add("@" + deploy + "/handshakes.jvmopts");
+    }
     // Runs side by side have the same process ids, and a warning about that would be an answer.
     command.add("-XX:-UsePerfData");
     Pattern.compile("\\s+")
-        .splitAsStream(System.getenv().getOrDefault("JAVA_OPTS", ""))
+        .splitAsStream(javaOptions)
         .filter(word -> !word.isEmpty())
         .forEach(command::add);
     command.addAll(
