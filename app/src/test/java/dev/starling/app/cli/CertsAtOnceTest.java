@@ -145,6 +145,17 @@ class CertsAtOnceTest {
   }
 
   @Test
+  void keepsALockFileThatItHasNotMade() throws IOException {
+    Path file = certs.resolve(".lock");
+    for (String content : List.of("", "4711\n")) {
+      Files.writeString(file, content);
+      assertEquals("", succeed(content.length() + "@f").err());
+      assertEquals("", succeed("--revoke", content.length() + "@f").err());
+      assertEquals(content, Files.readString(file));
+    }
+  }
+
+  @Test
   void withoutALockItWarnsOnceAndGoesOn() throws IOException {
     Files.createDirectory(certs.resolve(".lock"));
     for (Run run : List.of(succeed("a@f", "b@f"), succeed("--revoke", "a@f", "b@f"))) {

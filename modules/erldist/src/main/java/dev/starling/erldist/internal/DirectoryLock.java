@@ -1,14 +1,18 @@
 package dev.starling.erldist.internal;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -25,11 +29,14 @@ import java.util.function.Consumer;
  *
  * <p>It is the system's lock on the file {@code .lock}, so it ends with its process. The holder
  * removes that file at the end, because scripts copy and list the directory. A waiting process may
- * therefore get the lock of a file that is gone, and then tries again.
+ * therefore get the lock of a file that is gone, and then tries again. A line in the file tells
+ * that it was made here, also by a run that was killed. A file without that line is only locked.
  */
 public final class DirectoryLock implements Closeable {
   /** The system's locks belong to a whole process. By the file; also the monitor for waiting. */
   private static final Map<Path, Thread> HOLDERS = new HashMap<>();
+
+  private static final String MARK = "lock of starling certs\n";
 
   private final Path file;
   private final boolean isOutermost;
@@ -93,9 +100,7 @@ public final class DirectoryLock implements Closeable {
     boolean hasWaited = false;
     do {
       closeChannels();
-      FileChannel channel = FileChannel.open(file, CREATE, WRITE, NOFOLLOW_LINKS);
-      channels.add(channel);
-      giveToOwnerOfDirectory();
+      FileChannel channel = openOrCreate();
       if (channel.tryLock() == null) {
         if (!hasWaited) {
           notices.accept("waiting for another run that writes to " + file.getParent());
@@ -104,6 +109,38 @@ public final class DirectoryLock implements Closeable {
         var unused = channel.lock();
       }
     } while (!holdsPresentFile());
+  }
+
+  private FileChannel openOrCreate() throws IOException {
+    while (true) {
+      try {
+        channels.add(FileChannel.open(file, CREATE_NEW, READ, WRITE));
+        giveToOwnerOfDirectory();
+        mark(channels.get(0));
+        return channels.get(0);
+      } catch (FileAlreadyExistsException exists) {
+        try {
+          channels.add(FileChannel.open(file, READ, WRITE, NOFOLLOW_LINKS));
+          return channels.get(0);
+        } catch (NoSuchFileException gone) {
+          // Its holder has just removed it.
+        }
+      }
+    }
+  }
+
+  private static void mark(FileChannel channel) {
+    try {
+      channel.write(US_ASCII.encode(MARK));
+    } catch (IOException e) {
+      // The lock also works on a full disk. The file then stays.
+    }
+  }
+
+  private static boolean isMarked(FileChannel channel) throws IOException {
+    ByteBuffer content = ByteBuffer.allocate(MARK.length() + 1);
+    channel.read(content, 0);
+    return content.flip().equals(US_ASCII.encode(MARK));
   }
 
   /** The owner could not open a file that a killed run of root has left. */
@@ -133,7 +170,7 @@ public final class DirectoryLock implements Closeable {
   @Override
   public void close() throws IOException {
     try {
-      if (!channels.isEmpty()) {
+      if (!channels.isEmpty() && isMarked(channels.get(0))) {
         Files.deleteIfExists(file);
       }
     } catch (IOException e) {
