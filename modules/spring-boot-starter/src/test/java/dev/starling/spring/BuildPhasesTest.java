@@ -109,6 +109,17 @@ class BuildPhasesTest {
   }
 
   @Test
+  void onlyATrainingRunDiscardsStoredMessages() throws Exception {
+    String profiles = " --spring.profiles.active=ordering,eager";
+    String output = java(0, TRAINING + " " + SHOP + POD + profiles);
+    assertLeavesNoTrace(output);
+    assertTrue(output.contains("3 ACCEPTED, 0 pending"), output);
+
+    String serving = java(1, SHOP + " --starling.enabled=false" + profiles);
+    assertTrue(serving.contains("OutboxException"), serving);
+  }
+
+  @Test
   void aTrainingRunThatFailsEnds() throws Exception {
     String output = java(1, TRAINING + " " + SHOP + POD + " --spring.profiles.active=failing");
     assertTrue(output.contains("a bean fails beside solo@"), output);

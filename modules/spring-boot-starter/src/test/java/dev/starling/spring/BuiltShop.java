@@ -1,10 +1,12 @@
 package dev.starling.spring;
 
+import dev.starling.swarm.Outbox;
 import dev.starling.swarm.Swarm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.SpringApplication;
@@ -54,6 +56,24 @@ public class BuiltShop {
     System.out.println("all tasks have run: " + tasks.await(1, TimeUnit.SECONDS));
     System.out.println("NODE " + swarm.self().name());
     return "eager";
+  }
+
+  @Bean
+  @Profile("ordering")
+  String ordering(Swarm swarm) {
+    Outbox outbox = swarm.outbox();
+    swarm.comms().onMessage(message -> System.out.println("WORK of a handler"));
+    Duration day = Duration.ofDays(1);
+    long ids =
+        Stream.of(
+                outbox.send("truck@fleet", "go", day),
+                outbox.send("truck@fleet", "go", day, "order-1"),
+                outbox.send("*@*", "go", day))
+            .map(id -> id.toCompletableFuture().join())
+            .distinct()
+            .count();
+    System.out.println(ids + " ACCEPTED, " + outbox.pending().size() + " pending");
+    return "ordering";
   }
 
   @Bean

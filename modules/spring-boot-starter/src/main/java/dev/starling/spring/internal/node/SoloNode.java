@@ -7,6 +7,7 @@ import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
+import dev.starling.swarm.internal.host.DiscardingOutbox;
 import dev.starling.swarm.internal.host.JobBoard;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -72,6 +73,9 @@ public final class SoloNode implements DisposableBean {
     Swarm started = builder.start().awaitData(Duration.ofSeconds(30));
     if (BuildPhase.isActive() && started.topology() instanceof JobBoard board) {
       board.endTasks(); // It still leads, because a bean may need a lock for its start.
+    }
+    if (BuildPhase.isActive() && started.outbox() instanceof DiscardingOutbox outbox) {
+      outbox.discardMessages();
     }
     swarm = started;
     waiting.forEach(Runnable::run);

@@ -14,6 +14,7 @@ import dev.starling.core.outbox.OutboxStore;
 import dev.starling.core.port.Now;
 import dev.starling.swarm.Outbox;
 import dev.starling.swarm.internal.host.Conversions;
+import dev.starling.swarm.internal.host.DiscardingOutbox;
 import dev.starling.swarm.internal.host.OutboxListing;
 import dev.starling.swarm.internal.loop.Backlog;
 import dev.starling.swarm.internal.loop.CoreAccess;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Outbox}: passes changes to the core, and reads what the disk has. */
 @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
-public final class OutboxView implements Outbox, OutboxListing {
+public final class OutboxView implements Outbox, OutboxListing, DiscardingOutbox {
   private final CoreAccess loop;
   private final Index index;
   private final Runnable catchUp;
@@ -49,6 +51,9 @@ public final class OutboxView implements Outbox, OutboxListing {
 
   /** The calls with a key that wait for the disk. Only the event loop uses it. */
   private final Map<LetterKey, Sending> storing = new TreeMap<>(Keys.ORDER);
+
+  /** Counts the discarded messages; null while messages are stored. */
+  private volatile @Nullable AtomicLong discarded;
 
   /**
    * Creates a view.
@@ -123,8 +128,17 @@ public final class OutboxView implements Outbox, OutboxListing {
     return Stream.of("0", ":0").anyMatch(any -> isName.test(node.replace("*", any)));
   }
 
+  @Override
+  public void discardMessages() {
+    discarded = new AtomicLong();
+  }
+
   private CompletionStage<String> store(
       String node, Value message, Duration lifetime, @Nullable LetterKey key) {
+    AtomicLong count = discarded;
+    if (count != null) {
+      return CompletableFuture.completedFuture(new LetterId(1, count.incrementAndGet()).toString());
+    }
     long bytes = ValueMemory.bytes(message);
     CompletableFuture<String> result = calls.open();
     if (result.isDone()) {
