@@ -78,7 +78,10 @@ class SignalsBeamTest {
     return (Pid) next();
   }
 
-  /** Waits until everything sent before has arrived. */
+  /**
+   * Waits until everything that either node has sent has arrived. {@link Beam#eval} answers through
+   * a pipe, so it can return before the signals that it has sent.
+   */
   private void flush() throws Exception {
     get(node.ping(ERL, SOON));
   }
@@ -98,12 +101,13 @@ class SignalsBeamTest {
   }
 
   @Test
-  void monitorsOfErlangProcessesFire() {
+  void monitorsOfErlangProcessesFire() throws Exception {
     LocalProcess one = localProcess("P1");
     one.register("one");
     beam.eval("M1 = monitor(process, P1), M2 = monitor(process, {one, 'us@127.0.0.1'})");
     LocalProcess two = localProcess("P2");
     beam.eval("M3 = monitor(process, P2), demonitor(M3)");
+    flush();
     one.exit(Atom.of("bye"));
     two.exit(Atom.of("bye"));
 
@@ -152,6 +156,7 @@ class SignalsBeamTest {
 
     LocalProcess ours = localProcess("P2");
     beam.eval("process_flag(trap_exit, true), link(P2)");
+    flush();
     ours.exit(Atom.of("bye"));
     assertEquals("bye", beam.eval("receive {'EXIT', P2, R2} -> R2 end"));
     assertEquals("noproc", beam.eval("link(P2), receive {'EXIT', P2, R3} -> R3 end"));
@@ -170,6 +175,7 @@ class SignalsBeamTest {
 
     LocalProcess ours = localProcess("P2");
     beam.eval("process_flag(trap_exit, true), link(P2), unlink(P2)");
+    flush();
     ours.exit(Atom.of("bye"));
     assertEquals("none", beam.eval("receive Any -> Any after 200 -> none end"));
   }
