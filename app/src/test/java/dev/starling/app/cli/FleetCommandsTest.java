@@ -8,8 +8,10 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** How the commands show vehicles in trouble. The base is a stand-in. */
@@ -52,6 +54,30 @@ class FleetCommandsTest {
         """,
         run(BASE, "nodes --problems").out());
     assertTrue(run(BASE, "nodes").err().contains("--problems"));
+  }
+
+  @Test
+  void saysWhoseProblemsItCannotList() throws IOException {
+    String others =
+        """
+        [{"node":"truck@f","kind":"starling","leaf":true,"status":"healthy"},
+         {"node":"shell@h","kind":"beam","status":"healthy"}%s]
+        """;
+    String base = ",{\"node\":\"base@i\",\"kind\":\"starling\",\"status\":\"healthy\"}";
+    Map<String, String> answers = new HashMap<>(BASE);
+    answers.put("node", "{\"kind\":\"starling\",\"outbox\":{\"absent\":[]}}");
+    answers.put("nodes", others.formatted(""));
+    assertEquals("", run(answers, "nodes --problems").err());
+
+    answers.put("nodes", others.formatted(base));
+    Run run = run(answers, "nodes --problems");
+    assertEquals("no other node is in trouble\n", run.out());
+    assertTrue(run.err().matches("only leaves .* base@i.*--url.*\\R"), run.err());
+    assertEquals("", run(answers, "nodes --problems --json").err());
+
+    answers.put("node", Objects.requireNonNull(BASE.get("node")));
+    String beside = run(answers, "nodes --problems").err();
+    assertTrue(beside.contains("only leaves") && beside.contains("ab-1 blocks"), beside);
   }
 
   @Test

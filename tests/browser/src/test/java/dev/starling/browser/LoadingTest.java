@@ -63,6 +63,31 @@ class LoadingTest {
     }
   }
 
+  @Test
+  void aSwarmWithoutALeaderDoesNotLookAsIfItWereLoading() throws Exception {
+    Scene scene = Scene.service();
+    CompletableFuture<Object> topology = new CompletableFuture<>();
+    try (StubNode stub = new StubNode(scene);
+        Chromium chromium = new Chromium()) {
+      stub.answers.put("/api/v1/topology", query -> topology.join());
+      Page page = chromium.open(stub.url());
+      assertThat(page.locator("#self")).containsText("@");
+      assertThat(page.locator("#commander")).hasText("…");
+
+      topology.complete(scene.topology().putNull("commander").putNull("term").putNull("token"));
+      assertThat(page.locator("#commander")).hasText("none");
+      assertThat(page.locator("#nodes-note")).isVisible();
+      assertThat(page.locator("#nodes-note")).containsText("Only leaves");
+      page.screenshot(
+          new Page.ScreenshotOptions()
+              .setFullPage(true)
+              .setPath(Path.of("target", "no-leader.png")));
+      assertEquals(List.of(), chromium.errors);
+    } finally {
+      topology.cancel(false);
+    }
+  }
+
   private static void assertAllLoading(Page page) {
     for (String note : List.of("#data-note", "#nodes-empty")) {
       assertThat(page.locator(note)).isVisible();

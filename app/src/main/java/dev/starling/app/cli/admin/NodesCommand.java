@@ -38,19 +38,21 @@ public final class NodesCommand extends AppCommand {
 
   @Override
   public Integer call() throws NotReachableException, ApiException {
-    JsonNode nodes = troubles ? inTrouble() : matching();
+    if (troubles) {
+      printTroubles();
+      return ExitCode.DONE;
+    }
+    JsonNode nodes = matching();
     PrintWriter out = out();
     if (json.isSet()) {
       out.println(nodes);
-    } else if (troubles) {
-      Troubles.print(nodes, ansi(), out);
     } else if (nodes.isEmpty()) {
       out.println(filter.isSet() ? "no other node has these tags" : "no other nodes yet");
     } else {
       print(nodes, out);
     }
     out.flush();
-    if (!json.isSet() && !troubles) {
+    if (!json.isSet()) {
       JsonNode asked = client.client().get("/api/v1/node");
       printOwnCommit(asked, nodes);
       if (nodes.valueStream().anyMatch(node -> !node.path("problems").isEmpty())) {
@@ -61,12 +63,23 @@ public final class NodesCommand extends AppCommand {
     return ExitCode.DONE;
   }
 
-  private JsonNode inTrouble() throws NotReachableException, ApiException {
+  private void printTroubles() throws NotReachableException, ApiException {
     JsonNode asked = client.client().get("/api/v1/node");
     if (!asked.path("outbox").has("absent")) {
       throw new ApiException("the node runs an earlier release, which lacks --problems");
     }
-    return Troubles.of(matching(), asked, !filter.isSet());
+    JsonNode nodes = matching();
+    JsonNode found = Troubles.of(nodes, asked, !filter.isSet());
+    if (json.isSet()) {
+      out().println(found);
+      out().flush();
+      return;
+    }
+    Troubles.print(found, ansi(), out());
+    out().flush();
+    // Scripts read the standard output, so it gets no further lines.
+    Troubles.printUnasked(nodes, err());
+    printProblems(asked.path("problems"));
   }
 
   private JsonNode matching() throws NotReachableException, ApiException {

@@ -1,6 +1,7 @@
 package dev.starling.app.cli.admin;
 
 import dev.starling.app.cli.text.Colors;
+import dev.starling.app.cli.text.Printable;
 import dev.starling.app.cli.text.TextTable;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -81,6 +82,24 @@ final class Troubles {
       }
     }
     table.print(out);
+  }
+
+  /** Says which nodes keep their problems to themselves, and how to ask them. */
+  static void printUnasked(JsonNode nodes, PrintWriter err) {
+    List<String> names =
+        nodes
+            .valueStream()
+            .filter(node -> node.path("kind").asString("").equals("starling"))
+            .filter(node -> !node.path("leaf").asBoolean(false))
+            .map(node -> Printable.of(node.path("node").asString()))
+            .toList();
+    if (!names.isEmpty()) {
+      err.println(
+          ("only leaves pass their problems on, so those of %s%s are not listed; ask each ordinary"
+                  + " node itself with \"starling nodes --url URL\", or read its log")
+              .formatted(
+                  names.get(0), names.size() == 1 ? "" : " and " + (names.size() - 1) + " more"));
+    }
   }
 
   private static List<String> texts(JsonNode node) {

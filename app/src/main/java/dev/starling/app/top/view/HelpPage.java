@@ -25,6 +25,7 @@ final class HelpPage {
     {"suspect", "◐ no answer for some seconds: the node may be down or slow"},
     {"down", "✕ no answer for a long time, or known to have ended"},
     {"problems", "▲ a leaf in trouble: starling nodes --problems says why"},
+    {"ordinary", "no leaf; it passes no problems on, so ask it: starling nodes --url URL"},
     {"RTT", "round-trip time, from a ping to its answer"},
     {"p50", "median of the last 60 round-trip times"},
     {"p99", "99th percentile of the last 60 round-trip times"},

@@ -40,7 +40,7 @@ function draw() {
   }
   const commander = store.commander();
   const crown = byId("commander");
-  const shown = commander === null ? "none" : `${commander} ${alias(commander)}`;
+  const shown = commander === null ? (topology ? "none" : "loading") : `${commander} ${alias(commander)}`;
   if (crown.dataset.name !== shown) {
     crown.dataset.name = shown;
     crown.replaceChildren(

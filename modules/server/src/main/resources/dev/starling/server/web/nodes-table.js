@@ -66,6 +66,7 @@ function draw() {
   const size = totals ? all.filter(isAlwaysListed).length + totals.leaves + totals.absent : all.length;
   const matches = totals ? nodes.filter(isAlwaysListed).length + totals.matches : nodes.length;
   setText(byId("nodes-count"), shown < size ? `${shown} of ${count(size)}` : "");
+  byId("nodes-note").hidden = !all.some((node) => !node.isSelf && !node.leaf && node.kind === "starling");
   byId("nodes-empty").hidden = store.isLoaded.nodes && !isSearching && shown > 0 && shown >= matches;
   setText(
     byId("nodes-empty"),

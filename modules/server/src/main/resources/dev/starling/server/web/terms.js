@@ -34,7 +34,7 @@ export const TERMS = {
   down: ["Down", "No answer for 30 s (default), or known to have ended. This node keeps trying to reconnect."],
   absent: ["Absent", "Stored messages wait for this name, but no member has it. It has not connected since this node started, was forgotten, or is misspelled."],
   register: ["Register", "A shared map in which the bases keep an entry for each leaf, also while it is switched off. This panel lists those that are not connected, the longest silent first."],
-  problem: ["With problems", "A leaf reports a lasting problem, or a node keeps failing on a stored message. It may answer pings, and so be healthy, nevertheless."],
+  problem: ["With problems", "A leaf reports a lasting problem, or a node keeps failing on a stored message. It may answer pings, and so be healthy, nevertheless. Only leaves pass their problems on, so ask each other node itself."],
   pending: ["Pending", "Messages that wait for this node in the outbox."],
   link: ["Link", "The connection between this node and another. Its quality decides which messages are sent."],
   quality: ["Quality", "Class of a link by round-trip time and loss: excellent, good, degraded, poor or disconnected."],
