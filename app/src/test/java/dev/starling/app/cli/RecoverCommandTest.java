@@ -175,9 +175,9 @@ class RecoverCommandTest {
     assertTrue(recover("--json").out().contains("\"id\":\"y\",\"value\":{\"text\":\"of y\"}}"));
     api.swarm.overlay().updateEntity("x", value("newer"));
     String url = api.url().toString();
-    assertEquals(
-        new Run(0, "restored 2 values; 1 were there already\n", ""),
-        recover("--restore", "--url", url));
+    Run restored = recover("--restore", "--url", url);
+    assertEquals(new Run(0, "restored 2 values; 1 were there already\n", restored.err()), restored);
+    assertTrue(restored.err().contains("entity x has another value"), restored.err());
     assertEquals(value("newer"), api.swarm.overlay().snapshot().entity("x"));
     assertEquals(value("of y"), api.swarm.overlay().snapshot().entity("y"));
     assertEquals(1, api.swarm.overlay().snapshot().waypoints().size());
@@ -217,6 +217,8 @@ class RecoverCommandTest {
 
     assertEquals("restored 2 values; 1 were there already\n", restored.out());
     assertTrue(restored.err().contains("counters are not restored"), restored.err());
+    assertTrue(restored.err().contains("prices, ACME has another value"), restored.err());
+    assertTrue(restored.err().contains("add --overwrite before you delete"), restored.err());
     assertEquals(
         Map.of("ACME", 1, "BOOM", 6),
         api.swarm.map("prices", String.class, Integer.class).entries());
@@ -235,6 +237,11 @@ class RecoverCommandTest {
       assertTrue(text.contains(file.getFileName() + ".superseded-1"), text);
       assertTrue(text.contains("./starling recover --data-dir " + directory), text);
 
+      assertTrue(text.contains("If none is missing") && text.contains("removed since"), text);
+      assertTrue(recover().err().matches(".* only if .* removed .*\\R"), recover().err());
+
+      String warned = recover("--restore", "--url", api.url().toString()).err();
+      assertTrue(warned.matches(".* removed .* have returned.*\\R"), warned);
       assertEquals("", recover("--restore", "--url", api.url().toString()).err());
 
       Await.until("the command ends", () -> a.problems().isEmpty());

@@ -103,9 +103,9 @@ class RecoverRestrictedTest {
       assertEquals(1, kept.exitCode());
       assertEquals(1, reported().size());
     }
-    assertEquals(
-        new Run(0, "restored 1 values; 4 were there already\n", ""),
-        restore(api.url(), "--overwrite"));
+    Run replaced = restore(api.url(), "--overwrite");
+    assertEquals(new Run(0, "restored 1 values; 4 were there already\n", replaced.err()), replaced);
+    assertTrue(replaced.err().matches(".* removed .* have returned.*\\R"), replaced.err());
     assertEquals(Map.of("same", 1, "tank0", 40), fuel());
     assertEquals(List.of(), reported());
   }

@@ -337,7 +337,8 @@ public final class Journal implements AutoCloseable {
             JournalException.Reason.IO,
             storage.path(""),
             "was replaced while it was in use; restart to use the data that it contains now, or"
-                + " move them away",
+                + " move them away. Both can lose writes or stored messages, so put the original"
+                + " files back instead if you have them, while the process is stopped",
             null);
       }
     } catch (IOException e) {

@@ -116,6 +116,13 @@ public final class RecoverCommand extends AppCommand {
     } else {
       print(found, messages);
       forEachOfOutbox(this::print);
+      if (found.stream().anyMatch(each -> !each.values().isEmpty())) {
+        out().flush();
+        err()
+            .println(
+                "starling recover: use --restore only if values are missing, which they are not if"
+                    + " other nodes have them; keys that were removed since then return, too");
+      }
       if (found.isEmpty() && !printedOutbox) {
         out().println("nothing was set aside in " + directory);
       }
@@ -253,7 +260,7 @@ public final class RecoverCommand extends AppCommand {
     boolean hasCounters = values.keySet().removeIf(key -> Restoration.kind(key).equals("counter"));
     Restoration restoration = new Restoration(this, client, overwrite);
     Set<OverlayKey> missing = restricted ? restoration.compareAndWrite(values) : Set.of();
-    boolean mayMark = restricted || restoration.write(values);
+    boolean mayMark = restricted || restoration.recover(values);
     if (hasCounters) {
       err()
           .println(

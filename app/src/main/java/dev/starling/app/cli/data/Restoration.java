@@ -58,6 +58,29 @@ final class Restoration {
     return writeAndReport(values, saved.size() - values.size()).isEmpty();
   }
 
+  /** Same as {@link #write}, but names the keys that keep another value, which may be older. */
+  boolean recover(Map<OverlayKey, Value.Dictionary> saved)
+      throws NotReachableException, ApiException {
+    Map<OverlayKey, Value.Dictionary> values = sorted(saved);
+    Map<OverlayKey, JsonNode> present = overwrite ? Map.of() : present(saved.keySet());
+    List<OverlayKey> differing =
+        values.entrySet().stream()
+            .filter(each -> present.containsKey(each.getKey()) && !isPresent(each, present))
+            .map(Map.Entry::getKey)
+            .toList();
+    values.keySet().removeAll(present.keySet());
+    int refused = writeAndReport(values, saved.size() - values.size()).size();
+    warnOfRemovedKeys(values.size() - refused);
+    nameDiffering(differing);
+    if (!differing.isEmpty()) {
+      complain(
+          "kept "
+              + Plural.of(differing.size(), "other value")
+              + "; if the saved ones are newer, add --overwrite before you delete the files");
+    }
+    return refused == 0;
+  }
+
   /**
    * Same as {@link #write}, but only an equal value counts as being there already.
    *
@@ -67,25 +90,18 @@ final class Restoration {
       throws NotReachableException, ApiException {
     Map<OverlayKey, JsonNode> present = present(saved.keySet());
     Map<OverlayKey, Value.Dictionary> values = sorted(saved);
-    values
-        .entrySet()
-        .removeIf(
-            each ->
-                AnyJson.MAPPER
-                    .readTree(OverlayChanges.body(each.getKey(), each.getValue()))
-                    .equals(present.get(each.getKey())));
+    values.entrySet().removeIf(each -> isPresent(each, present));
     int equal = saved.size() - values.size();
     List<OverlayKey> kept =
         overwrite ? List.of() : values.keySet().stream().filter(present::containsKey).toList();
     kept.forEach(values::remove);
     Map<OverlayKey, Integer> refused = writeAndReport(values, equal);
+    warnOfRemovedKeys(values.size() - refused.size());
     if (refused.containsValue(HttpURLConnection.HTTP_FORBIDDEN)) {
       complain(
           "for keys that the leaf may not write, correct its grants, or give the --url of a base");
     }
-    kept.stream()
-        .limit(MAX_REFUSALS_SHOWN)
-        .forEach(key -> complain(describe(key) + " has another value now"));
+    nameDiffering(kept);
     if (!kept.isEmpty()) {
       complain(
           "did not restore "
@@ -95,6 +111,27 @@ final class Restoration {
     Set<OverlayKey> missing = new HashSet<>(kept);
     missing.addAll(refused.keySet());
     return missing;
+  }
+
+  private static boolean isPresent(
+      Map.Entry<OverlayKey, Value.Dictionary> saved, Map<OverlayKey, JsonNode> present) {
+    return AnyJson.MAPPER
+        .readTree(OverlayChanges.body(saved.getKey(), saved.getValue()))
+        .equals(present.get(saved.getKey()));
+  }
+
+  private void warnOfRemovedKeys(int written) {
+    if (written > 0) {
+      complain(
+          "any keys that were removed after these values were saved have returned, too, so remove"
+              + " them again; a restore is needed only if values are missing");
+    }
+  }
+
+  private void nameDiffering(List<OverlayKey> keys) {
+    keys.stream()
+        .limit(MAX_REFUSALS_SHOWN)
+        .forEach(key -> complain(describe(key) + " has another value now"));
   }
 
   private Map<OverlayKey, Integer> writeAndReport(

@@ -24,11 +24,14 @@ final class AbsentBases {
       new Problems.Cause(Problem.Kind.PEER, "outbox-no-match");
   private static final String ABSENT_TEXT =
       "stored messages wait for %s, which is absent, while the base %s works; no other node takes"
-          + " them, so bring it back under this name, or cancel them and send them to another"
-          + " node, or to a pattern such as base@*";
+          + " them, so bring it back under this name, or send them to another node, or to a"
+          + " pattern such as base@*"
+          + OutboxProblems.CANCEL_LAST;
   private static final String NO_MATCH_TEXT =
       "stored messages wait for %s, but no node in reach, such as %s, can take them; leaves and"
-          + " BEAM nodes match no pattern, so start an ordinary node that matches, or cancel them";
+          + " BEAM nodes match no pattern, so start an ordinary node that matches, or send them to"
+          + " another receiver"
+          + OutboxProblems.CANCEL_LAST;
 
   /** Long enough for a restart. */
   private static final long LASTING_NANOS = 30_000_000_000L;

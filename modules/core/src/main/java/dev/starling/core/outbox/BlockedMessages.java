@@ -36,7 +36,7 @@ final class BlockedMessages {
       String text =
           ("the stored message " + id + " holds up the later ones on " + sender.to)
               + (", where " + blocker.reason() + "; remove the cause there, or cancel it with")
-              + (" Outbox.cancel or \"starling outbox cancel " + id + "\"");
+              + (" Outbox.cancel or \"starling outbox cancel " + id + "\", which erases it");
       problems.report(now.epochMillis(), BLOCKED, sender.to, text);
     }
   }

@@ -53,7 +53,8 @@ final class NameProblems {
       reported.add(to);
       String text =
           ("stored messages wait for " + to + ", which is not known, but " + meant.get() + " is;")
-              + " if you meant that node, cancel them and send them again";
+              + " if you meant that node, send them again"
+              + OutboxProblems.CANCEL_LAST;
       problems.report(now.epochMillis(), NAME, to, text);
     }
   }

@@ -27,10 +27,15 @@ final class OutboxProblems {
   private static final Problems.Cause STALLED =
       new Problems.Cause(Problem.Kind.PEER, "outbox-stalled");
 
+  /** Follows the advice to send pending messages elsewhere. */
+  static final String CANCEL_LAST =
+      ". Read them with \"starling outbox list --bodies --json\", and cancel each only after you"
+          + " have sent it again, because that erases its body";
+
   private static final String HELD =
       "stored messages for this node are held, because the clock is unset or earlier than before the"
           + " restart and their age is unknown; set the clock, let a node with the right time"
-          + " connect, or cancel them";
+          + " connect, or cancel them, which erases them";
   private static final String AGE_UNKNOWN =
       "stored messages for this node are sent although they may be older than their lifetimes,"
           + " because the clocks do not tell for how long the sender was off; check the clocks of"
@@ -38,13 +43,14 @@ final class OutboxProblems {
   private static final String UNHANDLED =
       "the message %1$s waits: this node was reachable, but has confirmed no stored message for 5"
           + " minutes. Check that it has a message handler that returns, and that its rights let the"
-          + " sender send. If the message makes it restart, run \"starling outbox cancel %1$s\"";
+          + " sender send. If the message makes it restart, run \"starling outbox cancel %1$s\","
+          + " which erases it";
   private static final String SILENT_DISK =
       "the disk has not answered the outbox for 10 s, so no message is stored or sent; check the"
           + " disk, or the network to its volume";
   private static final String FORBIDDEN =
       "stored messages for this node wait, because the sender has lost the right to send; give it"
-          + " back in the rights file, or cancel them";
+          + " back in the rights file, or cancel them, which erases them";
 
   final BlockedMessages blocked;
   private final Problems problems;
@@ -112,7 +118,7 @@ final class OutboxProblems {
             + " expired without a confirmation from "
             + (named ? sender.to : "further nodes, such as " + sender.to)
             + "; list the outbox by the outcome \"expired\", and send again what is still needed,"
-            + " with a new idempotency key if it had one";
+            + " with a new idempotency key if it had one. The outbox no longer has their bodies";
     problems.occurred(now, OutboxManager.EXPIRED, subject, 1, text);
   }
 

@@ -34,6 +34,7 @@ public final class MemoryWarning {
   private @Nullable String startsWarning;
   private boolean manyWriters;
   private long checkedBytes = -1;
+  private long shownTenths;
   private Level level = Level.ENOUGH;
 
   private enum Level {
@@ -62,10 +63,13 @@ public final class MemoryWarning {
 
   public void update(Now now, StoreMemory memory) {
     Level next = level(memory);
-    if (next == level) {
+    // The text has tenths of a MiB, so most writes need no new one.
+    long tenths = next == Level.ENOUGH ? 0 : Math.round(memory.usedBytes() * 10.0 / (1 << 20));
+    if (next == level && tenths == shownTenths) {
       return;
     }
     level = next;
+    shownTenths = tenths;
     if (next == Level.ENOUGH) {
       problems.solved(Problem.Kind.STATE, SUBJECT);
       return;
@@ -104,7 +108,8 @@ public final class MemoryWarning {
             + most
             + " node names have written shared data, and each stays in its history; writes become"
             + " slower, and nodes cannot join once the history exceeds one message; reuse names,"
-            + " or move the data to a new swarm with \"starling restore --values-only\". Each restart"
+            + " or move the data to a new swarm with \"starling restore --values-only\", after"
+            + " all writers have stopped and the outboxes are empty. Each restart"
             + " counts as a name, too, until it is retired");
   }
 

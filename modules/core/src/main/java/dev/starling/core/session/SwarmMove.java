@@ -40,8 +40,9 @@ public final class SwarmMove implements Protocol {
       "this leaf sends no shared data or stored messages until a base with the right to write has"
           + " shown whether the swarm was only renamed; if it was not, the old ones are set aside";
   private static final String MERGING_TEXT =
-      "its shared data and stored messages pass into this swarm; unless the swarm was only"
-          + " renamed, stop the node and give it an empty directory";
+      "its shared data and stored messages pass into this swarm; if the name is mistyped,"
+          + " correct it. If the node is to move to another swarm, stop it and give it an empty"
+          + " directory, but keep the old one, which has its pending messages and unsent writes";
 
   private final SwarmName swarm;
   private final long firstIncarnation;

@@ -28,11 +28,13 @@ class MemoryWarningTest {
         nearlyFull.get(0).startsWith("the shared data takes 90.0 MiB"), nearlyFull::toString);
     assertTrue(nearlyFull.get(0).contains("remove entries"), nearlyFull::toString);
     assertTrue(nearlyFull.get(0).contains("starling inspect"), nearlyFull::toString);
-    assertEquals(nearlyFull, after(99, false), "the same problem is not logged again");
-    assertEquals(nearlyFull, after(81, false));
+    for (int mebibytes : List.of(99, 100, 81)) {
+      assertEquals(
+          List.of(nearlyFull.get(0).replace("90.0", mebibytes + ".0")), after(mebibytes, false));
+    }
     List<String> exhausted = after(200, true);
     assertTrue(exhausted.get(0).contains("this node shows old data"), exhausted::toString);
-    assertEquals(1, exhausted.size());
+    assertEquals(List.of(exhausted.get(0).replace("200.0", "150.0")), after(150, true));
     assertEquals(List.of(), after(79, false));
   }
 }

@@ -291,7 +291,8 @@ final class Download {
               : ". Those that it may only read ("
                   + setAside
                   + ") "
-                  + store.describeAside("\"starling recover\" shows them; write them on a base");
+                  + store.describeAside(
+                      "\"starling recover\" shows them; write them on a base, unless they were removed on purpose");
       parts.problems().occurred(now, LOST, "shared data", 1, text + others);
     }
   }

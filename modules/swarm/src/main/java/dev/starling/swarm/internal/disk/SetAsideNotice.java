@@ -37,6 +37,9 @@ final class SetAsideNotice {
   static final Duration INTERVAL = Duration.ofSeconds(2);
 
   private static final String SUBJECT = "data that was set aside";
+  private static final String FROM_BACKUP =
+      "Restore a backup only if data are missing, and with --keep-removals, or all keys that were"
+          + " removed since then return";
 
   private final Path directory;
   private final Storage storage;
@@ -111,9 +114,9 @@ final class SetAsideNotice {
     List<String> texts = new ArrayList<>();
     if (!untraced.isEmpty()) {
       texts.add(
-          ("%s was missing at the start, so its writes are lost unless members have them; restore"
-                  + " a backup if data are missing. This problem ends when the node restarts")
-              .formatted(listed(untraced)));
+          ("%s was missing at the start, so its writes are lost unless members have them. %s."
+                  + " This problem ends when the node restarts")
+              .formatted(listed(untraced), FROM_BACKUP));
     }
     try {
       List<String> files = new ArrayList<>();
@@ -136,11 +139,7 @@ final class SetAsideNotice {
         texts.add(describeMissing(empty));
       }
       if (!files.isEmpty()) {
-        texts.add(
-            ("this node does not use the values in %s; \"./starling recover --data-dir %s\" shows"
-                    + " them, and --restore writes them back. That ends this problem, as does"
-                    + " deleting the files")
-                .formatted(listed(files), directory));
+        texts.add(describeUnused(files));
       }
       List<String> copies = DirectoryCopy.in(directory);
       if (!copies.isEmpty()) {
@@ -165,13 +164,23 @@ final class SetAsideNotice {
     }
   }
 
+  private String describeUnused(List<String> files) {
+    String advice =
+        isUsable.getAsBoolean()
+            ? "If none is missing, as when other nodes have them, only delete the files. Otherwise"
+                + " --restore writes them back, also keys that were removed since then; older values"
+                + " stay without --overwrite. Either ends this problem"
+            : "The node may need the files until it can write again, so keep them";
+    return "this node does not use the values in %s; \"./starling recover --data-dir %s\" shows them. %s"
+        .formatted(listed(files), directory, advice);
+  }
+
   private String describeMissing(List<String> standIns) {
     List<String> originals = standIns.stream().map(name -> name.split("\\.", 2)[0]).toList();
     return ("a start found %1$s missing or empty, so writes are lost unless members have them. If"
             + " you have the content, save it as %2$s, and run \"./starling recover --data-dir %3$s\""
-            + " to show or restore its values. Otherwise restore a backup if data are missing, and"
-            + " delete %2$s, which ends this problem")
-        .formatted(listed(originals), listed(standIns), directory);
+            + " to show its values. Otherwise delete %2$s, which ends this problem. %4$s")
+        .formatted(listed(originals), listed(standIns), directory, FROM_BACKUP);
   }
 
   private void compare(SwarmCore core, String file, VersionVector changes) {

@@ -60,7 +60,7 @@ public final class InboxProblems {
                 reason
                     + (" for its stored message " + id)
                     + ", which is tried again while its later ones wait; remove the cause, or"
-                    + " cancel the message on its sender";
+                    + " cancel the message on its sender, which erases it";
             core.problems().report(now.epochMillis(), RETRYING, message.from(), text);
           }
         });

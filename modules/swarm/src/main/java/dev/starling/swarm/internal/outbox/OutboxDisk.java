@@ -195,7 +195,7 @@ public final class OutboxDisk implements OutboxStore {
     if (crowding) {
       String text =
           "the outbox takes more than its disk can spare, and outbox-limit lets it fill the rest,"
-              + " which would stop writes of shared data; free space, cancel messages, remove the"
+              + " which would stop writes of shared data; free space, cancel needless messages, remove the"
               + " limit, or make the node strict";
       lasts(CROWDING, directory, text);
     } else {
