@@ -25,6 +25,37 @@ defmodule Starling.Map do
           {:ok, %{String.t() => term()}} | {:error, Starling.reason()}
   def all(nodes, name), do: Request.read(nodes, {:all, name})
 
+  @doc """
+  Changes a value atomically, like `Map.update/4`. An absent key gets `default`. Otherwise `fun`
+  gets the present value and returns the new one. It runs at most once, in the calling process.
+
+      {:ok, 1} = Starling.Map.update(MyApp.Swarm, "visits", "eve", 1, &(&1 + 1), ttl: 60_000)
+
+  The updates of one key run one at a time, in Elixir and in Java. `put/5` does not wait for them.
+  The swarm needs voters, a lease store, or the explicit choice `--quorum-size 1`.
+
+  **After `{:error, {:outcome_unknown, text}}`, the update may or may not count**, and can still
+  appear. After each other error, and if `fun` raises, the call has written nothing.
+
+  Beside the options of other writes, it takes:
+
+    * `:wait`: how many milliseconds to wait for other updates of the key (default: 30,000). After
+      that the error is `{:taken, text}`.
+    * `:ttl`: gives the entry this time to live anew, or none if it is `:infinity`. Without the
+      option, the entry gets the time to live that it had, anew.
+  """
+  @spec update(Starling.nodes(), String.t(), String.t(), term(), (term() -> term()), [
+          Starling.write_option() | {:wait, timeout()} | {:ttl, pos_integer() | :infinity}
+        ]) :: {:ok, term()} | {:error, Starling.reason()}
+  def update(nodes, name, key, default, fun, options \\ []) when is_function(fun, 1) do
+    change = fn
+      {:ok, old} -> fun.(old)
+      :error -> default
+    end
+
+    Starling.Map.Update.run(nodes, name, key, change, options)
+  end
+
   @doc "Removes an entry, if there is one."
   @spec delete(Starling.nodes(), name(), String.t(), [Starling.write_option()]) ::
           :ok | {:error, Starling.reason()}

@@ -26,8 +26,9 @@ defmodule Starling.Request do
   @busy_pause_ms 5
   @boot_pause_ms 20
 
-  @typedoc "With `:next`, the request may go to another node."
-  @type attempt :: (Client.t(), Peer.route() -> {:next, {:error, term()}} | term())
+  @typedoc "With `:next`, the request may go to another node. With `:final`, it never does."
+  @type attempt ::
+          (Client.t(), Peer.route() -> {:next, {:error, term()}} | {:final, term()} | term())
 
   @doc "Sends a request that changes nothing, and returns the answer as it is."
   @spec query(Starling.nodes(), term(), non_neg_integer()) :: term()
@@ -187,6 +188,7 @@ defmodule Starling.Request do
   defp give_up_at(call, _failure), do: call.until
 
   @spec classify(term()) :: term()
+  defp classify({:final, answer}), do: answer
   defp classify({:error, :noconnection} = unsent), do: {:next, unsent}
 
   defp classify({:error, {why, _}} = no) when why in [:not_ready, :unknown_request],

@@ -2,6 +2,7 @@ package dev.starling.beam;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import java.time.Duration;
@@ -15,7 +16,13 @@ class BeamApiPageTest {
   @Test
   void everyExampleReturnsWhatThePageShows() throws Exception {
     int epmd = Ports.free();
-    try (Swarm jvm = Swarm.builder().name("jvm@127.0.0.1").cookie(COOKIE).epmdPort(epmd).start();
+    try (Swarm jvm =
+            Swarm.builder()
+                .name("jvm@127.0.0.1")
+                .cookie(COOKIE)
+                .epmdPort(epmd)
+                .quorum(Quorum.ONE)
+                .start();
         Elixir elixir = Elixir.start("app@127.0.0.1", COOKIE, epmd);
         Beam erlang = Beam.start("erl@127.0.0.1", COOKIE, epmd)) {
       Await.until(

@@ -96,7 +96,7 @@ class MixPackageBeamTest {
   static void start() throws IOException {
     epmd = Epmd.start();
     mix("mix do format --check-formatted + compile --warnings-as-errors");
-    jvm = node("jvm");
+    jvm = builder("jvm").swarmName("jvm").quorum(Quorum.ONE).start();
     elixir = Elixir.start("app@127.0.0.1", COOKIE, epmd.port());
     elixir.eval(
         """
@@ -150,8 +150,12 @@ class MixPackageBeamTest {
 
   @Test
   void theGuideWorks() throws IOException {
-    List<DocumentedCode> blocks = DocumentedCode.of("guides/elixir-package.md");
-    assertTrue(blocks.size() >= 7, "the page has code");
+    // MixProjectBeamTest runs the files of a project, and the commands.
+    List<DocumentedCode> blocks =
+        DocumentedCode.of("guides/elixir-package.md").stream()
+            .filter(block -> block.language().equals("elixir") && !block.code().startsWith("# "))
+            .toList();
+    assertTrue(blocks.size() >= 9, "the page has code");
     for (DocumentedCode block : blocks) {
       if (block.code().contains("Singleton.via")) {
         elixir.eval("Job.await(fn -> GenServer.whereis(Starling.Singleton.via(\"invoices\")) end)");

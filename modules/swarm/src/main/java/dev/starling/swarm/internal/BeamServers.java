@@ -14,6 +14,7 @@ import dev.starling.swarm.internal.beam.ShardRequests;
 import dev.starling.swarm.internal.beam.StarlingRequests;
 import dev.starling.swarm.internal.beam.StatusRequests;
 import dev.starling.swarm.internal.beam.Subscribers;
+import dev.starling.swarm.internal.beam.UpdateRequests;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.raxol.RaxolServers;
@@ -54,17 +55,21 @@ public final class BeamServers {
     general.addTo(requests);
     locks = new LockRequests(node, swarm.locks());
     locks.addTo(requests);
+    UpdateRequests updates = new UpdateRequests(node, swarm);
+    updates.addTo(requests);
     // Shards need no such step, since their owners have to ask for them again and again.
     Runnable revoke =
         () -> {
           locks.handleRightsChanged(swarm.permissions());
+          updates.handleRightsChanged();
           general.handleRightsChanged();
         };
     swarm.permissions().whenChanged(() -> node.eventLoop().execute(revoke));
     new ShardRequests(node, swarm).addTo(requests);
     status = new StatusRequests(node, loop);
     status.addTo(requests);
-    requests.wrap((name, handler) -> locks.underLeasesOfCaller(handler));
+    requests.wrap(
+        (name, handler) -> locks.underLeasesOfCaller(updates.underUpdatesOfCaller(handler)));
     requests.wrap(new NotReady(loop::knowsSwarm, calls::refusesNew, subscribers)::guard);
     requests.registerFunctions(node, STARLING);
     RemoteShell.register(node);

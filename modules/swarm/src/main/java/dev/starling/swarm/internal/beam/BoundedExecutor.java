@@ -12,10 +12,16 @@ public final class BoundedExecutor implements Executor {
 
   private final Executor executor;
   private final int maxRunning;
+  private final int maxWaiting;
   private final Queue<Runnable> waiting = new ArrayDeque<>();
   private int running;
 
   public BoundedExecutor(Executor executor, int maxRunning) {
+    this(executor, maxRunning, MAX_WAITING);
+  }
+
+  BoundedExecutor(Executor executor, int maxRunning, int maxWaiting) {
+    this.maxWaiting = maxWaiting;
     this.executor = executor;
     this.maxRunning = maxRunning;
   }
@@ -29,9 +35,9 @@ public final class BoundedExecutor implements Executor {
   public void execute(Runnable task) {
     synchronized (this) {
       if (running >= maxRunning) {
-        if (waiting.size() >= MAX_WAITING) {
+        if (waiting.size() >= maxWaiting) {
           throw new RejectedExecutionException(
-              "this node has " + MAX_WAITING + " waiting requests, the maximum; try again later");
+              "this node has " + maxWaiting + " waiting requests, the maximum; try again later");
         }
         waiting.add(task);
         return;

@@ -193,7 +193,7 @@ public final class LockRequests implements ProcessHandler {
   }
 
   /** Converts a keyword list, in which the first value of a key counts. Returns other terms. */
-  private static Term asMap(Term options) {
+  static Term asMap(Term options) {
     if (!(options instanceof ListTerm list)) {
       return options;
     }

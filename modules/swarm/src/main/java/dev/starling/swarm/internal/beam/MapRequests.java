@@ -13,6 +13,7 @@ import dev.starling.swarm.internal.state.SharedData;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,8 +34,11 @@ record MapRequests(SharedData shared) {
   }
 
   Term get(RequestArguments args) {
-    return map(args)
-        .get(args.name(1))
+    return toTerm(map(args).get(args.name(1)));
+  }
+
+  static Term toTerm(Optional<Value> found) {
+    return found
         .<Term>map(value -> TupleTerm.of(Atom.OK, ValueCodec.toTerm(value)))
         .orElse(Atom.of("error"));
   }

@@ -25,6 +25,7 @@ public final class NotReady {
   private static final Set<String> NEED_ALL_DATA =
       Set.of(
           "all",
+          "begin_update",
           "counter",
           "elements",
           "contains",
@@ -36,7 +37,16 @@ public final class NotReady {
           "topics");
 
   private static final Set<String> CHANGE_SOMETHING =
-      Set.of("put", "delete", "count", "delete_counter", "add", "remove", "publish", "send");
+      Set.of(
+          "put",
+          "delete",
+          "count",
+          "delete_counter",
+          "add",
+          "remove",
+          "publish",
+          "send",
+          "begin_update");
 
   private final BooleanSupplier knowsSwarm;
   private final BooleanSupplier refusesCalls;

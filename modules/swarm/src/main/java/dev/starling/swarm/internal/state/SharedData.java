@@ -95,6 +95,11 @@ public final class SharedData {
         kind, name, loop, index, events, locks, kind == SharedKind.COUNTER ? own.unguarded() : own);
   }
 
+  /** Asks for the lock of a key, for a function that runs in another process. */
+  public RemoteUpdate beginUpdate(String map, String key, RemoteUpdate.Options options) {
+    return new RemoteUpdate(collection(SharedKind.MAP, map), key, options);
+  }
+
   public SortedSet<String> names(SharedKind kind) {
     return new TreeSet<>(index.names(kind).keySet());
   }

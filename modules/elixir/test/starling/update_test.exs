@@ -1,0 +1,74 @@
+defmodule Starling.UpdateTest do
+  # The other nodes' fakes belong to one test at a time.
+  use Starling.Test.Case, async: false
+
+  setup do
+    [a, b] = nodes = Fake.nodes()
+
+    for node <- nodes do
+      Fake.restart(node, begin_update: {:ok, {:ok, 1}})
+      Enum.each([:begin_update, :commit_update, :cancel_update], &Fake.observe(node, &1))
+    end
+
+    start_supervised!({Starling.Client, name: Updating, nodes: nodes})
+    eventually(fn -> length(Starling.Client.nodes(Updating)) == 2 end)
+    %{a: a, b: b}
+  end
+
+  defp update(options \\ []) do
+    add = fn old -> send(self(), :ran) && old + 1 end
+    Starling.Map.update(Updating, "m", "k", 0, add, options)
+  end
+
+  test "an absent key gets the default, without the function", %{a: a} do
+    Fake.answer(a, :begin_update, {:ok, :error})
+    assert update(ttl: 5, ack: :all) == {:ok, 0}
+    assert_received {:asked, ^a, {:begin_update, "m", "k", %{ttl: 5, ack: :all}}}
+    assert_received {:asked, ^a, {:commit_update, "m", "k", 0}}
+    refute_received :ran
+  end
+
+  test "goes to another node before the function has run", %{a: a, b: b} do
+    for refusal <- [:unknown, {:error, {:unavailable, ""}}, {:error, {:not_ready, ""}}] do
+      Fake.answer(a, :begin_update, refusal)
+      assert update() == {:ok, 2}
+      assert_received {:asked, ^b, {:commit_update, _, _, 2}}
+    end
+  end
+
+  test "never goes to another node afterwards", %{a: a, b: b} do
+    for reason <- [:noconnection, {:not_ready, ""}, {:unavailable, ""}, {:outcome_unknown, ""}] do
+      Fake.answer(a, :commit_update, {:error, reason})
+      assert update() == {:error, reason}
+      assert_received :ran
+      refute_received :ran
+      assert_receive {:asked, ^a, {:cancel_update, "m", "k"}}
+    end
+
+    refute_received {:asked, ^b, _}
+  end
+
+  test "a node that ends before the grant has written nothing", %{a: a, b: b} do
+    Fake.stop(b)
+    Fake.answer(a, :begin_update, :silence)
+    call = Task.async(&update/0)
+    assert_receive {:asked, ^a, {:begin_update, _, _, _}}
+    Fake.stop(a)
+    assert Task.await(call, 30_000) == {:error, :noconnection}
+  end
+
+  test "a node that ends before it answers the commit leaves the outcome unknown", %{a: a} do
+    Fake.answer(a, :commit_update, :silence)
+    call = Task.async(&update/0)
+    assert_receive {:asked, ^a, {:commit_update, _, _, _}}
+    Fake.stop(a)
+    assert {:error, {:outcome_unknown, _}} = Task.await(call, 30_000)
+  end
+
+  test "says so if all nodes are too old", %{a: a, b: b} do
+    Enum.each([a, b], &Fake.answer(&1, :begin_update, :unknown))
+    assert {:error, {:unsupported, text}} = update()
+    assert text =~ "upgrade"
+    refute_received :ran
+  end
+end
