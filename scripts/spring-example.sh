@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Builds and tests examples/invoices and examples/orders as a user would, against installed artifacts. Leaves Starling out of ~/.m2.
+# Builds and tests the examples invoices, orders and bookings as a user would, against installed artifacts. Leaves Starling out of ~/.m2.
 # usage: scripts/spring-example.sh [--boot-3 | --images | --phases | --applications]
 #   --boot-3         also with Spring Boot 3.5: they must work with the documented Netty property, and name it without
-#   --images         instead takes them through their tests, AOT processing, a training run and a start of two instances,
+#   --images         instead takes the first two through their tests, AOT processing, a training run and a start of two instances,
 #                    with the profile "production" and both versions; needs root
 #   --phases         instead runs the starter's tests of builds, refreshes and pauses with Spring Boot 3.5 and Spring Cloud
 #   --applications   instead runs the programs of tests/spring with both versions; needs root
@@ -52,7 +52,7 @@ if [ ! -f "$work/installed" ] || [ -n "$(
   find "$root/modules" "$root/pom.xml" -name target -prune -o -type f -newer "$work/installed" -print -quit
 )" ]; then
   say "installing Starling into $repository"
-  maven -f "$root/pom.xml" -pl modules/spring-boot-starter -am install -DskipTests -Dspotless.check.skip=true >&2
+  maven -f "$root/pom.xml" -pl modules/spring-boot-starter,modules/testkit -am install -DskipTests -Dspotless.check.skip=true >&2
   touch "$work/installed"
 fi
 
@@ -90,7 +90,7 @@ if [ "${1:-}" = --applications ] || [ "${1:-}" = --phases ]; then
   exit 0
 fi
 
-for example in invoices orders; do
+for example in invoices orders bookings; do
   say "building and testing examples/$example"
   build "$example-boot-4" "" || fail "$example-boot-4" "the example fails"
   "${JAVA_HOME:+$JAVA_HOME/bin/}java" -Djarmode=tools -jar "$work/$example-boot-4/target/$example.jar" \
@@ -99,7 +99,7 @@ done
 [ "${1:-}" = --boot-3 ] || exit 0
 
 say "the same with Spring Boot $boot_3"
-for example in invoices orders; do
+for example in invoices orders bookings; do
   build "$example-boot-3" "$with_boot_3" ||
     fail "$example-boot-3" "the example fails with Spring Boot $boot_3"
 done
