@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Leases and the manifests of {@code deploy/kubernetes}, with a real API server and etcd. */
+/** Leases and the manifests for Kubernetes, with a real API server and etcd. */
 @Tag("long")
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class KubernetesApiTest {
@@ -49,5 +49,11 @@ class KubernetesApiTest {
   @Test
   void commandLineRunsWithTheSettingsOfTheDeployment() throws Exception {
     Lan.runScenario(LeaseDeploymentScenario.class, programs, directory.toString());
+  }
+
+  @Test
+  void bookingsExampleRunsWithTheSettingsOfItsDeployment() throws Exception {
+    Command.run(new ProcessBuilder("../../scripts/spring-example.sh"), Duration.ofMinutes(20));
+    Lan.runScenario(BookingsDeploymentScenario.class, programs, directory.toString());
   }
 }

@@ -43,6 +43,17 @@ final class LeasePod implements AutoCloseable {
 
   LeasePod(KubeApiServer api, Lan.Host host, List<String> program, Map<String, String> variables)
       throws IOException {
+    this(api, NAME, host, program, variables);
+  }
+
+  /** Starts a pod whose label and service account have the name of another Deployment. */
+  LeasePod(
+      KubeApiServer api,
+      String deployment,
+      Lan.Host host,
+      List<String> program,
+      Map<String, String> variables)
+      throws IOException {
     this.api = api;
     this.host = host;
     name = "pod-" + host.address();
@@ -53,11 +64,11 @@ final class LeasePod implements AutoCloseable {
         metadata: {name: %s, labels: {app: %s}}
         spec: {serviceAccountName: %2$s, containers: [{name: app, image: app}]}
         """
-            .formatted(name, NAME));
+            .formatted(name, deployment));
     String running = "{\"status\": {\"phase\": \"Running\", \"podIP\": \"%s\"}}";
     api.kubectl(
         "patch", "pod", name, "--subresource=status", "-p", running.formatted(host.address()));
-    Path account = api.serviceAccount(NAME);
+    Path account = api.serviceAccount(deployment);
     List<String> command = new ArrayList<>(List.of("setpriv", "--pdeathsig", "KILL"));
     command.addAll(host.prefix());
     command.addAll(List.of("unshare", "-m", "sh", "-c", MOUNT, account.toString()));
