@@ -135,6 +135,7 @@ part_spring() {
       --steps=surge,crash,rolling_restart,partition,blue_green,replace_unreachable || status=1
     scripts/deployments.sh --spring --services --seed=4 --lease-ms=5000 \
       --steps=long_partition,crash,surge,partition,crash,rolling_restart,partition || status=1
+    scripts/deployments.sh --spring --bookings --seed=4 --lease-ms=5000 "--minutes=${STARLING_BOOKINGS_MINUTES:-15}" || status=1
   else
     missing "the deployment of the Spring example, because only root can create network namespaces"
   fi

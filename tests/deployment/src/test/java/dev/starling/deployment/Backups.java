@@ -29,11 +29,11 @@ final class Backups {
         fleet.start(List.of(identities.unused(), identities.unused(), identities.unused())));
     fleet.operate(stage.some(1).get(0), "restore");
     stage.history().add("restored");
-    stage.writers().awaitAgreement();
+    stage.clients().awaitAgreement();
     if (stage.options().hasDisks()) {
       List<Instance> returned = stage.restart(lost.subList(0, 1));
       fleet.awaitReady(returned);
-      stage.writers().awaitAgreement();
+      stage.clients().awaitAgreement();
       fleet.stop(returned);
     }
   }

@@ -29,6 +29,8 @@ final class Checker {
     new DataRules(events, verdict).check();
     JobRules.check(events, verdict);
     OrderRules.check(events, verdict);
+    BookingRules.check(events, verdict);
+    UsageRules.check(events, verdict);
     ShardRules.check(events, verdict);
     CounterRules.check(events, verdict);
     CalmRules.check(events, verdict);

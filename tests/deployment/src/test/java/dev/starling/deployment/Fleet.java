@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,14 @@ final class Fleet implements AutoCloseable {
   /** Limits every wait. Long enough that only a swarm that is stuck reaches it. */
   static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("starling.patience", 90));
 
-  private static final List<String> JVM = List.of("-Xmx128m", "-XX:-UsePerfData");
+  /**
+   * With the last option, a full collection leaves no dead space that {@link Usage} would count.
+   */
+  private static final List<String> JVM =
+      List.of("-Xmx128m", "-XX:-UsePerfData", "-XX:MarkSweepDeadRatio=0");
+
+  /** How long an instance goes on after it has left the load balancer, as with a preStop hook. */
+  private static final Duration PRE_STOP = Duration.ofSeconds(1);
 
   private final Options options;
   private final Path directory;
@@ -31,9 +40,11 @@ final class Fleet implements AutoCloseable {
   private final Identities identities;
   private final @Nullable CpuQuotas quotas;
   private final List<Instance> running = new CopyOnWriteArrayList<>();
+  private final Set<Instance> serving = new CopyOnWriteArraySet<>();
   private final List<Instance> listed = new ArrayList<>();
   private final Map<Instance, String> services = new ConcurrentHashMap<>();
   private String service = SpringExample.INVOICES;
+  private @Nullable Instance spared;
   private int started;
 
   Fleet(Options options, Path directory, History history) throws IOException {
@@ -63,9 +74,20 @@ final class Fleet implements AutoCloseable {
     history.add("service", name);
   }
 
-  /** Returns the instances that steps concern: all, unless there are several services. */
+  /** Returns the instances that steps concern: those of the service, unless one is spared. */
   List<Instance> concerned() {
-    return of(service);
+    return of(service).stream().filter(instance -> !instance.equals(spared)).toList();
+  }
+
+  /** Lets an instance outlast the next steps. While it leads, it can still be suspended. */
+  void spare(Instance instance) {
+    spared = instance;
+    history.add("spare", instance);
+  }
+
+  /** Returns those in the load balancer: from when they are ready until they are to end. */
+  List<Instance> serving() {
+    return List.copyOf(serving);
   }
 
   List<Instance> allBut(List<Instance> excluded) {
@@ -179,7 +201,12 @@ final class Fleet implements AutoCloseable {
   private void end(List<Instance> instances, String signal)
       throws IOException, InterruptedException {
     awaitWorstMoment();
+    if (options.bookings && signal.equals("TERM")) {
+      instances.forEach(serving::remove);
+      Thread.sleep(PRE_STOP.toMillis());
+    }
     instances.forEach(instance -> instance.signal(signal));
+    instances.forEach(serving::remove);
     unlist(instances);
     for (Instance instance : instances) {
       instance.awaitEnd();
@@ -215,6 +242,7 @@ final class Fleet implements AutoCloseable {
   void awaitReady(List<Instance> instances) {
     for (Instance instance : instances) {
       Await.until(instance + " is ready", PATIENCE, () -> isReady(instance));
+      serving.add(instance);
     }
   }
 

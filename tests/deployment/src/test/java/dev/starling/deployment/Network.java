@@ -43,9 +43,13 @@ final class Network implements AutoCloseable {
   Network(boolean hostNames, Path directory) throws IOException {
     this.hostNames = hostNames;
     hostsFile = directory.resolve("hosts");
+    // Otherwise the switch takes the address of a port, and hosts lose the clients when that goes.
+    Command.run("ip", "link", "set", "switch", "address", "02:00:00:00:00:fe");
   }
 
   Lan.Host addHost(Identity identity) throws IOException {
+    // An earlier host may have had this address.
+    Command.run("ip", "neigh", "flush", "to", address(identity.address()));
     return lan.addHost(identity.address());
   }
 

@@ -93,6 +93,18 @@ final class Options {
               + " The --steps concern the two services in turn, first that one.")
   boolean services;
 
+  @Option(
+      names = "--bookings",
+      description =
+          "With --spring: deploys examples/bookings instead, and judges the ledger of its clients.")
+  boolean bookings;
+
+  @Option(
+      names = "--minutes",
+      description =
+          "With --bookings: how long rollouts and faults follow each other (default: 15).")
+  int minutes = 15;
+
   @Option(names = "--devices", description = "Also runs examples/devices, and judges its shards.")
   boolean devices;
 

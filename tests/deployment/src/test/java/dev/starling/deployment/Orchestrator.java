@@ -40,6 +40,10 @@ final class Orchestrator {
             "--services needs --spring, and --steps among "
                 + Arrays.stream(Step.values()).filter(Step::fitsServices).toList());
       }
+      if (options.bookings && (!options.spring || options.services || options.minutes < 1)) {
+        throw new CommandLine.ParameterException(
+            line, "--bookings needs --spring and at least one minute, and excludes --services");
+      }
       if (options.devices && options.from != null) {
         throw new CommandLine.ParameterException(line, "--devices cannot be combined with --from");
       }
@@ -83,6 +87,10 @@ final class Orchestrator {
           arguments);
       if (options.cpuPercent > 0 && plan.stream().allMatch(s -> s.kind() == Step.Kind.ROLLOUT)) {
         history.add("calm");
+      }
+      if (options.bookings) {
+        BookingRun.run(options, fleet, history, new Random(seeds.nextLong()));
+        return file;
       }
       try (Writers writers = new Writers(fleet, history, new Random(seeds.nextLong()));
           Shop shop = options.services ? openShop(fleet, history, seeds.nextLong()) : null) {

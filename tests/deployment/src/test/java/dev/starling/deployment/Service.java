@@ -146,6 +146,8 @@ final class Service {
     return switch (request) {
       case "readiness" -> completedStage(earlier ? earlierReadiness() : readiness());
       case "voters" -> completedStage(voters());
+      case "problems" -> completedStage(problems());
+      case "usage" -> completedStage(Usage.of(swarm));
       case "set-voters" -> swarm.topology().setVoters(Integer.parseInt(words.get(0)));
       case "reset-voters" -> swarm.topology().resetVoters();
       case "write" -> write(words.get(0), Integer.parseInt(words.get(1)));
@@ -177,6 +179,13 @@ final class Service {
     boolean ready =
         swarm.topology().commander().isPresent() && swarm.topology().nodeCount() >= VOTERS;
     return ready ? READY : "waits for a commander and all members";
+  }
+
+  /** Returns one word for each problem. */
+  private String problems() {
+    return swarm.problems().stream()
+        .map(problem -> problem.code() + ":" + problem.about().replace(' ', '_'))
+        .collect(Collectors.joining(" "));
   }
 
   /** Returns the number of wanted voters, the seats, and why nobody leads. */

@@ -6,16 +6,20 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Starts {@code examples/invoices} or {@code orders} within a {@link Service}, with nothing but
- * properties. Uses reflection, because Spring is only on the class path of such an instance.
+ * Starts {@code examples/invoices}, {@code orders} or {@code bookings} within a {@link Service},
+ * with nothing but properties. Uses reflection, because Spring is only on the class path of such an
+ * instance.
  */
 final class SpringExample {
   static final String INVOICES = "invoices";
   static final String ORDERS = "orders";
+  static final String BOOKINGS = "bookings";
 
   private SpringExample() {}
 
@@ -28,30 +32,33 @@ final class SpringExample {
   static Swarm start(Map<String, String> settings, Duration lease) {
     String files = settings.get("spring");
     String application =
-        ORDERS.equals(settings.get("service"))
-            ? "com.example.orders.OrdersApplication"
-            : "com.example.invoices.InvoicesApplication";
-    List<String> arguments =
-        List.of(
-            "--invoices.ledger=" + files + ".ledger",
-            "--spring.datasource.url=" + settings.get("database"),
-            "--spring.datasource.username=sa",
-            "--spring.sql.init.mode=never",
-            "--logging.file.name=" + files + ".spring.log",
-            "--logging.threshold.console=OFF", // The standard output is for events.
-            "--spring.main.banner-mode=off",
-            "--starling.name=" + settings.get("name"),
-            "--starling.cookie=deployment-test",
-            "--starling.listen=" + settings.get("address"),
-            "--starling.dist-port=" + Service.PORT,
-            "--starling.data-directory=" + settings.getOrDefault("disk", ""),
-            "--starling.discovery.strategies=dns",
-            "--starling.discovery.options.query=" + settings.get("query"),
-            "--starling.discovery.options.resolver=" + settings.get("resolver"),
-            "--starling.discovery.options.poll-interval=" + lease.toMillis() + "ms",
-            "--starling.ping-interval=" + lease.dividedBy(5),
-            "--starling.suspect-after=" + lease,
-            "--starling.down-after=" + lease.multipliedBy(6));
+        switch (settings.getOrDefault("service", INVOICES)) {
+          case ORDERS -> "com.example.orders.OrdersApplication";
+          case BOOKINGS -> "com.example.bookings.BookingsApplication";
+          default -> "com.example.invoices.InvoicesApplication";
+        };
+    List<String> arguments = new ArrayList<>(BookingApi.SETTINGS);
+    Collections.addAll(
+        arguments,
+        "--invoices.ledger=" + files + ".ledger",
+        "--spring.datasource.url=" + settings.get("database"),
+        "--spring.datasource.username=sa",
+        "--spring.sql.init.mode=never",
+        "--logging.file.name=" + files + ".spring.log",
+        "--logging.threshold.console=OFF", // The standard output is for events.
+        "--spring.main.banner-mode=off",
+        "--starling.name=" + settings.get("name"),
+        "--starling.cookie=deployment-test",
+        "--starling.listen=" + settings.get("address"),
+        "--starling.dist-port=" + Service.PORT,
+        "--starling.data-directory=" + settings.getOrDefault("disk", ""),
+        "--starling.discovery.strategies=dns",
+        "--starling.discovery.options.query=" + settings.get("query"),
+        "--starling.discovery.options.resolver=" + settings.get("resolver"),
+        "--starling.discovery.options.poll-interval=" + lease.toMillis() + "ms",
+        "--starling.ping-interval=" + lease.dividedBy(5),
+        "--starling.suspect-after=" + lease,
+        "--starling.down-after=" + lease.multipliedBy(6));
     try {
       Object context =
           Class.forName("org.springframework.boot.SpringApplication")

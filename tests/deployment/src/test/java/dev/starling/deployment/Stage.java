@@ -11,7 +11,7 @@ import java.util.Random;
  *
  * @param random belongs to this step alone, so that its choices do not change those of later steps
  */
-record Stage(Options options, Fleet fleet, History history, Writers writers, Random random) {
+record Stage(Options options, Fleet fleet, History history, Clients clients, Random random) {
   /** Returns the instances that the step concerns in a random order, with the leader at a place. */
   List<Instance> instances(Options.Order order) {
     Instance leader = fleet.awaitLeader(fleet.all());

@@ -73,6 +73,6 @@ enum Step {
     fleet.awaitReady(fleet.all());
     fleet.awaitLeader(fleet.all());
     stage.history().add("settled");
-    stage.writers().awaitAgreement();
+    stage.clients().awaitAgreement();
   }
 }

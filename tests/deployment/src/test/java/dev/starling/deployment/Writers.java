@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * off. Records {@code write NUMBER OPERATION KEY INSTANCE}, and then {@code acked NUMBER} or {@code
  * unknown NUMBER ANSWER}.
  */
-final class Writers implements AutoCloseable {
+final class Writers implements Clients, AutoCloseable {
   /** A session that a majority has acknowledged gets this long to reach the other instances. */
   private static final long SESSIONS_ARRIVE_MICROS = 3_000_000;
 
@@ -78,7 +78,8 @@ final class Writers implements AutoCloseable {
    * Pauses the writes until all instances have the same count and entries. Records {@code agreed
    * BEGIN COUNT ENTRIES SESSIONS} for each.
    */
-  void awaitAgreement() {
+  @Override
+  public void awaitAgreement() {
     pause(true);
     Await.until("all writes have an outcome", Fleet.PATIENCE.multipliedBy(2), open::isEmpty);
     long calmMicros = history.nowMicros() + SESSIONS_ARRIVE_MICROS;
