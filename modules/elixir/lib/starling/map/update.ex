@@ -17,7 +17,9 @@ defmodule Starling.Map.Update do
   # How long a commit waits for a majority.
   @secure_ms 60_000
 
-  @full_pause_ms 50
+  # The pauses before a full node is asked again double, or the questions would keep it busy.
+  @first_pause_ms 50
+  @max_pause_ms 2_000
 
   @typedoc "Gets `{:ok, old}` or `:error`, and returns the new value."
   @type change :: ({:ok, term()} | :error -> term())
@@ -45,7 +47,7 @@ defmodule Starling.Map.Update do
   defp attempt(client, route, update) do
     Losses.report(route.node, &Request.ask(route, &1))
 
-    case begin(route, update) do
+    case begin(route, update, @first_pause_ms) do
       {:ok, old} ->
         {:final, finish(client, route, update, old)}
 
@@ -69,15 +71,15 @@ defmodule Starling.Map.Update do
   end
 
   # A node limits how long one request may wait, and how many do.
-  @spec begin(Peer.route(), map()) :: term()
-  defp begin(route, update) do
+  @spec begin(Peer.route(), map(), pos_integer()) :: term()
+  defp begin(route, update, pause) do
     wait = left(update)
     request = {:begin_update, update.name, update.key, %{update.options | wait: wait}}
 
     with {:error, {why, _}} = error when why in [:taken, :full] <-
            Request.ask(route, request, wait + @election_ms) do
-      Process.sleep(min(left(update), @full_pause_ms))
-      if left(update) > 0, do: begin(route, update), else: error
+      Process.sleep(min(left(update), pause + :erlang.phash2(make_ref(), pause)))
+      if left(update) > 0, do: begin(route, update, min(2 * pause, @max_pause_ms)), else: error
     end
   end
 
