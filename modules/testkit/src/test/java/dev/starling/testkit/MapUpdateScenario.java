@@ -38,7 +38,8 @@ import java.util.function.Function;
 /**
  * Threads on voters, a spare and a leaf call {@link SharedMap#update} during random faults. Most
  * faults hit a node during a call, or at the moment at which one is confirmed. Further threads
- * claim keys that expire. The wall clocks of the nodes are wrong.
+ * claim keys that expire. The wall clocks of the leaf and of one other node are wrong; the guard of
+ * writes needs right ones on most nodes.
  */
 final class MapUpdateScenario {
   private static final Codec<List<Integer>> NUMBERS = new TypeRef<>() {};
@@ -67,6 +68,7 @@ final class MapUpdateScenario {
   final ExpiryChecker expiry;
   private final SplittableRandom random;
   private final VirtualSwarm swarm;
+  private final List<String> wrongClocks;
   private final Map<String, Set<TaskThread>> threads = new TreeMap<>();
   private final List<String> errors = new ArrayList<>();
 
@@ -84,8 +86,9 @@ final class MapUpdateScenario {
     swarm = new VirtualSwarm(seed, true, quorum);
     swarm.add("a", "b", "c", "d", LEAF);
     expiry = new ExpiryChecker(swarm::elapsed);
+    wrongClocks = List.of(LEAF, any(List.of("a", "b", "c", "d")));
+    wrongClocks.forEach(this::stepClock);
     for (String node : swarm.nodes()) {
-      stepClock(node);
       swarm.configure(
           node,
           it -> {
@@ -118,7 +121,7 @@ final class MapUpdateScenario {
       errors.addAll(checker.judge(last));
       errors.addAll(expiry.judge());
       // After a stop of all nodes, a clock that is behind prolongs the life of an entry.
-      swarm.advance(ofMinutes(3));
+      swarm.advance(ofMinutes(5));
       swarm.nodes().forEach(node -> assertEquals(Map.of(), claims(node).entries(), node));
       return errors;
     } finally {
@@ -152,7 +155,7 @@ final class MapUpdateScenario {
   }
 
   private void stepClock(String node) {
-    swarm.stepClock(node, ofMillis(random.nextInt(-20_000, 20_000)));
+    swarm.stepClock(node, ofMillis(random.nextInt(-70_000, 70_000)));
   }
 
   private void recover() {
@@ -180,6 +183,10 @@ final class MapUpdateScenario {
   }
 
   private void strike(Trouble trouble) {
+    if (trouble == Trouble.HUNG_DISK) {
+      // Progress needs the other disks. A node tries a disk that has failed only every 10 s.
+      swarm.advance(ofSeconds(15));
+    }
     Step step =
         random.nextInt(trouble == Trouble.POWER_CUT ? 2 : 5) == 0 ? Step.CONFIRMED : Step.COMPUTED;
     reached.clear();
@@ -205,7 +212,7 @@ final class MapUpdateScenario {
       case CRASH -> end(node, swarm::kill);
       case DISK -> swarm.world().disks().makeReadOnly(node);
       case HUNG_DISK -> hangDisk(node);
-      case CLOCK_STEP -> stepClock(node);
+      case CLOCK_STEP -> stepClock(any(wrongClocks));
       case POWER_CUT -> {
         expiry.noteStop();
         swarm.nodes().forEach(each -> end(each, swarm::cutPower));
@@ -215,7 +222,7 @@ final class MapUpdateScenario {
   }
 
   private void hangDisk(String node) {
-    swarm.world().disks().stall(node, ofSeconds(50));
+    swarm.world().disks().stall(node, ofSeconds(40));
     swarm.advance(ofSeconds(20));
     served.clear();
     swarm.advance(ofSeconds(10));
