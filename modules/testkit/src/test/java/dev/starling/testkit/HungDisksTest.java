@@ -68,6 +68,15 @@ class HungDisksTest {
         run(new History(1, 3, 4, Traffic.LOCKS, 0, stalls)));
   }
 
+  /** The probe costs the command here, so only the spare's seat lets three disks elect later. */
+  @Test
+  void aSeatThatRaisesNoMajorityWaitsOnlyForTheSpare() {
+    List<Stall> stalls =
+        List.of(new Stall(1, 0, FOREVER), new Stall(3, 14, FOREVER), new Stall(2, 14, 25));
+    Outcome outcome = run(new History(1, 4, 5, Traffic.WRITES, 4, stalls));
+    assertTrue(outcome.secondsWithoutLeader() > 0 && outcome.endsWithLeader(), outcome.toString());
+  }
+
   @Test
   void stallsOfUpToTwoVotersAndOfSparesEndWithALeader() {
     int first = Integer.getInteger("starling.firstSeed", 0);

@@ -208,8 +208,8 @@ final class Command {
   }
 
   /**
-   * Returns whether a spare must wait for its seat. Beside a failing disk, the larger majority has
-   * no disk to spare, and only a commander could undo the change.
+   * Returns whether a spare must wait for its seat. Beside a failing disk, a larger majority has no
+   * disk to spare, and only a commander could undo the change.
    */
   private boolean awaitsProbe(Now now, VoterSet voters, VoterSet next) {
     if (next.seats().size() <= voters.seats().size() || disks.areAllSound()) {
@@ -221,7 +221,9 @@ final class Command {
             .map(PeerState::voter)
             .filter(next::hasSeat)
             .toList();
-    return 1 + stored.size() < next.majority() || stored.stream().allMatch(voters::hasSeat);
+    boolean needsMore = next.majority() > voters.majority();
+    return (needsMore && 1 + stored.size() < next.majority())
+        || stored.stream().allMatch(voters::hasSeat);
   }
 
   /** Returns which members have just stored a vote. Asks them to, unless it has lately done so. */
