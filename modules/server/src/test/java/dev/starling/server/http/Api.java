@@ -62,7 +62,7 @@ public final class Api implements AutoCloseable {
   }
 
   /** Creates a server for a real node. */
-  static Api of(Swarm node, String token) throws IOException {
+  static Api of(Swarm node, @Nullable String token) throws IOException {
     Api api =
         new Api(
             new NodeHandle(NodeHandle.Receiver.SERVER),

@@ -60,13 +60,20 @@ class RequestInputTest {
   }
 
   @Test
-  void aConditionalChangeIsRefused() throws Exception {
+  void aConditionOnAnotherChangeThanThePutOfAnEntryIsRefused() throws Exception {
     assertEquals(204, send("PUT", "/maps/conditions/k", "1").statusCode());
     for (String header : List.of("If-Match", "If-None-Match", "If-Unmodified-Since")) {
-      for (String method : List.of("PUT", "DELETE")) {
-        String path = "/api/v1/maps/conditions/k";
-        assertEquals(
-            422, api.send(method, path, "2", "Authorization", TOKEN, header, "*").statusCode());
+      for (String call :
+          List.of(
+              "DELETE maps/conditions/k",
+              "POST maps/conditions",
+              "PUT sets/conditions/k",
+              "PUT overlay/entities/k")) {
+        String[] parts = call.split(" ", 2);
+        String body = "{\"remove\":[\"k\"]}";
+        HttpResponse<String> answer =
+            api.send(parts[0], "/api/v1/" + parts[1], body, "Authorization", TOKEN, header, "*");
+        assertEquals(422, answer.statusCode(), call);
       }
     }
     assertEquals("1", send("GET", "/maps/conditions/k", "").body());

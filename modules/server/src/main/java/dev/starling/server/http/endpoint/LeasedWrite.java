@@ -41,6 +41,11 @@ record LeasedWrite(Endpoint write, Function<String, @Nullable Lease> leases) imp
   }
 
   @Override
+  public boolean takesConditions() {
+    return write.takesConditions();
+  }
+
+  @Override
   public void handle(Exchange exchange) throws Exception {
     String id = exchange.queryParam(LEASE);
     if (id == null) {
@@ -49,15 +54,24 @@ record LeasedWrite(Endpoint write, Function<String, @Nullable Lease> leases) imp
     }
     Lease lease = leases.apply(id);
     if (lease == null || !lease.isCurrent()) {
-      throw new ApiError(
-          HttpStatus.CONFLICT,
-          "Nothing was written: this lease has ended, or another node has granted it.");
+      throw ended();
     }
     LeaseScope scope = LeaseScope.enter(lease);
     try {
       write.handle(exchange);
+    } catch (ApiError e) {
+      // A conditional write waits for the lock of its key, and the lease can end meanwhile.
+      boolean isLate =
+          exchange.isConditional() && e.status() == HttpStatus.FORBIDDEN && !lease.isCurrent();
+      throw isLate ? ended() : e;
     } finally {
       scope.close();
     }
+  }
+
+  private static ApiError ended() {
+    return new ApiError(
+        HttpStatus.CONFLICT,
+        "Nothing was written: this lease has ended, or another node has granted it.");
   }
 }

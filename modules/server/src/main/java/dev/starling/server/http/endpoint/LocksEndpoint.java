@@ -248,14 +248,19 @@ final class LocksEndpoint {
       if (!(e.getCause() instanceof LockException refused)) {
         throw WriteRequests.refusal(e.getCause());
       }
-      throw new ApiError(
-          switch (refused.reason()) {
-            case TAKEN -> HttpStatus.CONFLICT;
-            case NOT_ALLOWED -> HttpStatus.FORBIDDEN;
-            case FULL -> HttpStatus.INSUFFICIENT_STORAGE;
-            case UNAVAILABLE, UNSUPPORTED -> HttpStatus.SERVICE_UNAVAILABLE;
-          },
-          WriteRequests.sentence(LockAdvice.forClient(refused)));
+      throw refusal(refused, "");
     }
+  }
+
+  /** Returns the error for a lock that was not granted, with {@code more} behind its cause. */
+  static ApiError refusal(LockException refused, String more) {
+    return new ApiError(
+        switch (refused.reason()) {
+          case TAKEN -> HttpStatus.CONFLICT;
+          case NOT_ALLOWED -> HttpStatus.FORBIDDEN;
+          case FULL -> HttpStatus.INSUFFICIENT_STORAGE;
+          case UNAVAILABLE, UNSUPPORTED -> HttpStatus.SERVICE_UNAVAILABLE;
+        },
+        WriteRequests.sentence(LockAdvice.forClient(refused)) + more);
   }
 }

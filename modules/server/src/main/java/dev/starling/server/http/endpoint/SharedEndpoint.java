@@ -89,6 +89,11 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
   }
 
   @Override
+  public boolean takesConditions() {
+    return method == HttpMethod.PUT && path.equals(MAPS + ENTRY);
+  }
+
+  @Override
   public void handle(Exchange exchange) throws IOException {
     action.run(exchange, node.swarm());
   }
@@ -126,6 +131,7 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
     SharedMap<String, Value> map = map(exchange, swarm);
     String key = WriteRequests.checked(() -> key(exchange));
     Value value = map.get(key).orElseThrow(() -> absent(map.name(), key, MAPS));
+    exchange.header("ETag", EntityTag.of(value));
     exchange.contentType(JSON).result(JsonValueWriter.write(value));
   }
 
@@ -133,11 +139,19 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
     SharedMap<String, Value> map = map(exchange, swarm);
     Value value = WriteRequests.value(exchange);
     Duration ttl = ttl(exchange);
-    WriteAck.of(exchange)
-        .write(
-            map,
-            map::withAck,
-            it -> ttl == null ? it.put(key(exchange), value) : it.put(key(exchange), value, ttl));
+    WriteAck ack = WriteAck.of(exchange);
+    if (exchange.isConditional()) {
+      String key = WriteRequests.checked(() -> key(exchange));
+      SharedMap<String, Value> view =
+          ttl == null ? map : WriteRequests.checked(() -> map.expireAfterWrite(ttl));
+      ConditionalPut.of(exchange).write(ack.view(view, view::withAck), key, value);
+      ack.confirm();
+    } else {
+      ack.write(
+          map,
+          map::withAck,
+          it -> ttl == null ? it.put(key(exchange), value) : it.put(key(exchange), value, ttl));
+    }
     exchange.status(HttpStatus.NO_CONTENT);
   }
 

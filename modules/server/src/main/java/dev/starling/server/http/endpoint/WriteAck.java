@@ -56,7 +56,7 @@ record WriteAck(Exchange exchange, Ack ack, Duration timeout) {
    */
   <S, T extends @Nullable Object> T write(
       S target, BiFunction<Ack, Duration, S> withAck, Function<S, CompletionStage<T>> write) {
-    S view = ack == Ack.LOCAL ? target : withAck.apply(ack, timeout);
+    S view = view(target, withAck);
     CompletionStage<T> written = WriteRequests.checked(() -> write.apply(view));
     if (ack == Ack.LOCAL) {
       return WriteRequests.await(written);
@@ -64,7 +64,7 @@ record WriteAck(Exchange exchange, Ack ack, Duration timeout) {
     try {
       T result =
           written.toCompletableFuture().get(timeout.plus(LEEWAY).toNanos(), TimeUnit.NANOSECONDS);
-      exchange.header(HEADER, JsonNames.of(ack));
+      confirm();
       return result;
     } catch (ExecutionException e) {
       throw e.getCause() instanceof OutcomeUnknownException why
@@ -75,6 +75,18 @@ record WriteAck(Exchange exchange, Ack ack, Duration timeout) {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw unknown("this node is ending");
+    }
+  }
+
+  /** Returns the view of {@code target} that waits as this request has asked. */
+  <S> S view(S target, BiFunction<Ack, Duration, S> withAck) {
+    return ack == Ack.LOCAL ? target : withAck.apply(ack, timeout);
+  }
+
+  /** Tells the client that the nodes for which it has asked have the write. */
+  void confirm() {
+    if (ack != Ack.LOCAL) {
+      exchange.header(HEADER, JsonNames.of(ack));
     }
   }
 

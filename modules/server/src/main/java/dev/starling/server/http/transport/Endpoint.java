@@ -29,6 +29,11 @@ public interface Endpoint {
     return false;
   }
 
+  /** Returns whether this change checks the conditions of a request. Otherwise they are refused. */
+  default boolean takesConditions() {
+    return false;
+  }
+
   /** Returns whether a slash after the name or key at the end of the path is ignored. */
   default boolean ignoresTrailingSlash() {
     return method() == HttpMethod.GET;

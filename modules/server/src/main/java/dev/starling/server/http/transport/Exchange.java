@@ -118,6 +118,11 @@ public final class Exchange {
     return target.parameters().stream().anyMatch(each -> Parameters.means(each.name(), name));
   }
 
+  /** Returns whether a header makes this request depend on the present state. */
+  public boolean isConditional() {
+    return CONDITIONS.stream().anyMatch(request.headers()::contains);
+  }
+
   /** Notes that the places of waiting requests are taken. */
   void forbidWaiting() {
     mayWait = false;
@@ -165,10 +170,11 @@ public final class Exchange {
    * @throws ApiError if the request is refused
    */
   public void passTo(Endpoint endpoint) throws Exception {
-    if (!onlyReads() && CONDITIONS.stream().anyMatch(request.headers()::contains)) {
+    if (!onlyReads() && isConditional() && !endpoint.takesConditions()) {
       throw new ApiError(
           HttpStatus.UNPROCESSABLE_CONTENT,
-          "A change cannot depend on %s; take a lock instead. Nothing was changed."
+          ("This change cannot depend on %s; take a lock instead. Only the PUT of an entry of a map"
+                  + " takes conditions. Nothing was changed.")
               .formatted(String.join(" or ", CONDITIONS)));
     }
     parameters = Parameters.of(this, endpoint.parameters());
@@ -232,6 +238,12 @@ public final class Exchange {
   /** Returns the first value of a header; null if it is absent. */
   public @Nullable String header(String name) {
     return request.headers().get(name);
+  }
+
+  /** Returns all lines of a header that is a list, joined by commas; null if it is absent. */
+  public @Nullable String headerList(String name) {
+    List<String> lines = request.headers().getAll(name);
+    return lines.isEmpty() ? null : String.join(",", lines);
   }
 
   /** Returns the host and port that the client has requested; null if it named none. */

@@ -20,6 +20,7 @@ public enum HttpStatus {
   NOT_ACCEPTABLE(406, "Not Acceptable"),
   REQUEST_TIMEOUT(408, "Request Timeout"),
   CONFLICT(409, "Conflict"),
+  PRECONDITION_FAILED(412, "Precondition Failed"),
   CONTENT_TOO_LARGE(413, "Content Too Large"),
   URI_TOO_LONG(414, "URI Too Long"),
   UNSUPPORTED_MEDIA_TYPE(415, "Unsupported Media Type"),

@@ -93,6 +93,11 @@ public final class RequestWorkers {
     if (exchange.method().equals("POST") && path.startsWith("/api/v1/locks/")) {
       return lockPlaces;
     }
+    if (exchange.method().equals("PUT")
+        && path.startsWith("/api/v1/maps/")
+        && exchange.isConditional()) {
+      return lockPlaces;
+    }
     if (path.equals("/api/v1/messages") && exchange.mentions("waitMs")) {
       return outcomePlaces;
     }
