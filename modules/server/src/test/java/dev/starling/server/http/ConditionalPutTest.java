@@ -244,6 +244,7 @@ class ConditionalPutTest {
   }
 
   @Test
+  @Tag("full")
   void waitersUseThePlacesOfLocksAndAreWithdrawnWhenTheyDisconnect() throws Exception {
     start();
     String request =
