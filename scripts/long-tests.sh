@@ -18,6 +18,9 @@ part_modules() {
 
 first_seed=${STARLING_FIRST_SEED:-$(date +%s)}
 [[ $first_seed =~ ^(0|[1-9][0-9]{0,17})$ ]] || refuse "STARLING_FIRST_SEED must be a whole number, not '$first_seed'"
+bookings_minutes=${STARLING_BOOKINGS_MINUTES:-15}
+[[ $bookings_minutes =~ ^[1-9][0-9]{0,4}$ ]] ||
+  refuse "STARLING_BOOKINGS_MINUTES must be a whole number from 1 to 99999, not '$bookings_minutes'"
 
 # These take hours, so they are parts of their own.
 election_tests=DeploymentFaultsTest,TopologyFaultsTest
@@ -135,7 +138,7 @@ part_spring() {
       --steps=surge,crash,rolling_restart,partition,blue_green,replace_unreachable || status=1
     scripts/deployments.sh --spring --services --seed=4 --lease-ms=5000 \
       --steps=long_partition,crash,surge,partition,crash,rolling_restart,partition || status=1
-    scripts/deployments.sh --spring --bookings --seed=4 --lease-ms=5000 "--minutes=${STARLING_BOOKINGS_MINUTES:-15}" || status=1
+    scripts/deployments.sh --spring --bookings --seed=4 --lease-ms=5000 "--minutes=$bookings_minutes" || status=1
   else
     missing "the deployment of the Spring example, because only root can create network namespaces"
   fi

@@ -36,7 +36,7 @@ final class BoxOffice {
 
   /** A single copy may show a write that does not count, so all must give the same answer. */
   void audit() {
-    for (String show : pending) {
+    for (String show : List.copyOf(pending)) {
       List<Answer> answers =
           fleet.serving().stream().map(one -> BookingApi.get(one, "/shows/" + show)).toList();
       if (answers.stream().allMatch(answer -> answer.status() == BookingApi.NOT_FOUND)) {
