@@ -45,7 +45,7 @@ write_javadoc() {
   rm -rf "$work"
   mkdir -p "$work/java"
   for folder in modules/*/src/main/java/dev; do cp -R "$folder" "$work/java"; done
-  sed -n 's/^ *exports \([a-z.]*\);.*/\1/p' modules/*/src/main/java/module-info.java >"$work/packages"
+  sed -n 's/^ *exports \([a-z0-9.]*\);.*/\1/p' modules/*/src/main/java/module-info.java >"$work/packages"
   # These two depend on all libraries. The phase compiles nothing here, but lets Maven find the other modules.
   mvn -B -q -pl $starter,$bucket4j -am -Dmaven.main.skip -Dmaven.test.skip test-compile \
     dependency:build-classpath -DexcludeGroupIds=dev.starling -Dmdep.outputFile=target/site.classpath
