@@ -155,7 +155,7 @@ class DecisionsTest extends SimulatedBuckets {
             old -> {
               Duration asked = swarm.elapsed();
               assertThrows(TimeoutException.class, () -> onB.tryConsume(1));
-              assertEquals(3_000, swarm.elapsed().minus(asked).toMillis(), 1_000);
+              assertEquals(3, swarm.elapsed().minus(asked).plusMillis(10).toSeconds());
               return old.orElseThrow();
             });
     assertEquals(19, onB.getAvailableTokens());
