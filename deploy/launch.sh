@@ -34,6 +34,8 @@ launch() {
   # The JIT compilers allocate blocks of 32 kB. With this setting, glibc returns freed blocks to the system; otherwise a
   # node grows by 10 to 15 MB over time. -XX:TrimNativeHeapInterval helps as much, but early updates of JDK 17 lack it.
   [ "${1:-}" != node ] || export MALLOC_MMAP_THRESHOLD_=${MALLOC_MMAP_THRESHOLD_:-30000}
+  # A warning of the JVM on standard output would become part of a streamed backup.
+  [ "${1:-}" != backup ] || flags+=(-Xlog:disable -Xlog:all=warning:stderr)
   if [ -s "$archive" ]; then
     # Hides the messages of a JVM that cannot use the archive, for example with another garbage collector.
     flags+=("-XX:SharedArchiveFile=$archive" -Xlog:disable "-Xlog:all=error,cds*=off:stderr")

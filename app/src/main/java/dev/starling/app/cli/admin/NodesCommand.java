@@ -33,7 +33,7 @@ public final class NodesCommand extends AppCommand {
   @Option(
       names = "--problems",
       description =
-          "List the nodes in trouble instead: leaves with problems, nodes that are not healthy, and blocked or absent receivers of stored messages.")
+          "List the nodes in trouble instead: leaves with problems, nodes that are not healthy, and blocked or absent receivers of stored messages. Only leaves pass their problems on; ask each other node with --url.")
   private boolean troubles;
 
   @Override

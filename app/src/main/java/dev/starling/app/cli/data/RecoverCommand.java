@@ -57,7 +57,7 @@ public final class RecoverCommand extends AppCommand {
       names = "--restore",
       description =
           "Writes the values through the running node at --url. Skips ids that already have a value"
-              + " there.")
+              + " there. Use it only if values are missing: keys that were removed since then return.")
   private boolean restore;
 
   @Option(names = "--overwrite", description = "With --restore: also replaces existing values.")

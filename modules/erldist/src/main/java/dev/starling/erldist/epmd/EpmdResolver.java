@@ -259,7 +259,8 @@ final class EpmdResolver implements NodeResolver {
   private static String advice(ConnectFailure failure) {
     return switch (failure) {
       case EPMD_UNREACHABLE ->
-          "; no node runs on that host, or its EPMD has another port (ERL_EPMD_PORT). If a Starling node"
+          "; no node runs on that host, as before a start or after a stop. If one does, its EPMD has"
+              + " another port or address. If a Starling node"
               + " serves EPMD there and uses another address, start Erlang's epmd first";
       case TIMEOUT ->
           "; the host may be off or out of range. If it is not, open the port of EPMD in the firewalls between the hosts";

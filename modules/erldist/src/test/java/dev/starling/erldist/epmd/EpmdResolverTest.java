@@ -103,7 +103,8 @@ class EpmdResolverTest {
   @Test
   void missingEpmdIsReported() {
     EpmdService service = host.member(EpmdPolicy.AUTO).service();
-    failure(ConnectFailure.EPMD_UNREACHABLE, service.resolve("a@127.0.0.1"));
+    ConnectException e = failure(ConnectFailure.EPMD_UNREACHABLE, service.resolve("a@127.0.0.1"));
+    assertEquals(-1, e.getMessage().indexOf("ERL_EPMD_PORT"), "each rollout causes this failure");
   }
 
   @ParameterizedTest
