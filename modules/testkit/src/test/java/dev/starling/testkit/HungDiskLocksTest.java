@@ -146,7 +146,7 @@ class HungDiskLocksTest {
       assertThrows(
           OutcomeUnknownException.class,
           () -> fleet.map(B).update("n", stalling(ofSeconds(30)).andThen(next -> -1)));
-      assertEquals(12, fleet.swarm.elapsed().minus(began).toSeconds(), 2);
+      assertEquals(12.0, (double) fleet.swarm.elapsed().minus(began).toSeconds(), 2);
       fleet.swarm.advance(ofSeconds(60));
       assertEquals(confirmed.size(), fleet.map(B).update("n", Optional::orElseThrow), 1);
     }
@@ -164,7 +164,7 @@ class HungDiskLocksTest {
     Duration began = fleet.swarm.elapsed();
     assertThrows(
         OutcomeUnknownException.class, () -> fleet.map(B).update("n", stalling(ofMinutes(2))));
-    assertEquals(25, fleet.swarm.elapsed().minus(began).toSeconds(), 4);
+    assertEquals(25.0, (double) fleet.swarm.elapsed().minus(began).toSeconds(), 4);
   }
 
   private Lease acquire(NamedLock lock) {
@@ -188,7 +188,7 @@ class HungDiskLocksTest {
     for (int mostSeconds : List.of(13, 0)) {
       Lease lease = acquire(withMaximum ? lock.atMost(ofMinutes(10)) : lock);
       assertEquals(Optional.of(1), fleet.map(B).get("other"));
-      var closed = lease.closeAsync();
+      var unusedClose = lease.closeAsync();
       assertTrue(secondsUntilAnotherHolds() <= mostSeconds);
       assertFalse(lease.handedOver().toCompletableFuture().join());
     }
@@ -201,7 +201,7 @@ class HungDiskLocksTest {
     for (int seconds : List.of(60, 0)) {
       Lease lease = acquire(lock);
       var unused = fleet.map(B).guardedBy(lease).put("n", fleet.map(B).get("n").orElse(0) + 1);
-      var closed = lease.closeAsync();
+      var unusedClose = lease.closeAsync();
       assertEquals(seconds, secondsUntilAnotherHolds());
     }
   }

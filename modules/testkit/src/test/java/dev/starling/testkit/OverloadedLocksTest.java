@@ -103,8 +103,8 @@ class OverloadedLocksTest extends ThreeVoters {
             .whenComplete(
                 (lease, refusal) -> {
                   if (lease != null) {
-                    var written = map(node).guardedBy(lease).put("n", read(node) + 1);
-                    var closed = lease.closeAsync();
+                    var unusedWrite = map(node).guardedBy(lease).put("n", read(node) + 1);
+                    var unusedClose = lease.closeAsync();
                   }
                   note(lease != null, asked);
                 });
@@ -157,7 +157,7 @@ class OverloadedLocksTest extends ThreeVoters {
     Duration asked = swarm.elapsed();
     LockException e = assertThrows(LockException.class, () -> lock("b").acquire(ofMillis(250)));
     assertEquals(LockException.Reason.TAKEN, e.reason());
-    assertEquals(250, since(asked).toMillis(), 5);
+    assertEquals(250.0, (double) since(asked).toMillis(), 5);
   }
 
   @Test
@@ -172,7 +172,7 @@ class OverloadedLocksTest extends ThreeVoters {
     isolate("b");
 
     assertTrue(swarm.advanceUntil(waiter::isCompletedExceptionally, ofSeconds(5)));
-    assertEquals(2_500, since(asked).toMillis(), 50);
+    assertEquals(2_500.0, (double) since(asked).toMillis(), 50);
   }
 
   @Test
