@@ -42,7 +42,9 @@ class RefusedRolloutTest {
   void foundAndStop() throws Exception {
     for (int i = 0; i < 3; i++) {
       running.add(node(i).joinOnly(false).start());
-      running.get(i).connect(running.get(0).self().name()).exceptionally(itself -> null);
+    }
+    for (Swarm node : running.subList(1, 3)) {
+      Await.result(node.connect(running.get(0).self().name()));
     }
     Await.until("three voters", () -> running.stream().allMatch(RefusedRolloutTest::hasAllVoters));
     stopAll();

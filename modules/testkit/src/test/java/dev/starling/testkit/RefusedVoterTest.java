@@ -23,8 +23,7 @@ class RefusedVoterTest {
   private static final String A = "a@h";
   private static final String B = "b@h";
   private static final String C = "c@h";
-  private static final Consumer<SwarmBuilder> RIGHT = it -> {};
-  private static final Consumer<SwarmBuilder> MISTYPED = it -> it.swarmName("prodcution");
+  private static final String MISTYPED = "prodcution";
   private static final Rights WITHOUT_C = Rights.parse("a@h all\nb@h all\nunlisted refuse");
   private static final Rights ONLY_C = Rights.parse("c@h all\nunlisted refuse");
 
@@ -40,9 +39,9 @@ class RefusedVoterTest {
     for (int round = 0; round < 2; round++) {
       swarm.leave(C);
       swarm.advance(ofSeconds(10));
-      restart(C, MISTYPED);
+      restart(C, it -> it.swarmName(MISTYPED));
       assertRefused(C, "the swarm names differ");
-      restart(C, RIGHT);
+      restart(C);
       assertBecomesReady(C);
     }
   }
@@ -51,7 +50,7 @@ class RefusedVoterTest {
   void withoutASetOfVotersTheListedHostsCount() {
     quorum = Quorum.ofSize(2);
     found();
-    restart(C, MISTYPED);
+    restart(C, it -> it.swarmName(MISTYPED));
     assertRefused(C, "the swarm names differ");
   }
 
@@ -63,18 +62,18 @@ class RefusedVoterTest {
     swarm.kill(C);
     restart(A, it -> it.rights(WITHOUT_C));
     restart(B, it -> it.rights(WITHOUT_C));
-    restart(C, RIGHT);
+    restart(C);
     assertRefused(C, "its rights do not admit");
   }
 
   @Test
   void theWaitEndsWhenTheRefusingVotersStop() {
     found();
-    restart(C, MISTYPED);
+    restart(C, it -> it.swarmName(MISTYPED));
     assertRefused(C, "the swarm names differ");
     swarm.kill(A);
     assertBecomesReady(C);
-    restart(A, RIGHT);
+    restart(A);
     swarm.advance(ofMinutes(1));
     assertRefused(C, "the swarm names differ");
   }
@@ -82,7 +81,7 @@ class RefusedVoterTest {
   @Test
   void withoutJoinOnlyARefusedVoterBecomesReady() {
     found();
-    restart(C, MISTYPED.andThen(it -> it.joinOnly(false)));
+    restart(C, it -> it.swarmName(MISTYPED).joinOnly(false));
     assertBecomesReady(C);
   }
 
@@ -97,7 +96,7 @@ class RefusedVoterTest {
         restart(C, it -> it.swarmName("staging").joinOnly(false));
       }
       for (String node : new String[] {A, B}) {
-        restart(node, RIGHT);
+        restart(node);
         assertBecomesReady(node);
         swarm.advance(ofSeconds(20));
         assertTrue(isReady(node));
@@ -111,6 +110,10 @@ class RefusedVoterTest {
     swarm.nodes().forEach(node -> restart(node, it -> it.joinOnly(false)));
     swarm.advance(ofSeconds(30));
     assertTrue(swarm.node(C).topology().commander().isPresent());
+  }
+
+  private void restart(String node) {
+    restart(node, it -> {});
   }
 
   private void restart(String node, Consumer<SwarmBuilder> settings) {
