@@ -3,6 +3,7 @@ package dev.starling.bucket4j;
 import static io.github.bucket4j.distributed.ExpirationAfterWriteStrategy.basedOnTimeForRefillingBucketUpToMax;
 import static java.time.Duration.ofDays;
 import static java.time.Duration.ofSeconds;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -42,7 +43,12 @@ class RealNodesTest {
     for (Optimization each : List.of(Optimization.NONE_OPTIMIZED, Optimizations.batching())) {
       List<AsyncBucketProxy> buckets =
           managers.stream()
-              .map(manager -> manager.builder().withOptimization(each).build("acme", LIMIT))
+              .map(
+                  manager ->
+                      manager
+                          .builder()
+                          .withOptimization(each)
+                          .build("acme", () -> completedFuture(LIMIT)))
               .toList();
       List<CompletableFuture<Boolean>> decisions =
           IntStream.range(0, 90).mapToObj(i -> buckets.get(i % 3).tryConsume(1)).toList();

@@ -99,7 +99,7 @@ class RecipesPageTest extends SimulatedBuckets {
     try {
       return new Recipe(loader.loadClass(name).getConstructors()[0].newInstance(swarm.node(node)));
     } catch (ReflectiveOperationException e) {
-      throw new AssertionError(e);
+      throw new LinkageError(e.getMessage(), e);
     }
   }
 
