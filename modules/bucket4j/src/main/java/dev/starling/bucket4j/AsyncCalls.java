@@ -20,6 +20,7 @@ final class AsyncCalls {
   private static final int MAX_THREADS = 64;
   private static final int MAX_CALLS = 10_000;
   private static final int IDLE_SECONDS = 10;
+  private static final long MOMENT_NANOS = 1_000_000_000;
 
   private final Semaphore room = new Semaphore(MAX_CALLS);
 
@@ -54,9 +55,15 @@ final class AsyncCalls {
               MAX_CALLS + " asynchronous calls of buckets already wait"));
     }
     CompletableFuture<T> result = new CompletableFuture<>();
+    CompletableFuture<Boolean> begun = new CompletableFuture<>();
     CompletableFuture<Boolean> ended = new CompletableFuture<>();
     Runnable task =
         () -> {
+          begun.complete(true);
+          // Under overload, each call gets its turn just before its deadline. None would finish.
+          long momentNanos = Math.min(deadline.timeoutNanos(), MOMENT_NANOS);
+          failUnlessDone(
+              result, Math.max(deadline.remainingNanos(), momentNanos), deadline, result);
           try {
             result.complete(callAndEnd(key, call, ended));
           } catch (RuntimeException | Error e) {
@@ -69,17 +76,17 @@ final class AsyncCalls {
     } else {
       var unused = previous.thenRunAsync(task, threads);
     }
-    failAt(deadline, result);
+    failUnlessDone(begun, deadline.remainingNanos(), deadline, result);
     return result;
   }
 
   /** The caller's stages must not block the JDK's one timer, and our threads may all be waiting. */
-  private static void failAt(Deadline deadline, CompletableFuture<?> result) {
+  private static void failUnlessDone(
+      CompletableFuture<?> step, long withinNanos, Deadline deadline, CompletableFuture<?> result) {
     Runnable fail = () -> result.completeExceptionally(deadline.exceeded("the update goes on"));
     var unused =
-        result
-            .handle((value, failure) -> false)
-            .completeOnTimeout(true, deadline.remainingNanos(), TimeUnit.NANOSECONDS)
+        step.handle((value, failure) -> false)
+            .completeOnTimeout(true, withinNanos, TimeUnit.NANOSECONDS)
             .thenAccept(
                 isLate -> {
                   if (isLate) {

@@ -33,7 +33,8 @@ import java.util.concurrent.CompletableFuture;
  * <p><b>Timeout.</b> {@code requestTimeout} is 30 s unless you set it, and limits the wait for the
  * key's lock. If others have held it for that long, the call throws Bucket4j's {@link
  * io.github.bucket4j.TimeoutException}. A blocking call can take longer, as {@code update} can. An
- * asynchronous call fails with that exception when the time is over, whatever it waits for.
+ * asynchronous call fails with that exception when the time is over, whatever it waits for. If it
+ * has got its turn just before that, it may take up to a second more.
  *
  * <p><b>Threads.</b> This class is thread-safe, and needs no closing. Asynchronous calls run on up
  * to 64 daemon threads, and those for one key in their order. If 10,000 are unfinished, a further

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.LockException;
 import io.github.bucket4j.TimeoutException;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,23 @@ class AsyncCallsTest {
     assertInstanceOf(TimeoutException.class, failureOf(call));
     gate.complete(true);
     assertEquals(1, submit("key", () -> 1).join());
+  }
+
+  /** Under overload, each call that gets its turn is about to give up. */
+  @Test
+  void aCallThatGetsItsTurnLateMayFinish() {
+    long timeoutNanos = Duration.ofSeconds(1).toNanos();
+    CompletableFuture<Boolean> earlier = new CompletableFuture<>();
+    CompletableFuture<Boolean> gate = new CompletableFuture<>();
+    var unused = submit("key", earlier::join);
+    Deadline deadline = Deadline.after(timeoutNanos);
+    CompletableFuture<Boolean> late = calls.submit("key", deadline, gate::join);
+    CompletableFuture<Boolean> behind = calls.submit("key", deadline, () -> true);
+
+    earlier.completeOnTimeout(true, timeoutNanos / 2, TimeUnit.NANOSECONDS).join();
+    assertInstanceOf(TimeoutException.class, failureOf(behind));
+    assertTrue(gate.completeOnTimeout(true, 50, TimeUnit.MILLISECONDS).join());
+    assertTrue(late.join());
   }
 
   @Test
