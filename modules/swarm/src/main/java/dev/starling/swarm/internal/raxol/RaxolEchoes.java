@@ -3,6 +3,7 @@ package dev.starling.swarm.internal.raxol;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.erldist.bytes.BoundedMap;
 import dev.starling.erldist.codec.TermEncoder;
+import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.swarm.internal.beam.RaxolRecords;
 import io.netty.buffer.ByteBuf;
@@ -26,10 +27,8 @@ final class RaxolEchoes {
   static final int MAX_VALUES = 65_536;
 
   private final LongSupplier nanos;
-  private final Map<Fingerprint, Long> notedNanos = new BoundedMap<>(MAX_VALUES, true);
+  private final Map<Long, Long> notedNanos = new BoundedMap<>(MAX_VALUES, true);
   private final Map<OverlayKey, Long> forgottenNanos = new BoundedMap<>(MAX_VALUES, true);
-
-  private record Fingerprint(OverlayKey key, long checksum) {}
 
   RaxolEchoes(LongSupplier nanos) {
     this.nanos = nanos;
@@ -53,13 +52,18 @@ final class RaxolEchoes {
         && (forgotten == null || noted - forgotten > 0);
   }
 
-  private static Fingerprint fingerprint(OverlayKey key, Term record) {
+  private static long fingerprint(OverlayKey key, Term record) {
+    Term name = BinaryTerm.utf8(key.kind() + " " + key.id());
+    return checksum(name) << 32 | checksum(RaxolRecords.content(key.kind(), record));
+  }
+
+  private static long checksum(Term term) {
     ByteBuf encoded = Unpooled.buffer();
     try {
-      TermEncoder.encode(RaxolRecords.content(key.kind(), record), encoded);
+      TermEncoder.encode(term, encoded);
       CRC32C checksum = new CRC32C();
       checksum.update(encoded.nioBuffer());
-      return new Fingerprint(key, checksum.getValue());
+      return checksum.getValue();
     } finally {
       encoded.release();
     }
