@@ -308,7 +308,7 @@ class MixUpdateBeamTest {
       }
       elixir.eval(APPENDERS);
       for (int round = 0; round < 2; round++) {
-        elixir.eval("progress.()");
+        elixir.eval("T.await(seated); progress.()");
         String used = elixir.eval("Starling.Client.nodes(Voters) |> hd() |> elem(0)");
         int victim = used.charAt(used.indexOf('@') - 1) - '0';
         elixir.eval("holder = T.hold(Voters, \"held\")");
@@ -329,6 +329,13 @@ class MixUpdateBeamTest {
       """
       {:ok, _} = Starling.Client.start_link(name: Voters, nodes: for(i <- 0..2, do: :"v#{i}@127.0.0.1"))
       T.await(fn -> match?({:ok, _}, Starling.Map.update(Voters, "m", "list", [], & &1)) end)
+      # The first leader needs only two voters, and the swarm would not outlast the loss of one.
+      seated = fn ->
+        Enum.all?(0..2, fn i ->
+          seats = GenServer.call({:starling, :"v#{i}@127.0.0.1"}, :voters, 30_000).seats
+          Enum.count(seats, &(&1.state == :present)) == 3
+        end)
+      end
       log = :ets.new(:log, [:public, :duplicate_bag])
       append = fn ->
         id = System.unique_integer([:positive])
@@ -336,7 +343,7 @@ class MixUpdateBeamTest {
         outcome = case Starling.Map.update(Voters, "m", "list", [id], add) do
           {:ok, _} -> :ok
           {:error, {:outcome_unknown, _}} -> :unknown
-          {:error, _} -> :refused
+          {:error, _} -> Process.sleep(10); :refused
         end
         :ets.insert(log, {outcome, id})
       end
