@@ -82,8 +82,10 @@ class RestoreOnlyCommandTest {
         new Run(
             0,
             "restored 2 values; 0 were there already\n",
-            "matched 1 entry of the set prices\n"
-                + "starling restore: no key in the file matches maps/\\u001b/*\n"),
+            """
+            matched 1 entry of the set prices
+            starling restore: no key in the file matches maps/\\u001b/*
+            """),
         node.run(
             "restore",
             file,

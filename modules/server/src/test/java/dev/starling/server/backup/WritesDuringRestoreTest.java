@@ -81,7 +81,7 @@ class WritesDuringRestoreTest {
         getClass().getClassLoader(),
         target.getClass().getInterfaces(),
         (proxy, method, arguments) -> {
-          for (String name : before.keySet()) {
+          for (String name : List.copyOf(before.keySet())) {
             if (target instanceof RawStore && method.getName().startsWith(name)) {
               before.remove(name).run();
             }
