@@ -109,6 +109,30 @@ class LostMembersTest {
     assertEquals(List.of("b"), problemsOf("a"));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 250, 500, 750})
+  void aMemberThatHasJoinedJustBeforeAConnectionClosesReplacesNothing(int millis) {
+    swarm.start("d");
+    swarm.advance(WHILE.plusMillis(millis));
+    swarm.start("e");
+    assertTrue(swarm.advanceUntil(() -> swarm.node("a").monitor().health("e").isPresent(), WHILE));
+    swarm.kill("b");
+    swarm.advance(WHILE);
+
+    assertEquals(List.of("b"), problemsOf("a"));
+  }
+
+  @Test
+  void aMemberThatReturnsJustAfterACrashReplacesNothing() {
+    for (List<String> crashedAndBack : List.of(List.of("b", "lost"), List.of("lost", "b"))) {
+      swarm.cutPower(crashedAndBack.get(0));
+      swarm.advance(Duration.ofSeconds(2));
+      swarm.start(crashedAndBack.get(1));
+      swarm.advance(WHILE);
+      assertEquals(List.of(crashedAndBack.get(0)), problemsOf("a"));
+    }
+  }
+
   private NodeStatus statusOf(String node) {
     return swarm.node("a").monitor().health(node).orElseThrow().status();
   }

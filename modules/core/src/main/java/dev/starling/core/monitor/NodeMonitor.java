@@ -202,7 +202,9 @@ public final class NodeMonitor implements PeerListener, Timed {
     }
     places.take(member.node, isLeaf);
     members.put(member);
-    countLive(now, member, 1);
+    if (known == null) {
+      countLive(now, member, 1); // One that returns takes its own place, and replaces nobody.
+    }
     schedule.memberChanged(member);
     emitStatus(now, member, null);
     effects.emit(new SwarmEvent.NodeUp(now.epochMillis(), member.node, member.kind()));
@@ -692,9 +694,11 @@ public final class NodeMonitor implements PeerListener, Timed {
 
   void setStatus(Now now, MonitoredNode member, NodeStatus to) {
     NodeStatus from = member.status();
-    member.become(now, to, () -> members.live(member.kind()) - growthInSilence(member));
+    member.become(now, to, () -> members.live(member.kind()) - growthInSilence(now, member));
+    if (to == NodeStatus.DOWN) {
+      countLive(now, member, -1);
+    }
     if (from == NodeStatus.DOWN || to == NodeStatus.DOWN) {
-      countLive(now, member, to == NodeStatus.DOWN ? -1 : 1);
       places.handleStatus(member);
       schedule.memberChanged(member);
     }
@@ -707,8 +711,10 @@ public final class NodeMonitor implements PeerListener, Timed {
     }
   }
 
-  private int growthInSilence(MonitoredNode member) {
-    return liveChanges.growthAfter(member.silence.earliestFailureNanos(), member.kind());
+  private int growthInSilence(Now now, MonitoredNode member) {
+    return member.status() == NodeStatus.HEALTHY
+        ? liveChanges.growthAfter(member.silence.earliestFailureNanos(now.nanos()), member.kind())
+        : 0;
   }
 
   private void emitStatus(Now now, MonitoredNode member, @Nullable NodeStatus from) {

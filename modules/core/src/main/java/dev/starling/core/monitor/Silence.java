@@ -62,9 +62,14 @@ final class Silence {
     return nowNanos - sinceNanos;
   }
 
-  /** Returns when the member may have failed, at the earliest. */
-  long earliestFailureNanos() {
-    return WatchSchedule.later(lastSignNanos, sinceNanos - pace.intervalNanos);
+  /**
+   * Returns when the member may have failed, at the earliest. If it has missed no ping, its closed
+   * connection has shown the failure at once.
+   */
+  long earliestFailureNanos(long nowNanos) {
+    return nanos(nowNanos) < pace.intervalNanos
+        ? nowNanos
+        : WatchSchedule.later(lastSignNanos, sinceNanos - pace.intervalNanos);
   }
 
   /** Returns the time until the member is suspect; zero or less if it is. */
