@@ -6,6 +6,7 @@ import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Problem;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Rights;
 import dev.starling.swarm.SwarmBuilder;
@@ -103,6 +104,22 @@ class RefusedVoterTest {
       }
       assertTrue(swarm.node(A).topology().commander().isPresent());
     }
+  }
+
+  @Test
+  void silentVotersThatDiscoveryDoesNotShowDelayNothing() {
+    listsHosts = false;
+    found();
+    swarm.nodes().forEach(swarm::cutPower);
+    for (int round = 0; round < 2; round++) {
+      restart(A);
+      assertTrue(swarm.advanceUntil(() -> isReady(A), ofSeconds(8)), texts(A));
+      assertFalse(swarm.advanceUntil(() -> reportsCandidate(A), ofMinutes(3)), texts(A));
+    }
+  }
+
+  private boolean reportsCandidate(String node) {
+    return swarm.node(node).problems().stream().anyMatch(it -> it.kind() == Problem.Kind.CANDIDATE);
   }
 
   private void found() {

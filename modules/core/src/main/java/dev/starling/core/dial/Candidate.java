@@ -161,6 +161,11 @@ final class Candidate {
     return !isUrgent() && usualReason() == Reason.STRANGER;
   }
 
+  /** Returns whether nothing says that it still exists, so that nobody waits for it. */
+  boolean isOnlyRecalled() {
+    return isStranger() && sighting.isOnlyRecalled();
+  }
+
   boolean isUntriedStranger() {
     return isStranger() && attempts.count() == 0;
   }

@@ -162,7 +162,7 @@ final class Candidates {
   boolean hasUntried(int count) {
     int untried = 0;
     for (Candidate candidate : unconnected) {
-      if (candidate.attempts.count() == 0 && ++untried == count) {
+      if (candidate.attempts.count() == 0 && !candidate.isOnlyRecalled() && ++untried == count) {
         return true;
       }
     }

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -249,6 +250,18 @@ public final class Connector implements PeerListener, Timed {
    * #MENTION_HOLDS}.
    */
   public void handleReported(Now now, String node) {
+    mention(now, node, sighting -> sighting.add(now, null, MENTION_HOLDS));
+  }
+
+  /**
+   * Same as {@link #handleReported} for a name on this node's disk. That node may be long gone, so
+   * its silence delays nothing and is no problem.
+   */
+  public void handleRecalled(Now now, String node) {
+    mention(now, node, sighting -> sighting.recall(now, MENTION_HOLDS));
+  }
+
+  private void mention(Now now, String node, Consumer<Sighting> note) {
     if (left || !peers.joinsMesh() || !peers.expectsDials(node) || node.equals(self)) {
       return;
     }
@@ -260,7 +273,7 @@ public final class Connector implements PeerListener, Timed {
       }
       candidate = add(now, node);
     }
-    candidate.sighting.add(now, null, MENTION_HOLDS);
+    note.accept(candidate.sighting);
   }
 
   /** This node dials every node that others have links to, until all are connected. */
@@ -603,6 +616,7 @@ public final class Connector implements PeerListener, Timed {
   /** Returns whether a dial has failed, and the node may run nevertheless. */
   public boolean isAnyoneSilent() {
     return candidates.unconnected().stream()
+        .filter(each -> !each.isOnlyRecalled())
         .anyMatch(
             each -> each.attempts.failure() != null && !each.attempts.failure().confirmsDeath());
   }

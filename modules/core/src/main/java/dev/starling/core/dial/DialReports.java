@@ -41,6 +41,7 @@ public final class DialReports {
     if (isUnmissed(now, candidate, failure)) {
       solved(node);
     } else if (!expected
+        && (!candidate.isOnlyRecalled() || failure == DialFailure.REJECTED)
         && !candidate.is(Candidate.Standing.REMEMBERED)
         && !candidate.is(Candidate.Standing.UNNEEDED)
         && (!isStranger || candidate.attempts.keepFailing())) {

@@ -11,10 +11,12 @@ final class Sighting {
   private @Nullable String strategy;
   private @Nullable Long untilNanos;
   private boolean configured;
+  private boolean onlyRecalled;
 
   /** Takes a report of a strategy, or with null that of a member or the program. */
   void add(Now now, @Nullable String by, Duration holds) {
     strategy = strategy == null ? by : strategy;
+    onlyRecalled = false;
     if (holds.compareTo(FOREVER) >= 0) {
       configured = true;
       return;
@@ -23,6 +25,17 @@ final class Sighting {
     if (untilNanos == null || nanos - untilNanos > 0) {
       untilNanos = nanos;
     }
+  }
+
+  /** Takes a name from the disk of this node. */
+  void recall(Now now, Duration holds) {
+    boolean isUnreported = onlyRecalled || !holds(now);
+    add(now, null, holds);
+    onlyRecalled = isUnreported;
+  }
+
+  boolean isOnlyRecalled() {
+    return onlyRecalled;
   }
 
   /** Ends the reports that do not hold for ever. */

@@ -223,7 +223,7 @@ public final class Lifecycle implements Protocol {
     Participation own = topology.participation(now);
     if ((isFirst && options.joinOnly()) || own.isRefusedByVoters()) {
       // Discovery may hide them from a node with wrong settings, and only a dial shows a refusal.
-      topology.voters().missing().forEach(node -> connector.handleReported(now, node));
+      topology.voters().missing().forEach(node -> connector.handleRecalled(now, node));
     }
     String subject = options.leases() == null ? "majority" : "lease-store";
     reportedProblem = report(now, subject, reportedProblem, own.problem());
