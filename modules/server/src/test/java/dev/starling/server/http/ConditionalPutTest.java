@@ -142,6 +142,14 @@ class ConditionalPutTest {
     assertEquals("{\"k\":1}", api.get("/api/v1/maps/stock").body());
   }
 
+  /** A client with a cache, such as httplib2, would make its next plain PUT conditional. */
+  @Test
+  void noCacheMayKeepATag() throws Exception {
+    start();
+    stock(node).put("bolts", 1).toCompletableFuture().join();
+    assertEquals(List.of("no-store"), api.get(MAP + "bolts").headers().allValues("Cache-Control"));
+  }
+
   @Test
   void aSwarmWithoutVotersRefuses() throws Exception {
     api = serve(node("a", it -> it));

@@ -131,7 +131,8 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
     SharedMap<String, Value> map = map(exchange, swarm);
     String key = WriteRequests.checked(() -> key(exchange));
     Value value = map.get(key).orElseThrow(() -> absent(map.name(), key, MAPS));
-    exchange.header("ETag", EntityTag.of(value));
+    // Some clients add If-Match to each PUT of what they have cached, without being asked to.
+    exchange.header("ETag", EntityTag.of(value)).header("Cache-Control", "no-store");
     exchange.contentType(JSON).result(JsonValueWriter.write(value));
   }
 
