@@ -388,7 +388,8 @@ class RaxolSharerBeamTest {
     awaitSharer("b", y, b);
 
     write(b, "u", 1);
-    for (int heading : List.of(2, 1, 2)) {
+    write(b, "u", 2);
+    for (int heading : List.of(1, 2, 1)) {
       write(x, "u", heading);
       Await.until(
           "the write of x",

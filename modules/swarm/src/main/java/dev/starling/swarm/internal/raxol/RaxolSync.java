@@ -292,7 +292,7 @@ final class RaxolSync implements ProcessHandler {
     Register known = registers.get(key);
     if (known != null && (!register.isNewerThan(known) || known.hasValueOf(register))) {
       merge(beam, key, register, clocks);
-    } else if (echoes.includes(key, register.value())) {
+    } else if (echoes.includes(key, register.value()) && mayHaveOtherSharers()) {
       // Keeps only its stamp, so that the present value gets a higher one.
       var unused = registers.merge(key, register, writer.writtenMillis(key));
       export(key);
@@ -311,6 +311,11 @@ final class RaxolSync implements ProcessHandler {
         && record.get("node") instanceof Atom author
         && sharedByOthers.contains(author.name())
         && isConnected(author.name());
+  }
+
+  /** The only Starling node knows each stamp that it has made, so it gets no echoes. */
+  private boolean mayHaveOtherSharers() {
+    return swarm.monitor().all().stream().anyMatch(member -> member.kind() == PeerKind.STARLING);
   }
 
   private boolean isConnected(String node) {
