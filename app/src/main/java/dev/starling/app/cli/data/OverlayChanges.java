@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.MissingNode;
@@ -40,19 +41,29 @@ final class OverlayChanges {
     ack.send(client, "PUT", path(kind, id), json(command, value));
   }
 
-  /** Writes a value under its original id. */
-  static void write(ClientOptions client, OverlayKey key, Value.Dictionary value)
+  /**
+   * Writes a value under its original id.
+   *
+   * @param overwrite if false, a node that has the key answers 412; earlier releases write anyway
+   */
+  static void write(ClientOptions client, OverlayKey key, Value.Dictionary value, boolean overwrite)
       throws NotReachableException, ApiException {
     SharedKey place = SharedKey.of(key);
     SharedEntry entry = place == null ? null : SharedEntry.of(value);
+    StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+    if (entry != null && entry.ttlMillis() != 0) {
+      query.add("ttlMs=" + entry.ttlMillis());
+    }
+    if (!overwrite) {
+      query.add("keepLocal=true");
+    }
     if (place != null && entry != null) {
-      String ttl = entry.ttlMillis() == 0 ? "" : "?ttlMs=" + entry.ttlMillis();
-      client.client().send("PUT", path(place) + ttl, body(key, value));
+      client.client().send("PUT", path(place) + query, body(key, value));
     } else if (key.kind() == OverlayKind.WAYPOINT) {
-      client.client().send("POST", OVERLAY + "waypoints", body(key, value));
+      client.client().send("POST", OVERLAY + "waypoints" + query, body(key, value));
     } else {
       String kind = key.kind() == OverlayKind.ENTITY ? "entities" : "annotations";
-      client.client().send("PUT", path(kind, key.id()), body(key, value));
+      client.client().send("PUT", path(kind, key.id()) + query, body(key, value));
     }
   }
 

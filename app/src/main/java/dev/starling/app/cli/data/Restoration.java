@@ -29,6 +29,14 @@ final class Restoration {
   private static final int MAX_ID_CHARS = 80;
   private static final int MAX_REFUSALS_SHOWN = 10;
 
+  /**
+   * What the node has done with the writes.
+   *
+   * @param kept the keys that it has got since they were found missing
+   * @param refused the HTTP status of each write that it has refused
+   */
+  private record Outcome(int written, Set<OverlayKey> kept, Map<OverlayKey, Integer> refused) {}
+
   private final AppCommand command;
   private final ClientOptions client;
   private final boolean overwrite;
@@ -55,7 +63,9 @@ final class Restoration {
     if (!overwrite) {
       values.keySet().removeAll(present(saved.keySet()).keySet());
     }
-    return writeAndReport(values, saved.size() - values.size()).isEmpty();
+    Outcome outcome = writeAll(values);
+    report(outcome, saved.size() - values.size() + outcome.kept().size());
+    return outcome.refused().isEmpty();
   }
 
   /** Same as {@link #write}, but names the keys that keep another value, which may be older. */
@@ -63,14 +73,11 @@ final class Restoration {
       throws NotReachableException, ApiException {
     Map<OverlayKey, Value.Dictionary> values = sorted(saved);
     Map<OverlayKey, JsonNode> present = overwrite ? Map.of() : present(saved.keySet());
-    List<OverlayKey> differing =
-        values.entrySet().stream()
-            .filter(each -> present.containsKey(each.getKey()) && !isPresent(each, present))
-            .map(Map.Entry::getKey)
-            .toList();
     values.keySet().removeAll(present.keySet());
-    int refused = writeAndReport(values, saved.size() - values.size()).size();
-    warnOfRemovedKeys(values.size() - refused);
+    Outcome outcome = writeAll(values);
+    List<OverlayKey> differing = differing(saved, present, outcome);
+    report(outcome, saved.size() - values.size() + outcome.kept().size());
+    warnOfRemovedKeys(outcome.written());
     nameDiffering(differing);
     if (!differing.isEmpty()) {
       complain(
@@ -78,7 +85,7 @@ final class Restoration {
               + Plural.of(differing.size(), "other value")
               + "; if the saved ones are newer, add --overwrite before you delete the files");
     }
-    return refused == 0;
+    return outcome.refused().isEmpty();
   }
 
   /**
@@ -91,12 +98,14 @@ final class Restoration {
     Map<OverlayKey, JsonNode> present = present(saved.keySet());
     Map<OverlayKey, Value.Dictionary> values = sorted(saved);
     values.entrySet().removeIf(each -> isPresent(each, present));
-    int equal = saved.size() - values.size();
-    List<OverlayKey> kept =
-        overwrite ? List.of() : values.keySet().stream().filter(present::containsKey).toList();
-    kept.forEach(values::remove);
-    Map<OverlayKey, Integer> refused = writeAndReport(values, equal);
-    warnOfRemovedKeys(values.size() - refused.size());
+    if (!overwrite) {
+      values.keySet().removeAll(present.keySet());
+    }
+    Outcome outcome = writeAll(values);
+    List<OverlayKey> kept = overwrite ? List.of() : differing(saved, present, outcome);
+    Map<OverlayKey, Integer> refused = outcome.refused();
+    report(outcome, saved.size() - outcome.written() - refused.size() - kept.size());
+    warnOfRemovedKeys(outcome.written());
     if (refused.containsValue(HttpURLConnection.HTTP_FORBIDDEN)) {
       complain(
           "for keys that the leaf may not write, correct its grants, or give the --url of a base");
@@ -111,6 +120,21 @@ final class Restoration {
     Set<OverlayKey> missing = new HashSet<>(kept);
     missing.addAll(refused.keySet());
     return missing;
+  }
+
+  /** Returns the keys that have kept another value, from before the writes or from meanwhile. */
+  private List<OverlayKey> differing(
+      Map<OverlayKey, Value.Dictionary> saved, Map<OverlayKey, JsonNode> before, Outcome outcome)
+      throws NotReachableException, ApiException {
+    Map<OverlayKey, JsonNode> after = outcome.kept().isEmpty() ? Map.of() : present(outcome.kept());
+    return sorted(saved).entrySet().stream()
+        .filter(
+            each ->
+                outcome.kept().contains(each.getKey())
+                    ? !isPresent(each, after)
+                    : before.containsKey(each.getKey()) && !isPresent(each, before))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   private static boolean isPresent(
@@ -134,39 +158,37 @@ final class Restoration {
         .forEach(key -> complain(describe(key) + " has another value now"));
   }
 
-  private Map<OverlayKey, Integer> writeAndReport(
-      Map<OverlayKey, Value.Dictionary> values, int present)
-      throws NotReachableException, ApiException {
-    Map<OverlayKey, Integer> refused = writeAll(values);
+  private void report(Outcome outcome, int present) {
     command
         .out()
-        .println(
-            "restored %d values; %d were there already"
-                .formatted(values.size() - refused.size(), present));
-    if (!refused.isEmpty()) {
-      complain("the node refused " + Plural.of(refused.size(), "value"));
+        .println("restored %d values; %d were there already".formatted(outcome.written(), present));
+    if (!outcome.refused().isEmpty()) {
+      complain("the node refused " + Plural.of(outcome.refused().size(), "value"));
     }
-    return refused;
   }
 
-  /** Writes all entries, and returns the HTTP status of each that the node refused. */
-  private Map<OverlayKey, Integer> writeAll(Map<OverlayKey, Value.Dictionary> values)
+  private Outcome writeAll(Map<OverlayKey, Value.Dictionary> values)
       throws NotReachableException, ApiException {
+    Set<OverlayKey> kept = ConcurrentHashMap.newKeySet();
     Map<OverlayKey, Integer> statuses = new ConcurrentHashMap<>();
     AtomicInteger refused = new AtomicInteger();
     ParallelRequests.send(
         values.entrySet(),
         (entry, connection) -> {
           try {
-            OverlayChanges.write(client, entry.getKey(), entry.getValue());
+            OverlayChanges.write(client, entry.getKey(), entry.getValue(), overwrite);
           } catch (ApiException e) {
+            if (e.status() == HttpURLConnection.HTTP_PRECON_FAILED) {
+              kept.add(entry.getKey());
+              return;
+            }
             statuses.put(entry.getKey(), e.status());
             if (refused.incrementAndGet() <= MAX_REFUSALS_SHOWN) {
               complain("cannot restore " + describe(entry.getKey()) + ": " + e.getMessage());
             }
           }
         });
-    return statuses;
+    return new Outcome(values.size() - kept.size() - statuses.size(), kept, statuses);
   }
 
   private static String describe(OverlayKey key) {

@@ -198,6 +198,9 @@ class OpenApiTest {
     places.forEach(place -> call(204, "PUT " + place + "?ack=all", "{\"x\":[1.5,null]}"));
     call(201, "POST overlay/waypoints", "{\"id\":\"w\"}");
     call(204, "PUT sets/s/k", "");
+    places.forEach(place -> call(412, "PUT " + place + "?keepLocal=true", "{}"));
+    call(412, "POST overlay/waypoints?keepLocal=true", "{\"id\":\"w\"}");
+    call(412, "PUT sets/s/k?keepLocal=true", "");
     call(200, "POST counters/c", "{\"add\":3}");
     for (String list :
         List.of("overlay", "maps", "maps/m", "sets", "sets/s", "counters", "entries")) {

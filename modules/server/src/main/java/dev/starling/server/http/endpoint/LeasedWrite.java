@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param leases returns the open lease with an id, or null
  */
 record LeasedWrite(Endpoint write, Function<String, @Nullable Lease> leases) implements Endpoint {
-  private static final String LEASE = "lease";
+  static final String LEASE = "lease";
 
   @Override
   public HttpMethod method() {

@@ -1,5 +1,6 @@
 package dev.starling.server.http.endpoint;
 
+import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
@@ -11,8 +12,10 @@ import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.PathId;
 import dev.starling.swarm.Overlay;
+import dev.starling.swarm.Swarm;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Changes the overlay. Responds when the nodes that the request names have the change. */
 record OverlayWriteEndpoint(HttpMethod method, String path, NodeHandle node, Action action)
@@ -24,7 +27,7 @@ record OverlayWriteEndpoint(HttpMethod method, String path, NodeHandle node, Act
 
   /** Performs the change and sets the response. */
   private interface Action {
-    void run(Exchange exchange, Overlay overlay);
+    void run(Exchange exchange, Swarm swarm);
   }
 
   /** Returns all endpoints that change the overlay. */
@@ -36,31 +39,33 @@ record OverlayWriteEndpoint(HttpMethod method, String path, NodeHandle node, Act
             HttpMethod.DELETE,
             ENTITIES + ID,
             node,
-            (exchange, overlay) -> remove(exchange, overlay, OverlayKind.ENTITY)),
+            (exchange, swarm) -> remove(exchange, swarm.overlay(), OverlayKind.ENTITY)),
         new OverlayWriteEndpoint(
             HttpMethod.POST, WAYPOINTS, node, OverlayWriteEndpoint::addWaypoint),
         new OverlayWriteEndpoint(
             HttpMethod.DELETE,
             WAYPOINTS + ID,
             node,
-            (exchange, overlay) -> remove(exchange, overlay, OverlayKind.WAYPOINT)),
+            (exchange, swarm) -> remove(exchange, swarm.overlay(), OverlayKind.WAYPOINT)),
         new OverlayWriteEndpoint(
             HttpMethod.PUT, ANNOTATIONS + ID, node, OverlayWriteEndpoint::putAnnotation),
         new OverlayWriteEndpoint(
             HttpMethod.DELETE,
             ANNOTATIONS + ID,
             node,
-            (exchange, overlay) -> remove(exchange, overlay, OverlayKind.ANNOTATION)));
+            (exchange, swarm) -> remove(exchange, swarm.overlay(), OverlayKind.ANNOTATION)));
   }
 
   @Override
   public List<String> parameters() {
-    return WriteAck.PARAMETERS;
+    return method == HttpMethod.DELETE
+        ? WriteAck.PARAMETERS
+        : Stream.concat(WriteAck.PARAMETERS.stream(), Stream.of(KeepLocal.PARAMETER)).toList();
   }
 
   @Override
   public void handle(Exchange exchange) {
-    action.run(exchange, node.swarm().overlay());
+    action.run(exchange, node.swarm());
   }
 
   /** Returns the id at the end of the request's path. */
@@ -73,23 +78,43 @@ record OverlayWriteEndpoint(HttpMethod method, String path, NodeHandle node, Act
     }
   }
 
-  private static void putEntity(Exchange exchange, Overlay overlay) {
+  private static void putEntity(Exchange exchange, Swarm swarm) {
+    Overlay overlay = swarm.overlay();
     String id = id(exchange);
     Value.Dictionary value = WriteRequests.body(exchange);
-    WriteAck.of(exchange).write(overlay, overlay::withAck, it -> it.updateEntity(id, value));
+    KeepLocal keep = KeepLocal.of(exchange, swarm);
+    if (keep != null) {
+      keep.write(new OverlayKey(OverlayKind.ENTITY, id), value);
+    } else {
+      WriteAck.of(exchange).write(overlay, overlay::withAck, it -> it.updateEntity(id, value));
+    }
     exchange.status(HttpStatus.NO_CONTENT);
   }
 
-  private static void putAnnotation(Exchange exchange, Overlay overlay) {
+  private static void putAnnotation(Exchange exchange, Swarm swarm) {
+    Overlay overlay = swarm.overlay();
     String id = id(exchange);
     Value.Dictionary value = WriteRequests.body(exchange);
-    WriteAck.of(exchange).write(overlay, overlay::withAck, it -> it.addAnnotation(id, value));
+    KeepLocal keep = KeepLocal.of(exchange, swarm);
+    if (keep != null) {
+      keep.write(new OverlayKey(OverlayKind.ANNOTATION, id), value);
+    } else {
+      WriteAck.of(exchange).write(overlay, overlay::withAck, it -> it.addAnnotation(id, value));
+    }
     exchange.status(HttpStatus.NO_CONTENT);
   }
 
-  private static void addWaypoint(Exchange exchange, Overlay overlay) {
+  private static void addWaypoint(Exchange exchange, Swarm swarm) {
+    Overlay overlay = swarm.overlay();
     Value.Dictionary value = WriteRequests.body(exchange);
-    String id = WriteAck.of(exchange).write(overlay, overlay::withAck, it -> it.addWaypoint(value));
+    KeepLocal keep = KeepLocal.of(exchange, swarm);
+    String id;
+    if (keep != null) {
+      id = WriteRequests.text(value, "id");
+      keep.write(new OverlayKey(OverlayKind.WAYPOINT, id), value);
+    } else {
+      id = WriteAck.of(exchange).write(overlay, overlay::withAck, it -> it.addWaypoint(value));
+    }
     exchange
         .status(HttpStatus.CREATED)
         .header("Location", WAYPOINTS + "/" + PathId.encode(id))

@@ -1,5 +1,7 @@
 package dev.starling.server.http.endpoint;
 
+import dev.starling.core.api.SharedEntry;
+import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.server.http.transport.ApiError;
@@ -77,7 +79,8 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
     return switch (method) {
       case GET ->
           path.endsWith(ENTRY) || path.equals(COUNTERS + NAME) ? List.of() : Paging.PARAMETERS;
-      case PUT -> Stream.concat(Stream.of(TTL), WriteAck.PARAMETERS.stream()).toList();
+      case PUT ->
+          Stream.concat(Stream.of(TTL, KeepLocal.PARAMETER), WriteAck.PARAMETERS.stream()).toList();
       case POST, DELETE -> WriteAck.PARAMETERS;
     };
   }
@@ -141,7 +144,10 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
     Value value = WriteRequests.value(exchange);
     Duration ttl = ttl(exchange);
     WriteAck ack = WriteAck.of(exchange);
-    if (exchange.isConditional()) {
+    KeepLocal keep = KeepLocal.of(exchange, swarm);
+    if (keep != null) {
+      putUnlessPresent(exchange, keep, SharedKind.MAP, map.name(), value);
+    } else if (exchange.isConditional()) {
       String key = WriteRequests.checked(() -> key(exchange));
       SharedMap<String, Value> view =
           ttl == null ? map : WriteRequests.checked(() -> map.expireAfterWrite(ttl));
@@ -154,6 +160,16 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
           it -> ttl == null ? it.put(key(exchange), value) : it.put(key(exchange), value, ttl));
     }
     exchange.status(HttpStatus.NO_CONTENT);
+  }
+
+  private static void putUnlessPresent(
+      Exchange exchange, KeepLocal keep, SharedKind kind, String name, Value value) {
+    Duration ttl = ttl(exchange);
+    keep.write(
+        WriteRequests.checked(() -> new SharedKey(kind, name, key(exchange)).toOverlayKey()),
+        WriteRequests.checked(
+                () -> ttl == null ? new SharedEntry(value, 0) : SharedEntry.expiring(value, ttl))
+            .toStored());
   }
 
   private static void removeEntry(Exchange exchange, Swarm swarm) {
@@ -180,11 +196,16 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
   private static void add(Exchange exchange, Swarm swarm) {
     SharedSet<String> set = set(exchange, swarm);
     Duration ttl = ttl(exchange);
-    WriteAck.of(exchange)
-        .write(
-            set,
-            set::withAck,
-            it -> ttl == null ? it.add(key(exchange)) : it.add(key(exchange), ttl));
+    KeepLocal keep = KeepLocal.of(exchange, swarm);
+    if (keep != null) {
+      putUnlessPresent(exchange, keep, SharedKind.SET, set.name(), Value.TRUE);
+    } else {
+      WriteAck.of(exchange)
+          .write(
+              set,
+              set::withAck,
+              it -> ttl == null ? it.add(key(exchange)) : it.add(key(exchange), ttl));
+    }
     exchange.status(HttpStatus.NO_CONTENT);
   }
 
