@@ -77,6 +77,22 @@ class HungDisksTest {
     assertTrue(outcome.secondsWithoutLeader() > 0 && outcome.endsWithLeader(), outcome.toString());
   }
 
+  /** With a fourth seat, the next election would need three slow disks instead of two. */
+  @Test
+  void aCommanderWithAFullDiskSeatsNoSpareForAVoterThatIsSlowInTheProbe() {
+    for (int seed = 0; seed < 24; seed++) {
+      VirtualSwarm swarm = start(new History(seed, 3, 4, Traffic.WRITES, 2, List.of()));
+      swarm.world().disks().fill("0");
+      swarm.nodes().forEach(node -> swarm.world().disks().slowDown(node, ofSeconds(4)));
+      for (int second = 0; hasLeader(swarm) && second < 40; second++) {
+        work(swarm.node("2"), Traffic.WRITES, second);
+        swarm.advance(ofSeconds(1));
+      }
+      assertEquals(3, swarm.node("0").topology().voters().seats().size(), "seed " + seed);
+      swarm.nodes().forEach(swarm::kill);
+    }
+  }
+
   @Test
   void stallsOfUpToTwoVotersAndOfSparesEndWithALeader() {
     int first = Integer.getInteger("starling.firstSeed", 0);

@@ -215,6 +215,10 @@ final class Command {
     if (next.seats().size() <= voters.seats().size() || disks.areAllSound()) {
       return false;
     }
+    if (electorate.notes.diskFails() && isVoterLateInProbe(now)) {
+      // Its disk may only be slow. This node could not store the set, and so never undo the change.
+      return true;
+    }
     List<Long> stored =
         electorate.peers.reachable().stream()
             .filter(probeDisks(now))
@@ -224,6 +228,13 @@ final class Command {
     boolean needsMore = next.majority() > voters.majority();
     return (needsMore && 1 + stored.size() < next.majority())
         || stored.stream().allMatch(voters::hasSeat);
+  }
+
+  /** Returns whether a probe has cost the vote of a voter that announces no trouble. */
+  private boolean isVoterLateInProbe(Now now) {
+    return electorate.peers.reachable().stream()
+        .filter(peer -> electorate.isSeated(peer) && FailingDisks.isSound(peer))
+        .anyMatch(peer -> isSilent(peer, own.isSupportedBy(now, peer)));
   }
 
   /** Returns which members have just stored a vote. Asks them to, unless it has lately done so. */
