@@ -42,7 +42,9 @@ class PortableScriptsTest {
           "scripts/long-tests.sh",
           "scripts/maven/mvn",
           "scripts/release-list.sh",
-          "scripts/toolchain.sh");
+          "scripts/subjects.sh",
+          "scripts/toolchain.sh",
+          "tests/subjects.txt");
   private static final String TOOLS =
       "awk cat date dirname find grep id mkdir mv readlink rm sed sleep sort tail tee touch";
 
