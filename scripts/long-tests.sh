@@ -47,11 +47,11 @@ part_links() { run_simulator "$link_tests"; }
 # run_processes CLASSES OPTION...: runs classes of tests/beam.
 run_processes() { [ "$beam" = false ] || run_only tests/beam "$@"; }
 
-part_beam() { run_processes 'dev/starling/beam/*BeamTest'; }
+part_beam() { run_processes 'dev/starling/beam/**/*BeamTest'; }
 
-part_networks() { run_processes 'dev/starling/beam/*NetworkTest,KubernetesApiTest'; }
+part_networks() { run_processes 'dev/starling/beam/**/*NetworkTest,KubernetesApiTest'; }
 
-part_processes() { run_processes 'dev/starling/beam/*Test,!*BeamTest,!*NetworkTest,!KubernetesApiTest,!PlatformsTest'; }
+part_processes() { run_processes 'dev/starling/beam/**/*Test,!*BeamTest,!*NetworkTest,!KubernetesApiTest,!PlatformsTest'; }
 
 part_deployments() { [ "$beam" = false ] || run_module tests/deployment; }
 

@@ -8,7 +8,7 @@ import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.ColorScheme;
 import com.microsoft.playwright.options.RequestOptions;
-import dev.starling.beam.Await;
+import dev.starling.beam.support.Await;
 import dev.starling.erldist.support.Ports;
 import dev.starling.testkit.support.HttpProgram;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.microsoft.playwright.Page;
-import dev.starling.beam.Results;
+import dev.starling.beam.support.Results;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

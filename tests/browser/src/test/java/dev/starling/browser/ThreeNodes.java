@@ -1,7 +1,7 @@
 package dev.starling.browser;
 
-import dev.starling.beam.Await;
-import dev.starling.beam.StarlingProcess;
+import dev.starling.beam.support.Await;
+import dev.starling.beam.support.StarlingProcess;
 import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.net.DatagramSocket;

@@ -1,6 +1,6 @@
 package dev.starling.deployment;
 
-import dev.starling.beam.Await;
+import dev.starling.beam.support.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

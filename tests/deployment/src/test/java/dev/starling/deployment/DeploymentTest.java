@@ -2,8 +2,8 @@ package dev.starling.deployment;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.starling.beam.Dnsmasq;
-import dev.starling.beam.Lan;
+import dev.starling.beam.support.Dnsmasq;
+import dev.starling.beam.support.Lan;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;

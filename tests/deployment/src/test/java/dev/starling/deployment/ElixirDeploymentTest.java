@@ -1,6 +1,6 @@
 package dev.starling.deployment;
 
-import dev.starling.beam.Lan;
+import dev.starling.beam.support.Lan;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

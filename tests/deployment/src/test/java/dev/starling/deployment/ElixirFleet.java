@@ -1,8 +1,8 @@
 package dev.starling.deployment;
 
-import dev.starling.beam.Await;
-import dev.starling.beam.JavaCommand;
-import dev.starling.beam.Lan;
+import dev.starling.beam.support.Await;
+import dev.starling.beam.support.JavaCommand;
+import dev.starling.beam.support.Lan;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,6 +1,6 @@
 package dev.starling.deployment;
 
-import dev.starling.beam.Command;
+import dev.starling.beam.support.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.starling.deployment;
 
-import dev.starling.beam.Command;
-import dev.starling.beam.Lan;
+import dev.starling.beam.support.Command;
+import dev.starling.beam.support.Lan;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

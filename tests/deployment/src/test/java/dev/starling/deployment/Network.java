@@ -1,8 +1,8 @@
 package dev.starling.deployment;
 
-import dev.starling.beam.Command;
-import dev.starling.beam.Dnsmasq;
-import dev.starling.beam.Lan;
+import dev.starling.beam.support.Command;
+import dev.starling.beam.support.Dnsmasq;
+import dev.starling.beam.support.Lan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

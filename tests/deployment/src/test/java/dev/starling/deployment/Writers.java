@@ -1,6 +1,6 @@
 package dev.starling.deployment;
 
-import dev.starling.beam.Await;
+import dev.starling.beam.support.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

@@ -1,0 +1,386 @@
+package dev.starling.beam.erlang;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.beam.support.Await;
+import dev.starling.beam.support.Command;
+import dev.starling.beam.support.Elixir;
+import dev.starling.beam.support.Epmd;
+import dev.starling.beam.support.StarlingProcess;
+import dev.starling.core.api.HeldLock;
+import dev.starling.core.api.Quorum;
+import dev.starling.swarm.SharedMap;
+import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmBuilder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code Starling.Map.update} of the Mix package, with real JVM nodes. */
+class MixUpdateBeamTest {
+  private static final String COOKIE = "mix-update";
+  private static final Duration SOON = Duration.ofSeconds(60);
+
+  private static final String HELPERS =
+      """
+      defmodule T do
+        def add(nodes, key, options \\\\ []), do: Starling.Map.update(nodes, "m", key, 1, &(&1 + 1), options)
+        def await(test), do: test.() || (Process.sleep(10) && await(test))
+
+        # Returns a process that is inside the function, and goes on with the one that it is sent.
+        def hold(nodes, key, around \\\\ & &1.()) do
+          {:ok, _} = add(nodes, key)
+          test = self()
+          pause = fn old -> send(test, {:inside, self()}); receive do: ({:go, fun} -> fun.(old)) end
+          update = fn -> send(test, {self(), Starling.Map.update(nodes, "m", key, 0, pause)}) end
+          pid = spawn(fn -> around.(update) end)
+          receive do: ({:inside, ^pid} -> pid)
+        end
+
+        def finish(pid, fun) do
+          send(pid, {:go, fun})
+          receive do: ({^pid, result} -> result)
+        end
+      end
+      jvm = :"jvm@127.0.0.1"
+      """;
+
+  @TempDir static Path build;
+
+  private static Epmd epmd;
+  private static Elixir elixir;
+  private static Swarm jvm;
+  private static SharedMap<String, Integer> map;
+
+  @BeforeAll
+  static void start() throws IOException {
+    epmd = Epmd.start();
+    ProcessBuilder mix = new ProcessBuilder("mix", "compile");
+    mix.directory(Path.of("..", "..", "modules", "elixir").toFile());
+    mix.environment().put("MIX_BUILD_PATH", build.toString());
+    Command.run(mix, Duration.ofMinutes(3));
+    jvm = alone("jvm").start();
+    map = jvm.map("m", String.class, Integer.class);
+    elixir = application("app");
+  }
+
+  @AfterAll
+  static void stop() {
+    elixir.close();
+    jvm.close();
+    epmd.close();
+  }
+
+  private static Elixir application(String name) throws IOException {
+    Elixir started = Elixir.start(name + "@127.0.0.1", COOKIE, epmd.port());
+    started.eval("true = Code.prepend_path(\"%s/lib/starling/ebin\")".formatted(build));
+    started.eval(HELPERS);
+    return started;
+  }
+
+  private static SwarmBuilder builder(String name) {
+    return Swarm.builder()
+        .name(name + "@127.0.0.1")
+        .swarmName(name)
+        .cookie(COOKIE)
+        .epmdPort(epmd.port())
+        .discoveryGrace(Duration.ofMillis(100));
+  }
+
+  private static SwarmBuilder alone(String name) {
+    return builder(name).quorum(Quorum.ONE);
+  }
+
+  private static void check(String expected, String code) {
+    assertEquals(expected, elixir.eval(code), code);
+  }
+
+  private static void checkError(String start, String code) {
+    String result = elixir.eval(code);
+    assertTrue(result.startsWith("{:error, " + start), code + " returns " + result);
+  }
+
+  private static void force(String owner) {
+    HeldLock lock =
+        jvm.locks().toCompletableFuture().join().stream()
+            .filter(it -> it.owner().equals(owner))
+            .findAny()
+            .orElseThrow();
+    assertTrue(jvm.lock(lock.name()).forceRelease(lock.token()).toCompletableFuture().join());
+  }
+
+  @Test
+  void javaAndElixirLoseNoAddition() {
+    elixir.eval(
+        """
+        {:ok, 1} = T.add(jvm, "both")
+        calls = :counters.new(1, [])
+        add = fn old -> :counters.add(calls, 1, 1); Process.sleep(1); old + 1 end
+        work = fn -> for _ <- 1..25, do: {:ok, _} = Starling.Map.update(jvm, "m", "both", 0, add) end
+        tasks = for _ <- 1..4, do: Task.async(work)
+        """);
+    for (int i = 0; i < 100; i++) {
+      map.update("both", old -> old.orElseThrow() + 1);
+    }
+    check("100", "Task.await_many(tasks, 50_000); :counters.get(calls, 1)");
+    assertEquals(Optional.of(201), map.get("both"));
+  }
+
+  @Test
+  void theTimeToLiveFollowsTheRulesOfJava() {
+    elixir.eval(
+        """
+        {:ok, 1} = T.add(jvm, "permanent", ttl: 2_000)
+        {:ok, _} = T.add(jvm, "permanent", ttl: :infinity)
+        {:ok, 1} = T.add(jvm, "renewed", ttl: 2_000)
+        {:ok, _} = T.add(jvm, "renewed", ttl: 600_000)
+        {:ok, 1} = T.add(jvm, "plain")
+        {:ok, 1} = T.add(jvm, "kept", ttl: 2_000)
+        {:ok, 2} = T.add(jvm, "kept")
+        {:ok, 1} = T.add(jvm, "put")
+        put = fn old -> :ok = Starling.Map.put(jvm, "m", "put", old, ttl: 2_000); old end
+        {:ok, 1} = Starling.Map.update(jvm, "m", "put", 0, put)
+        """);
+    Await.until("they expire", SOON, () -> map.get("kept").or(() -> map.get("put")).isEmpty());
+    for (String key : List.of("permanent", "renewed", "plain")) {
+      assertTrue(map.get(key).isPresent(), key);
+    }
+  }
+
+  @Test
+  void aFailureWritesNothingAndFreesTheKey() {
+    elixir.eval(
+        """
+        {:ok, 1} = T.add(jvm, "bad")
+        update = &Starling.Map.update(jvm, "m", "bad", 0, &1, &2)
+        never = fn _ -> raise "has run" end
+        """);
+    for (String option : List.of("ttl: 0", "ttl: :soon", "ack: :most", "timeout: -1")) {
+      checkError("\"", "update.(never, %s)".formatted(option));
+    }
+    checkError("\"argument 1", "Starling.Map.update(jvm, :entity, \"bad\", 0, never)");
+    checkError("\"", "update.(fn _ -> self() end, [])");
+    checkError("\"", "update.(fn _ -> :binary.copy(\"x\", 2_000_000) end, [])");
+    check(":thrown", "try do update.(fn _ -> throw(:thrown) end, []) catch thrown -> thrown end");
+    check(
+        "{:ok, 1}",
+        "update.(fn old -> {:error, \"this process is\" <> _} = T.add(jvm, \"bad\"); old end, [])");
+    check("{:ok, 2}", "T.add(jvm, \"bad\")");
+  }
+
+  @Test
+  void aMissingAcknowledgementLeavesTheOutcomeUnknown() {
+    checkError("{:outcome_unknown", "T.add(jvm, \"acked\", ack: :one, timeout: 100)");
+    check("{:ok, 2}", "T.add(jvm, \"acked\", ack: :majority)");
+  }
+
+  @Test
+  void aNodeWithoutAChosenQuorumRefuses() {
+    try (Swarm plain = builder("plain").start()) {
+      checkError("{:not_allowed", "T.add(:\"plain@127.0.0.1\", \"k\")");
+      assertEquals(0, plain.map("m", String.class, Integer.class).size());
+    }
+  }
+
+  @Test
+  void aKilledCallerFreesTheKeyWhetherItHoldsOrWaits() {
+    for (int round = 1; round <= 2; round++) {
+      elixir.eval("holder = T.hold(jvm, \"killed\")");
+      checkError("{:taken", "T.add(jvm, \"killed\", wait: 50)");
+      elixir.eval(
+          """
+          waiter = spawn(fn -> T.add(jvm, "killed", wait: :infinity) end)
+          T.await(fn -> Process.info(waiter, :current_function) == {:current_function, {Starling.Request, :exchange, 3}} end)
+          for pid <- [waiter, holder], do: Process.exit(pid, :kill)
+          """);
+      assertEquals(2 * round, map.update("killed", old -> old.orElseThrow() + 1));
+    }
+  }
+
+  @Test
+  void theEndOfTheCallersVmFreesTheKey() throws IOException {
+    try (Elixir other = application("other")) {
+      other.eval("T.hold(jvm, \"vm\")");
+    }
+    check("{:ok, 2}", "T.add(jvm, \"vm\")");
+  }
+
+  @Test
+  void afterALostConnectionTheFunctionsResultIsDropped() {
+    for (int round = 1; round <= 2; round++) {
+      elixir.eval("holder = T.hold(jvm, \"cut\"); Node.disconnect(jvm)");
+      check("{:ok, %d}".formatted(2 * round), "T.add(jvm, \"cut\")");
+      checkError("{:unavailable", "T.finish(holder, fn _ -> 100 end)");
+      assertEquals(Optional.of(2 * round), map.get("cut"));
+    }
+  }
+
+  @Test
+  void aCallerThatHasLostTheLockWritesNothing() {
+    elixir.eval("holder = T.hold(jvm, \"forced\")");
+    force("maps/m/forced");
+    map.update(
+        "forced", old -> map.put("beside", 7).thenApply(done -> 7).toCompletableFuture().join());
+    checkError(
+        "{:unavailable",
+        "T.finish(holder, fn _ -> Starling.Map.put(jvm, \"m\", \"beside\", 100); 100 end)");
+    assertEquals(Optional.of(7), map.get("forced"));
+    assertEquals(Optional.of(7), map.get("beside"));
+  }
+
+  @Test
+  void anUpdateUnderALostNamedLockWritesNothing() {
+    elixir.eval(
+        """
+        holder = T.hold(jvm, "inner", fn update ->
+          Process.flag(:trap_exit, true)
+          {:ok, _} = Starling.Lock.acquire(jvm, "outer", owner: "outer")
+          update.()
+        end)
+        """);
+    force("outer");
+    jvm.lock("outer").acquireAsync(SOON).join().close();
+    checkError("\"cannot update", "T.finish(holder, fn _ -> 100 end)");
+    check("{:ok, 2}", "T.add(jvm, \"inner\")");
+  }
+
+  @Test
+  @Tag("full")
+  void aNodeThatLosesItsRightsFreesItsKeys(@TempDir Path folder) throws IOException {
+    Path rights = Files.writeString(folder.resolve("rights"), "*@* all");
+    try (Swarm strict = alone("strict").rightsFile(rights).start()) {
+      elixir.eval("holder = T.hold(:\"strict@127.0.0.1\", \"k\")");
+      Files.writeString(rights, "strict@* all");
+      SharedMap<String, Integer> own = strict.map("m", String.class, Integer.class);
+      assertEquals(2, own.update("k", old -> old.orElseThrow() + 1));
+      checkError("\"", "T.finish(holder, fn _ -> 100 end)");
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aNodeThatStopsLetsTheFunctionFinish() {
+    Swarm leaving = alone("leaving").start();
+    elixir.eval("leaving = :\"leaving@127.0.0.1\"; holder = T.hold(leaving, \"k\")");
+    CompletableFuture<Void> closed = CompletableFuture.runAsync(leaving::close);
+    elixir.eval("T.await(fn -> Starling.Client.nodes(leaving) == [{leaving, :leaving}] end)");
+    check("{:ok, 2}", "T.finish(holder, &(&1 + 1))");
+    closed.join();
+  }
+
+  @Test
+  @Tag("full")
+  void atTheLimitAnUpdateWaitsForRoom() {
+    elixir.eval(
+        """
+        holder = T.hold(jvm, "crowded")
+        test = self()
+        waiters = for _ <- 2..10_000 do
+          pid = spawn(fn ->
+            {:ok, _} = Starling.Wire.post(jvm, {:begin_update, "m", "crowded", %{wait: 600_000}})
+            send(test, :sent)
+            Process.sleep(:infinity)
+          end)
+          receive do: (:sent -> pid)
+        end
+        T.await(fn -> match?({:error, {:full, _}}, T.add(jvm, "room", wait: 0, ttl: 1)) end)
+        late = Task.async(fn -> T.add(jvm, "late") end)
+        """);
+    check("nil", "Task.yield(late, 200)");
+    check("{:ok, 1}", "for pid <- waiters, do: Process.exit(pid, :kill); Task.await(late, 50_000)");
+    check("{:ok, 2}", "T.finish(holder, &(&1 + 1))");
+  }
+
+  /** Each call appends a number of its own, so the final list shows which calls have counted. */
+  @Test
+  @Tag("full")
+  void killsOfCallersAndJvmNodesLoseAndRepeatNoUpdate() throws IOException {
+    List<StarlingProcess> voters = new ArrayList<>();
+    try {
+      for (int i = 0; i < 3; i++) {
+        voters.add(voter(i));
+      }
+      elixir.eval(APPENDERS);
+      for (int round = 0; round < 2; round++) {
+        elixir.eval("T.await(seated); progress.()");
+        String used = elixir.eval("Starling.Client.nodes(Voters) |> hd() |> elem(0)");
+        int victim = used.charAt(used.indexOf('@') - 1) - '0';
+        elixir.eval("holder = T.hold(Voters, \"held\")");
+        voters.get(victim).close();
+        elixir.eval("T.await(fn -> %s not in Node.list(:connected) end)".formatted(used));
+        checkError(":noconnection", "T.finish(holder, fn _ -> 100 end)");
+        elixir.eval("progress.()");
+        voters.set(victim, voter(victim));
+      }
+      check("{:ok, 3}", "T.add(Voters, \"held\")");
+      check("[lost: [], refused: [], repeated: [], ran_twice: []]", VERDICT);
+    } finally {
+      voters.forEach(StarlingProcess::close);
+    }
+  }
+
+  private static final String APPENDERS =
+      """
+      {:ok, _} = Starling.Client.start_link(name: Voters, nodes: for(i <- 0..2, do: :"v#{i}@127.0.0.1"))
+      T.await(fn -> match?({:ok, _}, Starling.Map.update(Voters, "m", "list", [], & &1)) end)
+      # The first leader needs only two voters, and the swarm would not outlast the loss of one.
+      seated = fn ->
+        Enum.all?(0..2, fn i ->
+          seats = GenServer.call({:starling, :"v#{i}@127.0.0.1"}, :voters, 30_000).seats
+          Enum.count(seats, &(&1.state == :present)) == 3
+        end)
+      end
+      log = :ets.new(:log, [:public, :duplicate_bag])
+      append = fn ->
+        id = System.unique_integer([:positive])
+        add = fn list -> :ets.insert(log, {:ran, id}); Process.sleep(5); [id | list] end
+        outcome = case Starling.Map.update(Voters, "m", "list", [id], add) do
+          {:ok, _} -> :ok
+          {:error, {:outcome_unknown, _}} -> :unknown
+          {:error, _} -> Process.sleep(10); :refused
+        end
+        :ets.insert(log, {outcome, id})
+      end
+      ids = fn outcome -> for {_, id} <- :ets.lookup(log, outcome), do: id end
+      call = fn patience ->
+        {pid, monitor} = spawn_monitor(append)
+        receive do: ({:DOWN, ^monitor, _, _, _} -> :ok), after: (patience.() -> Process.exit(pid, :kill))
+      end
+      workers = for patience <- [fn -> :infinity end, fn -> :infinity end, fn -> :rand.uniform(40) end],
+        do: spawn(fn -> Stream.repeatedly(fn -> call.(patience) end) |> Stream.run() end)
+      progress = fn -> goal = length(ids.(:ok)) + 40; T.await(fn -> length(ids.(:ok)) >= goal end) end
+      """;
+
+  private static final String VERDICT =
+      """
+      for pid <- workers, do: Process.exit(pid, :kill)
+      {confirmed, refused, ran} = {ids.(:ok), ids.(:refused), ids.(:ran)}
+      {:ok, list} = Starling.Map.update(Voters, "m", "list", [], & &1)
+      GenServer.stop(Voters)
+      [lost: confirmed -- list, refused: Enum.filter(refused, &(&1 in list)),
+       repeated: list -- Enum.uniq(list), ran_twice: ran -- Enum.uniq(ran)]
+      """;
+
+  private static StarlingProcess voter(int number) throws IOException {
+    return StarlingProcess.start(
+        "v" + number + "@127.0.0.1",
+        COOKIE,
+        epmd.port(),
+        "--swarm=voters",
+        "--voters=3",
+        "--lease=2s",
+        "--strategy=epmd",
+        "--hosts=v0@127.0.0.1,v1@127.0.0.1,v2@127.0.0.1");
+  }
+}
