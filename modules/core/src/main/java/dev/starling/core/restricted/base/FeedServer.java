@@ -405,7 +405,7 @@ public final class FeedServer implements PeerListener, Timed {
               SUBJECT,
               "this base has begun without data, and its restricted leaves have older data, which they keep for now. Start a node that still has"
                   + " the data, run \"starling restore FILE\", or run \"starling restore --none\" if there is no backup. A restore brings back keys that were removed after"
-                  + " the backup, and with --none the leaves set aside what they may only read. Otherwise the wait ends after a day");
+                  + " the backup, and after \"starling restore --none\" the leaves set aside what they may only read. Otherwise the wait ends after a day");
     }
   }
 

@@ -38,8 +38,8 @@ final class SetAsideNotice {
 
   private static final String SUBJECT = "data that was set aside";
   private static final String FROM_BACKUP =
-      "Restore a backup only if data are missing, and with --keep-removals, or all keys that were"
-          + " removed since then return";
+      "Restore a backup only if data are missing, and with \"starling restore --keep-removals\", or"
+          + " all keys that were removed since then return";
 
   private final Path directory;
   private final Storage storage;
@@ -169,7 +169,7 @@ final class SetAsideNotice {
         isUsable.getAsBoolean()
             ? "If none is missing, as when other nodes have them, only delete the files. Otherwise"
                 + " --restore writes them back, also keys that were removed since then; older values"
-                + " stay without --overwrite. Either ends this problem"
+                + " stay without \"--restore --overwrite\". Either ends this problem"
             : "The node may need the files until it can write again, so keep them";
     return "this node does not use the values in %s; \"./starling recover --data-dir %s\" shows them. %s"
         .formatted(listed(files), directory, advice);
