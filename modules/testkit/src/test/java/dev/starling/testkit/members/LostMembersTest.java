@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that has ended without leaving is a problem until it is replaced or given up. */
@@ -95,6 +96,40 @@ class LostMembersTest {
     swarm.advance(WHILE.multipliedBy(2));
 
     assertTrue(problemsOf("a").contains("b"), problemsOf("a").toString());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"d, 1", "d, 10", "d, 100", "e, 10"})
+  void aRestartOrRolloutThatBeganBeforeACrashReplacesNothing(String next, int secondsBefore) {
+    swarm.start("d");
+    for (int round = 0; round < 2; round++) {
+      swarm.advance(WHILE.multipliedBy(2));
+      swarm.leave(round == 0 ? "d" : next);
+      swarm.advance(Duration.ofSeconds(secondsBefore));
+      swarm.cutPower("b");
+      swarm.advance(Duration.ofSeconds(2));
+      swarm.start(next);
+      swarm.advance(WHILE.multipliedBy(2));
+      assertTrue(problemsOf("a").contains("b"), problemsOf("a").toString());
+      swarm.start("b");
+    }
+  }
+
+  @Test
+  void aMemberCanBeReplacedAtOnceSoonAfterARolloutWithASurge() {
+    swarm.add("f");
+    swarm.start("d");
+    swarm.advance(WHILE.multipliedBy(2));
+    swarm.start("e");
+    swarm.advance(Duration.ofSeconds(10));
+    swarm.leave("d");
+    swarm.advance(Duration.ofSeconds(10));
+    swarm.cutPower("b");
+    swarm.advance(Duration.ofSeconds(2));
+    swarm.start("f");
+    swarm.advance(WHILE.multipliedBy(2));
+
+    assertEquals(List.of(), problemsOf("a"));
   }
 
   @Test
