@@ -366,6 +366,28 @@ class RaxolSharerBeamTest {
   }
 
   @Test
+  void oldValuesOfASharerThatHasLeftUndoNoLaterWrite() throws IOException {
+    Elixir x = linked("x", "y");
+    Elixir y = linked("y", "x");
+    Swarm a = node("a", it -> it.hidden(true), "x");
+    Swarm b = node("b", it -> it.hidden(true), "a", "y");
+    awaitSharer("a", x, b);
+    awaitSharer("b", y, a);
+    write(x, "u", 1);
+    awaitHeadings("1 1", "u", a, b);
+    write(a, "u", 2);
+    awaitHeadings("2 2", "u", a, b);
+    sendWholeStates(x);
+
+    a.close();
+    Await.until("b is the only JVM node", SOON, () -> b.monitor().health("a" + HOST).isEmpty());
+    write(b, "u", 3);
+    awaitHeadings("3 3", "u", b);
+    sendWholeStates(y);
+    assertEquals("3 3", headings(b, "u"));
+  }
+
+  @Test
   void anEntityThatOnlyItsWritersSharerHasSeenDoesNotReturn() throws IOException {
     Elixir x = linked("x", "y");
     Elixir y = linked("y", "x");

@@ -115,7 +115,10 @@ final class RaxolFinder {
         if (other.status() != NodeStatus.HEALTHY) {
           silent.add(other.node());
         }
-      } else if (!other.connected()) {
+        continue;
+      }
+      sync.handleOtherNode();
+      if (!other.connected()) {
         isComplete = false;
       } else if (other.node().compareTo(swarm.self()) < 0) {
         isFirst = false;

@@ -64,6 +64,9 @@ final class RaxolSync implements ProcessHandler {
   /** The connected BEAM nodes whose overlays another node of this swarm shares. */
   private final Set<String> sharedByOthers = new HashSet<>();
 
+  /** When another Starling node was last seen among the members. */
+  private volatile long otherNodeNanos = System.nanoTime() - RaxolEchoes.MEMORY_NANOS;
+
   private @Nullable Subscription changes;
 
   RaxolSync(ErlNode node, LocalSwarm swarm) {
@@ -127,6 +130,11 @@ final class RaxolSync implements ProcessHandler {
   /** Takes no lock either. */
   boolean hasOverlays() {
     return overlays.count() > 0;
+  }
+
+  /** Notes that the swarm has another Starling node. Takes no lock. */
+  void handleOtherNode() {
+    otherNodeNanos = System.nanoTime();
   }
 
   /** See {@link RaxolFinder#addTo}. */
@@ -313,9 +321,13 @@ final class RaxolSync implements ProcessHandler {
         && isConnected(author.name());
   }
 
-  /** The only Starling node knows each stamp that it has made, so it gets no echoes. */
+  /**
+   * The only Starling node knows each stamp that it has made, so it gets no echoes. The stamps of
+   * one that has just left are still in the overlays.
+   */
   private boolean mayHaveOtherSharers() {
-    return swarm.monitor().all().stream().anyMatch(member -> member.kind() == PeerKind.STARLING);
+    return System.nanoTime() - otherNodeNanos < RaxolEchoes.MEMORY_NANOS
+        || swarm.monitor().all().stream().anyMatch(member -> member.kind() == PeerKind.STARLING);
   }
 
   private boolean isConnected(String node) {
