@@ -170,37 +170,19 @@ final class BookingRules {
     return !attempt.hasPassedTheLimit() && attempt.status() != BookingApi.LIMITED;
   }
 
-  /**
-   * A node that was killed is reported whenever fewer members are live than before, so its problem
-   * can end and return during later rollouts. A node that was stopped has no such excuse.
-   */
   private void rolloutsLeaveNoProblem() {
-    Map<String, String> nodes = new HashMap<>();
-    Set<String> ofKilledNodes = new HashSet<>();
     List<String> known = List.of();
     boolean inFault = false;
     for (Event event : events) {
       inFault |= event.is("fault");
-      if (event.is("start")) {
-        nodes.put(event.word(0), event.word(1));
-        ofKilledNodes.removeAll(problemsOfAbsent(event.word(1)));
-      } else if (event.is("signal") && event.word(0).equals("KILL")) {
-        ofKilledNodes.addAll(problemsOfAbsent(nodes.get(event.word(1))));
-      } else if (event.is("recovered")) {
-        List<String> added = new ArrayList<>(event.words());
-        added.removeAll(known);
-        added.removeAll(ofKilledNodes);
-        if (!inFault && !added.isEmpty()) {
-          verdict.violation(event.micros(), "a problem without a fault: " + added);
+      if (event.is("recovered")) {
+        if (!inFault && !known.containsAll(event.words())) {
+          verdict.violation(event.micros(), "a problem without a fault: " + event.text());
         }
         known = event.words();
         inFault = false;
       }
     }
-  }
-
-  private static List<String> problemsOfAbsent(String node) {
-    return List.of("peer:" + node, "candidate:" + node);
   }
 
   private void count() {

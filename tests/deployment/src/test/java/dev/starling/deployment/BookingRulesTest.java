@@ -94,16 +94,4 @@ class BookingRulesTest {
     assertFound(
         GOOD.replace("16 - recovered", "16 - recovered peer:i3"), "a problem without a fault");
   }
-
-  @Test
-  void onlyTheProblemOfAKilledNodeMayReturnInARollout() {
-    String problem = "a problem without a fault";
-    String killed =
-        GOOD.replace("16 - recovered", "16 - recovered peer:app@x")
-            + "0.1 - start i4 app@x\n8.1 - signal KILL i4\n";
-    assertFound(killed);
-    assertFound(killed.replace("KILL", "TERM"), problem);
-    assertFound(killed.replace("peer:app@x", "state:app@x"), problem);
-    assertFound(killed + "8.2 - start i5 app@x", problem);
-  }
 }

@@ -17,9 +17,14 @@ final class Faults {
     }
     fleet.operate(stage.some(1).get(0), "set-voters 5");
     fleet.awaitVoters();
-    fleet.kill(stage.some(2));
+    List<Instance> crashed = stage.some(2);
+    fleet.kill(crashed);
     fleet.awaitReady(fleet.all());
     fleet.operate(stage.leader(), "set-voters " + Service.VOTERS);
+    if (stage.options().bookings) {
+      // Nothing replaces them, so they are rightly reported until the operator gives them up.
+      crashed.forEach(fleet::forget);
+    }
   }
 
   /** Stops one or two instances at once, before their replacements start. */

@@ -293,6 +293,18 @@ final class Fleet implements AutoCloseable {
     }
   }
 
+  /** Tells all instances that an ended one will not return. Each refuses until it sees that. */
+  void forget(Instance ended) {
+    String request = "forget " + ended.node();
+    for (Instance instance : all()) {
+      history.add("operate", instance, request);
+      Await.until(
+          instance + " forgets " + ended,
+          PATIENCE,
+          () -> !instance.ask(request).join().startsWith(Service.FAILED));
+    }
+  }
+
   /** Shards find an owner later than the command does. The next fault must not add to that time. */
   void awaitShardOwners() {
     Await.until(

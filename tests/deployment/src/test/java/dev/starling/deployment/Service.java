@@ -150,6 +150,7 @@ final class Service {
       case "usage" -> completedStage(Usage.of(swarm));
       case "set-voters" -> swarm.topology().setVoters(Integer.parseInt(words.get(0)));
       case "reset-voters" -> swarm.topology().resetVoters();
+      case "forget" -> swarm.monitor().forget(words.get(0));
       case "write" -> write(words.get(0), Integer.parseInt(words.get(1)));
       case "read" -> completedStage(store.read());
       case "backup" -> {
