@@ -5,6 +5,7 @@ import dev.starling.core.port.Now;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The last changes of the number of live members. A silent member becomes suspect only after
@@ -13,16 +14,44 @@ import java.util.concurrent.TimeUnit;
 final class LiveChanges {
   private static final int MAX_CHANGES = 256;
 
-  /** How long a member may be away for a restart, or until its successor in a rollout joins. */
-  private static final long RESTART_NANOS = TimeUnit.MINUTES.toNanos(2);
+  /** Members that appear this soon after the first one were there before this node. */
+  private static final long START_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  private record Change(long nanos, PeerKind kind, int members) {}
+  /** How long the place of a member may be empty until its successor in a rollout joins. */
+  private static final long ROLLOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+  /** How long a member may be away for a restart. Later, its name may be that of a new pod. */
+  private static final long RESTART_NANOS = TimeUnit.MINUTES.toNanos(15);
+
+  private record Change(long nanos, String node, PeerKind kind, int members, boolean isReturn) {}
 
   /** Newest first. */
   private final Deque<Change> changes = new ArrayDeque<>();
 
-  void add(Now now, PeerKind kind, int members) {
-    changes.addFirst(new Change(now.nanos(), kind, members));
+  private @Nullable Long firstNanos;
+
+  /** A member has become live. {@code wasListed} tells whether it was still listed as down. */
+  void handleUp(Now now, MonitoredNode member, boolean wasListed) {
+    if (firstNanos == null) {
+      firstNanos = now.nanos();
+    }
+    if (now.nanos() - firstNanos >= START_NANOS) {
+      boolean isReturn = wasListed || hasJustLeft(now, member.node);
+      add(new Change(now.nanos(), member.node, member.kind(), 1, isReturn));
+    }
+  }
+
+  void handleDown(Now now, MonitoredNode member) {
+    add(new Change(now.nanos(), member.node, member.kind(), -1, false));
+  }
+
+  private boolean hasJustLeft(Now now, String node) {
+    return changes.stream()
+        .anyMatch(last -> last.node().equals(node) && now.nanos() - last.nanos() < RESTART_NANOS);
+  }
+
+  private void add(Change change) {
+    changes.addFirst(change);
     if (changes.size() > MAX_CHANGES) {
       changes.removeLast();
     }
@@ -30,20 +59,18 @@ final class LiveChanges {
 
   /**
    * Returns by how many the live members of a kind have grown since a time; zero if they have not.
-   * A member that only fills a gap from shortly before that time is no growth.
+   * A member that returns, or that fills a gap from shortly before that time, is no growth.
    */
   int growthAfter(long nanos, PeerKind kind) {
-    return Math.max(0, Math.min(sumAfter(nanos, kind), sumAfter(nanos - RESTART_NANOS, kind)));
-  }
-
-  private int sumAfter(long nanos, PeerKind kind) {
     int growth = 0;
+    int withGaps = 0;
     for (Change change : changes) {
-      if (change.nanos() - nanos <= 0) {
-        break;
+      long beforeNanos = nanos - change.nanos();
+      if (change.kind() == kind && beforeNanos < ROLLOUT_NANOS) {
+        withGaps += change.members();
+        growth += beforeNanos < 0 && !change.isReturn() ? change.members() : 0;
       }
-      growth += change.kind() == kind ? change.members() : 0;
     }
-    return growth;
+    return Math.max(0, Math.min(growth, withGaps));
   }
 }

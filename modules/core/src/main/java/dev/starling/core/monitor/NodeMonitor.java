@@ -202,9 +202,7 @@ public final class NodeMonitor implements PeerListener, Timed {
     }
     places.take(member.node, isLeaf);
     members.put(member);
-    if (known == null) {
-      countLive(now, member, 1); // One that returns takes its own place, and replaces nobody.
-    }
+    countLive(now, member, known != null);
     schedule.memberChanged(member);
     emitStatus(now, member, null);
     effects.emit(new SwarmEvent.NodeUp(now.epochMillis(), member.node, member.kind()));
@@ -695,19 +693,22 @@ public final class NodeMonitor implements PeerListener, Timed {
   void setStatus(Now now, MonitoredNode member, NodeStatus to) {
     NodeStatus from = member.status();
     member.become(now, to, () -> members.live(member.kind()) - growthInSilence(now, member));
-    if (to == NodeStatus.DOWN) {
-      countLive(now, member, -1);
-    }
     if (from == NodeStatus.DOWN || to == NodeStatus.DOWN) {
+      countLive(now, member, true);
       places.handleStatus(member);
       schedule.memberChanged(member);
     }
     emitStatus(now, member, from);
   }
 
-  private void countLive(Now now, MonitoredNode member, int change) {
-    if (!peers.isLeaf(member.node)) {
-      liveChanges.add(now, member.kind(), change);
+  private void countLive(Now now, MonitoredNode member, boolean wasListed) {
+    if (peers.isLeaf(member.node)) {
+      return;
+    }
+    if (member.isDown()) {
+      liveChanges.handleDown(now, member);
+    } else {
+      liveChanges.handleUp(now, member, wasListed);
     }
   }
 

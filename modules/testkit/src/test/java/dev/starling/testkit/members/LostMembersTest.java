@@ -106,10 +106,7 @@ class LostMembersTest {
       swarm.advance(WHILE.multipliedBy(2));
       swarm.leave(round == 0 ? "d" : next);
       swarm.advance(Duration.ofSeconds(secondsBefore));
-      swarm.cutPower("b");
-      swarm.advance(Duration.ofSeconds(2));
-      swarm.start(next);
-      swarm.advance(WHILE.multipliedBy(2));
+      crashAndStart("b", next);
       assertTrue(problemsOf("a").contains("b"), problemsOf("a").toString());
       swarm.start("b");
     }
@@ -124,12 +121,66 @@ class LostMembersTest {
     swarm.advance(Duration.ofSeconds(10));
     swarm.leave("d");
     swarm.advance(Duration.ofSeconds(10));
-    swarm.cutPower("b");
-    swarm.advance(Duration.ofSeconds(2));
-    swarm.start("f");
-    swarm.advance(WHILE.multipliedBy(2));
+    crashAndStart("b", "f");
 
     assertEquals(List.of(), problemsOf("a"));
+  }
+
+  @Test
+  void aNodeThatHasJustStartedAlsoReportsACrashInTheRollout() {
+    swarm.add("f");
+    swarm.start("d");
+    swarm.advance(WHILE.multipliedBy(2));
+    swarm.leave("a");
+    swarm.advance(Duration.ofSeconds(10));
+    swarm.start("e");
+    swarm.advance(Duration.ofSeconds(20));
+    swarm.leave("d");
+    swarm.advance(Duration.ofSeconds(10));
+    crashAndStart("b", "f");
+
+    assertEquals(List.of("b"), problemsOf("e"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {10, 300})
+  void aMemberThatHasLeftTakesItsOwnPlaceAlsoAfterScalingUp(int secondsAway) {
+    swarm.start("d");
+    swarm.advance(WHILE.multipliedBy(2));
+    swarm.start("e");
+    swarm.advance(Duration.ofSeconds(60));
+    swarm.leave("d");
+    swarm.advance(Duration.ofSeconds(secondsAway));
+    crashAndStart("b", "d");
+
+    assertEquals(List.of("b"), problemsOf("a"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMemberCanBeReplacedAtOnceSoonAfterAnOutageOfAnother(boolean restarts) {
+    swarm.start("d");
+    swarm.advance(WHILE.multipliedBy(2));
+    if (restarts) {
+      swarm.kill("d");
+      swarm.advance(Duration.ofSeconds(5));
+      swarm.start("d");
+    } else {
+      swarm.stop("d");
+      swarm.advance(Duration.ofSeconds(45));
+      swarm.resume("d");
+    }
+    swarm.advance(Duration.ofSeconds(60));
+    crashAndStart("b", "e");
+
+    assertEquals(List.of(), problemsOf("a"));
+  }
+
+  private void crashAndStart(String crashed, String started) {
+    swarm.cutPower(crashed);
+    swarm.advance(Duration.ofSeconds(2));
+    swarm.start(started);
+    swarm.advance(WHILE.multipliedBy(2));
   }
 
   @Test
