@@ -2,9 +2,9 @@ package dev.starling.core.monitor;
 
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.port.Now;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,13 +15,13 @@ final class LiveChanges {
   private static final int MAX_CHANGES = 256;
 
   /** Members that appear this soon after the first one were there before this node. */
-  private static final long START_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long START_NANOS = Duration.ofSeconds(5).toNanos();
 
   /** How long the place of a member may be empty until its successor in a rollout joins. */
-  private static final long ROLLOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
+  private static final long ROLLOUT_NANOS = Duration.ofMinutes(2).toNanos();
 
   /** How long a member may be away for a restart. Later, its name may be that of a new pod. */
-  private static final long RESTART_NANOS = TimeUnit.MINUTES.toNanos(15);
+  private static final long RESTART_NANOS = Duration.ofMinutes(15).toNanos();
 
   private record Change(long nanos, String node, PeerKind kind, int members, boolean isReturn) {}
 
