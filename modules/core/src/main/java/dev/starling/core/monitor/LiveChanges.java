@@ -23,7 +23,13 @@ final class LiveChanges {
   /** How long a member may be away for a restart. Later, its name may be that of a new pod. */
   private static final long RESTART_NANOS = Duration.ofMinutes(15).toNanos();
 
-  private record Change(long nanos, String node, PeerKind kind, int members, boolean isReturn) {}
+  /**
+   * A member that has come or gone.
+   *
+   * @param growth -1, or 1 for a new member; 0 for one that returns or fills a gap
+   * @param balance how many more have come than gone since the last quiet time
+   */
+  private record Change(long nanos, String node, PeerKind kind, int growth, int balance) {}
 
   /** Newest first. */
   private final Deque<Change> changes = new ArrayDeque<>();
@@ -36,13 +42,22 @@ final class LiveChanges {
       firstNanos = now.nanos();
     }
     if (now.nanos() - firstNanos >= START_NANOS) {
-      boolean isReturn = wasListed || hasJustLeft(now, member.node);
-      add(new Change(now.nanos(), member.node, member.kind(), 1, isReturn));
+      int balance = balance(now, member.kind());
+      boolean isNew = balance >= 0 && !wasListed && !hasJustLeft(now, member.node);
+      add(now, member, isNew ? 1 : 0, balance + 1);
     }
   }
 
   void handleDown(Now now, MonitoredNode member) {
-    add(new Change(now.nanos(), member.node, member.kind(), -1, false));
+    add(now, member, -1, balance(now, member.kind()) - 1);
+  }
+
+  private int balance(Now now, PeerKind kind) {
+    return changes.stream()
+        .filter(last -> last.kind() == kind && now.nanos() - last.nanos() < ROLLOUT_NANOS)
+        .findFirst()
+        .map(Change::balance)
+        .orElse(0);
   }
 
   private boolean hasJustLeft(Now now, String node) {
@@ -50,8 +65,8 @@ final class LiveChanges {
         .anyMatch(last -> last.node().equals(node) && now.nanos() - last.nanos() < RESTART_NANOS);
   }
 
-  private void add(Change change) {
-    changes.addFirst(change);
+  private void add(Now now, MonitoredNode member, int growth, int balance) {
+    changes.addFirst(new Change(now.nanos(), member.node, member.kind(), growth, balance));
     if (changes.size() > MAX_CHANGES) {
       changes.removeLast();
     }
@@ -59,18 +74,15 @@ final class LiveChanges {
 
   /**
    * Returns by how many the live members of a kind have grown since a time; zero if they have not.
-   * A member that returns, or that fills a gap from shortly before that time, is no growth.
    */
   int growthAfter(long nanos, PeerKind kind) {
     int growth = 0;
-    int withGaps = 0;
     for (Change change : changes) {
-      long beforeNanos = nanos - change.nanos();
-      if (change.kind() == kind && beforeNanos < ROLLOUT_NANOS) {
-        withGaps += change.members();
-        growth += beforeNanos < 0 && !change.isReturn() ? change.members() : 0;
+      if (change.nanos() - nanos <= 0) {
+        break;
       }
+      growth += change.kind() == kind ? change.growth() : 0;
     }
-    return Math.max(0, Math.min(growth, withGaps));
+    return Math.max(0, growth);
   }
 }

@@ -112,15 +112,16 @@ class LostMembersTest {
     }
   }
 
-  @Test
-  void aMemberCanBeReplacedAtOnceSoonAfterARolloutWithASurge() {
+  @ParameterizedTest
+  @ValueSource(ints = {10, 115, 200})
+  void aMemberCanBeReplacedAtOnceSoonAfterARolloutWithASurge(int secondsAfter) {
     swarm.add("f");
     swarm.start("d");
     swarm.advance(WHILE.multipliedBy(2));
     swarm.start("e");
     swarm.advance(Duration.ofSeconds(10));
     swarm.leave("d");
-    swarm.advance(Duration.ofSeconds(10));
+    swarm.advance(Duration.ofSeconds(secondsAfter));
     crashAndStart("b", "f");
 
     assertEquals(List.of(), problemsOf("a"));
