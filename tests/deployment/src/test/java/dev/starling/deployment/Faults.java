@@ -77,7 +77,7 @@ final class Faults {
     List<Instance> unreachable = stage.some(1);
     stage.isolate(unreachable);
     fleet.unlist(unreachable);
-    fleet.awaitReady(stage.add(1));
+    fleet.awaitReady(stage.addReplacements(1));
     fleet.awaitLeader(fleet.allBut(unreachable));
     stage.hold(stage.random().nextDouble(2));
     if (stage.random().nextBoolean()) {

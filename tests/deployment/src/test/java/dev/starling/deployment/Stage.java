@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
 
 /**
  * What a {@link Step} works with.
@@ -42,9 +43,21 @@ record Stage(Options options, Fleet fleet, History history, Clients clients, Ran
 
   /** Starts further instances at once, with empty disks. */
   List<Instance> add(int count) throws IOException {
+    return add(count, () -> fleet.identities().any(random));
+  }
+
+  /**
+   * Like {@link #add}, in place of failed instances. Where problems are judged, they get unused
+   * names: one of an instance that has just left looks like its restart, which replaces nobody.
+   */
+  List<Instance> addReplacements(int count) throws IOException {
+    return options.bookings ? add(count, fleet.identities()::unused) : add(count);
+  }
+
+  private List<Instance> add(int count, Supplier<Identity> identities) throws IOException {
     List<Identity> added = new ArrayList<>();
     while (added.size() < count) {
-      Identity identity = fleet.identities().any(random);
+      Identity identity = identities.get();
       if (added.stream().noneMatch(other -> other.address() == identity.address())) {
         added.add(identity);
       }
@@ -58,9 +71,9 @@ record Stage(Options options, Fleet fleet, History history, Clients clients, Ran
         ended.stream().map(instance -> fleet.identities().again(instance.identity())).toList());
   }
 
-  /** Does either {@link #add} or {@link #restart}. */
+  /** Does either {@link #addReplacements} or {@link #restart}. */
   List<Instance> replace(List<Instance> ended) throws IOException {
-    return random.nextBoolean() ? add(ended.size()) : restart(ended);
+    return random.nextBoolean() ? addReplacements(ended.size()) : restart(ended);
   }
 
   void isolate(List<Instance> group) {
