@@ -83,11 +83,10 @@ public final class WarmUp {
     }
     String baseHttp = freeHttpAddress();
     int port = freeTcpPort();
-    startInFleet(folder, BASE, "--http=" + baseHttp, "--dist-port=" + port);
+    startInFleet(folder, BASE, "--http=" + baseHttp, "--dist-port=" + port, "--inbox=false");
     awaitOutput(baseHttp, "topology", "");
     String http = freeHttpAddress();
-    startInFleet(
-        folder, VEHICLE, "--http=" + http, "--strict", "--leaf", "--bases=127.0.0.1:" + port);
+    startInFleet(folder, VEHICLE, "--http=" + http, "--leaf", "--bases=127.0.0.1:" + port);
     if (awaitOutput(http, "outbox list --outcome delivered", BASE)) {
       awaitOutput(http, "outbox send " + BASE + " {\"fuel\":40} --key first", "");
     }

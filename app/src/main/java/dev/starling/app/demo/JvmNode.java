@@ -65,6 +65,8 @@ final class JvmNode implements DemoNode {
         NodeWithParent.command(System.getProperty(FLAGS_PROPERTY, "").lines().toList());
     command.addAll(List.of("node", "--name", name));
     command.addAll(List.of("--strategy", "gossip"));
+    // No client reads the demo's messages, and two commanders would do no harm.
+    command.addAll(List.of("--inbox=false", "--quorum-size=1"));
     command.addAll(List.of("--gossip-port", Integer.toString(network.gossipPort())));
     command.addAll(List.of("--multicast-addr", DemoNetwork.GOSSIP_GROUP));
     command.addAll(List.of("--http", "127.0.0.1:" + httpPort, "--log-level", "warn"));

@@ -156,11 +156,11 @@ final class DataLayer {
     return message == null ? feeds.poll(now, node, maxBytes) : message;
   }
 
-  /** A strict observer counts on the voters of others, so it is no majority by itself. */
+  /** An observer counts on the voters of others, so it is no majority by itself. */
   private static Quorum writeQuorum(CoreConfig config, String self) {
     boolean observes =
         config.topology().role() == Role.OBSERVER || !config.rights().allows(self, Right.LEAD);
-    return observes && config.election().needsQuorum()
+    return observes && !config.election().choseQuorum()
         ? Quorum.ofSize(2)
         : config.topology().quorum();
   }

@@ -134,7 +134,8 @@ public final class SwarmCore implements Timed {
     this.coordination = new CoordinationLayer(start, network, data, later);
     this.delivery = new DeliveryLayer(start, network, data, coordination, later);
     this.membership = new MembershipLayer(start, network, data, coordination, delivery, later);
-    listProtocols(readyRecord(config, kept.home(), journal != null));
+    listProtocols(
+        readyRecord(config, kept.home(), journal != null), config.election().demandsDisks());
     if (Conversion.needsSnapshot(kept.store(), data.overlay.staged())) {
       data.durability.storeEverything();
     }
@@ -161,11 +162,11 @@ public final class SwarmCore implements Timed {
    * topics need labels and messages, and the links send what all others have left. Any of them may
    * begin a sync, which the storage then watches.
    */
-  private void listProtocols(@Nullable ReadyRecord ready) {
+  private void listProtocols(@Nullable ReadyRecord ready, boolean demandsDisks) {
     if (network.peers.isLeaf()) {
       protocols.add(new ProblemReporter(problems, network.links::send));
     }
-    if (data.durability.confirmsOnlyStored()) {
+    if (demandsDisks) {
       protocols.add(
           new DurableVoters(
               network.peers,

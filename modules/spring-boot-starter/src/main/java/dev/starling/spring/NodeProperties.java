@@ -18,7 +18,7 @@ import org.springframework.util.unit.DataSize;
 /**
  * The properties that most applications leave alone. Each is a method of {@link SwarmBuilder}.
  *
- * @param strict Whether to use the safer defaults, such as waiting for the shared data.
+ * @param strict Whether the start logs the unmet items of the checklist for production.
  * @param formerCookie Another cookie that is valid while some nodes still use it.
  * @param rightsFile File that says what each node may do. Default: all may do everything.
  * @param quorumSize Votes that a commander needs among a fixed set of machines, instead of voters.
@@ -46,8 +46,8 @@ import org.springframework.util.unit.DataSize;
  * @param redeliverOnFailure Whether a message from an outbox comes again if a handler throws.
  * @param outboxLimit Size of all pending bodies in the outbox. Default: 1GB, less on a small disk.
  * @param fsync When a write to the data directory is complete. Default: always.
- * @param durableAcks Whether the node confirms writes only when they are on its disk. Default:
- *     false.
+ * @param durableAcks Whether the node confirms writes only when they are on its disk. Default: true
+ *     with a data directory, except on a leaf.
  * @param bufferMemory Memory for queues and buffers, such as 64MB. Default: half of the heap.
  * @param storeMemory Memory for shared data. Default: a quarter of the heap.
  * @param grantsCarryData Whether locks, shards and jobs wait for shared data. Default: true.

@@ -49,7 +49,7 @@ public interface Shards {
    * @return ends the task when closed, without waiting for it. Once its last task is closed, or
    *     when it leaves, the node hands its shards over
    * @throws IllegalStateException if this node takes part in the group with another count, or in 64
-   *     other groups; or on a strict node, as for {@link Topology#whileCommander}
+   *     other groups; or without a quorum, as for {@link Topology#whileCommander}
    * @throws SwarmException if the swarm is closed
    */
   Subscription whileOwner(ShardTask task);

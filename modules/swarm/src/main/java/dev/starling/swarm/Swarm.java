@@ -28,7 +28,6 @@ import java.util.function.Consumer;
  * <pre>{@code
  * try (Swarm swarm =
  *     Swarm.builder()
- *         .strict()
  *         .quorum(Quorum.majorityOf(3))
  *         .name("app@10.0.0.5")
  *         .cookie("our-shared-secret")

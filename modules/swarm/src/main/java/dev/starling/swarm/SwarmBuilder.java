@@ -46,7 +46,6 @@ import org.jspecify.annotations.Nullable;
  * <pre>{@code
  * Swarm swarm =
  *     Swarm.builder()
- *         .strict()
  *         .name("app@10.0.0.5")
  *         .cookieFile(Path.of("/etc/starling/cookie"))
  *         .discovery(Dns.query("app.internal"))
@@ -96,7 +95,7 @@ public final class SwarmBuilder {
   private Duration antiEntropyInterval = OverlayConfig.DEFAULT.antiEntropyInterval();
   private Duration criticalDeadline = CommsConfig.DEFAULT.criticalDeadline();
   private WaitForAbsent waitForAbsent = WaitForAbsent.WITH_LEAVES;
-  private @Nullable Boolean redeliverOnFailure;
+  private boolean redeliverOnFailure = true;
   private long outboxLimitBytes;
   private @Nullable Quorum quorum;
   private @Nullable Duration lease;
@@ -114,7 +113,7 @@ public final class SwarmBuilder {
   private @Nullable RightsInFile rightsFile;
   private @Nullable Path dataDirectory;
   private Fsync fsync = Fsync.ALWAYS;
-  private boolean durableAcks;
+  private @Nullable Boolean durableAcks;
   private @Nullable String register;
   private @Nullable Executor listenerExecutor;
   private long bufferMemory;
@@ -125,22 +124,9 @@ public final class SwarmBuilder {
   }
 
   /**
-   * Chooses the safer defaults, which new programs should use. An explicit setting wins, in any
-   * order of calls.
-   *
-   * <ul>
-   *   <li>{@link #start} returns when the node has the shared data of its swarm, or has found that
-   *       it is the first. It does not wait for a majority, and a {@link #leaf} does not wait at
-   *       all.
-   *   <li>Locks, the commander's tasks, shards and {@code Ack.MAJORITY} are refused once the swarm
-   *       is known to have no voters or {@linkplain #leases lease store}, unless the program has
-   *       chosen a {@link #quorum}, such as {@link Quorum#ONE}.
-   *   <li>{@link #redeliverOnFailure} is on, and the outbox leaves room on the disk also with an
-   *       {@link #outboxLimit}.
-   *   <li>A BEAM node with only the right {@code send-own} cannot subscribe to this node's
-   *       messages.
-   *   <li>The first write without a {@link #dataDirectory} logs a warning.
-   * </ul>
+   * Asks for an audit: at its start, the node logs one warning that lists the items of the
+   * checklist for production that its settings do not meet. These are voters, a data directory, and
+   * a named and protected swarm. It changes no behavior.
    */
   public SwarmBuilder strict() {
     this.strict = true;
@@ -364,7 +350,7 @@ public final class SwarmBuilder {
    * leaf is switched off. The key is the name of the leaf. The value tells its last contact,
    * version, tags, problems and certificate; {@code docs/operations/vehicles.md} lists the fields.
    * Give all bases the same name, and use that map for nothing else. A leaf ignores this setting.
-   * Default: no register, also with {@link #strict}.
+   * Default: no register.
    *
    * @throws IllegalArgumentException if no map can have that name
    */
@@ -514,8 +500,7 @@ public final class SwarmBuilder {
    * Whether a message from an {@link Outbox} stays pending if a handler of this node throws. All
    * handlers then get it again, marked as redelivered, after pauses that grow from 0.1 to 30 s,
    * until it expires or is canceled. Only the later stored messages of its sender wait for it. With
-   * false, such a message counts as delivered, and the node reports a problem. Default: whether the
-   * node is {@link #strict}.
+   * false, such a message counts as delivered, and the node reports a problem. Default: true.
    */
   public SwarmBuilder redeliverOnFailure(boolean redeliver) {
     this.redeliverOnFailure = redeliver;
@@ -523,10 +508,9 @@ public final class SwarmBuilder {
   }
 
   /**
-   * How many bytes the bodies of all pending messages in the {@link Outbox} may have, whatever that
-   * leaves of the disk, unless the node is {@link #strict}. Messages that were accepted under a
-   * higher limit stay. Default: 1 GiB, or less on a small disk, so that half of its usable space or
-   * 256 MiB stay free.
+   * How many bytes the bodies of all pending messages in the {@link Outbox} may have. They get less
+   * on a small disk, so that half of its usable space or 256 MiB stay free. Messages that were
+   * accepted under a higher limit stay. Default: 1 GiB.
    *
    * @throws IllegalArgumentException unless it is positive
    */
@@ -542,8 +526,10 @@ public final class SwarmBuilder {
   }
 
   /**
-   * How many votes a commander needs, including its own. Default: 1, there is no vote and each
-   * partition has its own commander.
+   * How many votes a commander needs, including its own. With 1, there is no vote and each
+   * partition has its own commander. Default: as with 1, but locks, the commander's tasks, shards
+   * and {@code Ack.MAJORITY} are refused, unless other nodes have voters or a {@linkplain #leases
+   * lease store}.
    *
    * <p>Above 1, the size must be the same on all nodes and more than half of their number;
    * otherwise two partitions can each have a commander.
@@ -679,9 +665,9 @@ public final class SwarmBuilder {
    * and so are the writes under a lock when it is released. They then survive a power cut of all
    * nodes. A node whose disk has failed confirms nothing, but still receives and serves data.
    *
-   * <p>Needs a {@link #dataDirectory} and {@link Fsync#ALWAYS}. It can be turned on one node at a
-   * time; a node that has it reports a problem while a voter lacks it. Default: false, also with
-   * {@link #strict}.
+   * <p>Default: true for a node with a {@link #dataDirectory} and {@link Fsync#ALWAYS} that is no
+   * {@link #leaf}. If you set true yourself, the start fails without these two, and the node
+   * reports a problem while a voter confirms from memory.
    */
   public SwarmBuilder durableAcks(boolean durable) {
     this.durableAcks = durable;
@@ -730,9 +716,12 @@ public final class SwarmBuilder {
 
   /**
    * Starts the node. When this method returns, the node accepts connections, is registered with
-   * EPMD, and discovery is running. Blocks until then. A {@link #strict} node also waits for the
-   * shared data, and fails after a minute without progress, counted from the end of its search for
-   * others.
+   * EPMD, and discovery is running. Unless it is a {@link #leaf}, it also has the shared data of
+   * its swarm, or has {@linkplain #discoveryGrace searched} in vain for other nodes. It does not
+   * wait for a majority.
+   *
+   * <p>The start fails after a minute without progress, counted from the end of the search. A
+   * {@link #joinOnly} node waits for its swarm until the thread is interrupted.
    *
    * @throws SwarmException if the node cannot start; nothing is left running
    * @throws IllegalArgumentException if settings contradict each other
@@ -753,7 +742,8 @@ public final class SwarmBuilder {
       throw new IllegalArgumentException(
           "bases: only a leaf has bases; set leaf, too, or leave out bases");
     }
-    if (durableAcks) {
+    boolean demandsDisks = Boolean.TRUE.equals(durableAcks);
+    if (demandsDisks) {
       checkDurableAcks();
     }
     return new SwarmSettings(
@@ -770,12 +760,14 @@ public final class SwarmBuilder {
                 .withReplicaRetention(replicaRetention),
             dataDirectory,
             fsync,
-            durableAcks,
+            Objects.requireNonNullElse(
+                durableAcks, dataDirectory != null && fsync == Fsync.ALWAYS && !leaf),
+            demandsDisks,
             leaf ? null : register),
         new SwarmSettings.Messaging(
             CommsConfig.DEFAULT.withCriticalDeadline(criticalDeadline),
             waitForAbsent,
-            redeliverOnFailure == null ? strict : redeliverOnFailure,
+            redeliverOnFailure,
             outboxLimitBytes),
         new SwarmSettings.Election(
             new TopologyConfig(votes, role, discoveryGrace, TopologyConfig.DEFAULT.claimTimeout()),

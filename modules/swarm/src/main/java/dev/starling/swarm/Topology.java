@@ -126,8 +126,8 @@ public interface Topology {
    * @return ends the task when closed, without waiting for it. {@link Swarm#close} ends it, too,
    *     and waits for up to half of {@link SwarmBuilder#leaveTimeout} before it lets another node
    *     take over
-   * @throws IllegalStateException if this node is {@linkplain SwarmBuilder#strict strict}, has not
-   *     chosen a quorum, and knows that the swarm has neither voters nor a lease store
+   * @throws IllegalStateException if this node has not chosen a {@linkplain SwarmBuilder#quorum
+   *     quorum}, and knows that the swarm has neither voters nor a lease store
    */
   Subscription whileCommander(CommanderTask task);
 

@@ -8,9 +8,8 @@ public interface Watch extends Subscription {
    * Completes when the listener has had the entries that this node had at the start of the watch.
    * Fails with a {@link SwarmException} if the watch or the node is closed before.
    *
-   * <p>A node that has just started has the entries of the others only if it is {@linkplain
-   * SwarmBuilder#strict strict}, or after {@link Swarm#awaitData}. Otherwise they follow as
-   * changes.
+   * <p>A leaf that has just started has the entries of the others only after {@link
+   * Swarm#awaitData}. Otherwise they follow as changes.
    */
   CompletionStage<Void> loaded();
 }

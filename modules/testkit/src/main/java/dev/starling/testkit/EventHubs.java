@@ -8,7 +8,6 @@ import dev.starling.core.outbox.Handlers;
 import dev.starling.core.port.Now;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.swarm.SwarmException;
-import dev.starling.swarm.internal.SwarmSettings;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.host.TagHold;
 import dev.starling.swarm.internal.label.Labels;
@@ -73,14 +72,15 @@ final class EventHubs {
     private final Runnable forget;
     private boolean hasWarned;
 
+    /** Whether the start of a real node would still be waiting for the shared data. */
+    private boolean starts;
+
     Listeners(SimulatedProcess process, EventHubs hubs, Runnable forget) {
       this.process = process;
       ProcessAccess access = new ProcessAccess(process, hubs, shared);
       MessageInbox.Host host =
           new MessageInbox.Host(
-              this::after,
-              new InboxProblems(access::input),
-              process.has(settings -> settings.messaging().redeliverOnFailure()));
+              this::after, new InboxProblems(access::input), process.redeliversOnFailure());
       this.inbox =
           new MessageInbox(
               Runnable::run, Long.MAX_VALUE, new Ignored(), Duration.ofDays(1), () -> 0, host);
@@ -99,15 +99,15 @@ final class EventHubs {
               Runnable::run,
               this::updateTasks);
       this.forget = forget;
-      inbox.setEarly(process.has(SwarmSettings::awaitsData));
-      shared.faults().warnOfNoDisk(process.has(SwarmSettings::warnsOfNoDisk));
+      this.starts = !process.config().leaf();
+      inbox.setEarly(starts);
       process.core().comms().whenRelayed(RecordNotes.VIA::put);
       this.labels =
           new Labels(
               access,
               process.core().labels(),
               hubs.startTagsOf(process),
-              process.has(SwarmSettings::awaitsData) ? new TagHold(() -> 0) : null,
+              starts ? new TagHold(() -> 0) : null,
               process.now());
       this.topics =
           new Topics(
@@ -209,6 +209,11 @@ final class EventHubs {
       waits.handleInput();
       shared.afterInput(process.core(), process.now());
       calls.checkConnections();
+      if (starts && process.core().lifecycle().knowsSwarm()) {
+        starts = false;
+        inbox.setEarly(false);
+        labels.endHold();
+      }
       if (process.core().lifecycle().isLeaving()) {
         inbox.beginStop();
       }

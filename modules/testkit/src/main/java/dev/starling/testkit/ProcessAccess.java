@@ -50,8 +50,8 @@ record ProcessAccess(SimulatedProcess process, EventHubs hubs, SharedIndex share
   }
 
   @Override
-  public @Nullable String strictRefusal() {
-    return process.core().topology().mandate(process.now()).strictRefusal();
+  public @Nullable String quorumRefusal() {
+    return process.core().topology().mandate(process.now()).quorumRefusal();
   }
 
   @Override

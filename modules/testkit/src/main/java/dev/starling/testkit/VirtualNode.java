@@ -30,7 +30,6 @@ import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.Topic;
 import dev.starling.swarm.Topology;
 import dev.starling.swarm.internal.StartWatch;
-import dev.starling.swarm.internal.SwarmSettings;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.label.MonitorView;
 import dev.starling.swarm.internal.label.Tags;
@@ -372,22 +371,22 @@ public final class VirtualNode implements Swarm {
   /** Waits in virtual time for what {@link dev.starling.swarm.SwarmBuilder#start} waits for. */
   void finishStart() {
     SimulatedProcess process = world.process(name);
-    if (process == null || !process.has(SwarmSettings::awaitsData)) {
+    if (process == null || process.config().leaf()) {
       return;
     }
     StartWatch watch = new StartWatch();
     while (!world.advanceUntil(
         () -> process.isDead() || process.isPaused() || process.core().lifecycle().knowsSwarm(),
         StartWatch.INTERVAL)) {
+      if (process.core().lifecycle().awaitsSwarm()
+          && process.core().topology().participation(process.now()).hasSearched()) {
+        return; // It would wait for ever, and only the test can bring its swarm.
+      }
       String why = watch.failure(process.core(), process.now(), process.unfinishedStateBytes());
       if (why != null) {
         close();
         throw new SwarmException("cannot start " + name + ": " + why);
       }
-    }
-    if (!process.isDead()) {
-      hubs.labelsOf(process).endHold();
-      hubs.inboxOf(process).setEarly(false);
     }
   }
 

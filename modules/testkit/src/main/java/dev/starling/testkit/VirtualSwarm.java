@@ -161,10 +161,12 @@ public final class VirtualSwarm {
 
   /**
    * Starts nodes, without any earlier state unless they have a data directory. Has no effect on
-   * nodes that already run. If some are {@linkplain SwarmBuilder#strict strict}, the virtual time
-   * then advances until these have the shared data.
+   * nodes that already run. The virtual time then advances for as long as {@link
+   * SwarmBuilder#start} would wait: until all but leaves have the shared data. A join-only node
+   * that has not found its swarm by the end of its search goes on waiting, unready, after this call
+   * has returned.
    *
-   * @throws SwarmException if a strict node gives up; it is closed then
+   * @throws SwarmException if a node gives up; it is closed then
    */
   public void start(String... nodes) {
     List<VirtualNode> started = new ArrayList<>();

@@ -18,6 +18,7 @@ import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.BuilderAccess;
+import dev.starling.swarm.internal.SwarmNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +85,8 @@ public final class DoctorCommand extends AppCommand {
   @Override
   public Integer call() throws InterruptedException {
     Logging.divert(warnings::offer);
-    try (Swarm swarm = builder().start()) {
+    // Without the wait for the shared data, which the doctor does not need and may be refused.
+    try (Swarm swarm = SwarmNode.start(BuilderAccess.settingsOf(builder()))) {
       Doctor doctor = new Doctor(swarm, this::print);
       if (node == null) {
         doctor.examineDiscovery();

@@ -76,7 +76,8 @@ final class HttpOptions {
       fallbackValue = "true",
       description =
           "Keep received messages at /api/v1/inbox until a client deletes them. Only then does a"
-              + " critical message count as handled.")
+              + " critical message count as handled. With --inbox=false, it counts on arrival (default:"
+              + " true, unless HTTP is off).")
   private @Nullable Boolean inbox;
 
   /** Checks the form of an address, so that a mistake is reported with the option's name. */
@@ -99,7 +100,7 @@ final class HttpOptions {
    * @param node starts the node
    * @throws IllegalArgumentException if the options cannot be used; the message says what to do
    */
-  @Nullable SwarmServerBuilder server(Supplier<Swarm> node, boolean strict) {
+  @Nullable SwarmServerBuilder server(Supplier<Swarm> node) {
     SwarmServerBuilder server = SwarmServer.builder(node).handleMessages();
     applyTls(server);
     applyToken("--http-token-file", token, tokenFile, server::token, server::tokenFile);
@@ -115,7 +116,7 @@ final class HttpOptions {
       }
       return null;
     }
-    if (inbox == null ? strict : inbox) {
+    if (!Boolean.FALSE.equals(inbox)) {
       server.inbox();
     }
     if (address != null) {

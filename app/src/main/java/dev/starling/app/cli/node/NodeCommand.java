@@ -35,8 +35,8 @@ public final class NodeCommand extends AppCommand {
       names = "--strict",
       fallbackValue = "true",
       description =
-          "Use the safer defaults: wait for the shared data before serving, set --inbox, and refuse"
-              + " locks, shards and writes for a majority unless the swarm has voters or --quorum-size is given.")
+          "Logs one warning at the start that lists the unmet items of the checklist for production."
+              + " Changes no behavior.")
   private boolean strict;
 
   @Mixin(name = "Identity")
@@ -90,9 +90,8 @@ public final class NodeCommand extends AppCommand {
   private NodeProcess start() {
     // The process has its own hook, which also sets the exit code.
     SwarmBuilder builder = swarm().handOverOnShutdown(false);
-    Supplier<Swarm> node =
-        strict ? () -> NodeProcess.startStrict(builder, topology.leaveTimeout()) : builder::start;
-    SwarmServerBuilder server = http.server(node, strict);
+    Supplier<Swarm> node = () -> NodeProcess.start(builder, topology.leaveTimeout());
+    SwarmServerBuilder server = http.server(node);
     if (server == null) {
       return new NodeProcess(node.get(), null);
     }

@@ -52,7 +52,7 @@ public final class NodeProcess implements AutoCloseable {
   /**
    * Starts a node that logs its events and leaves at SIGTERM while it waits for the shared data.
    */
-  static Swarm startStrict(SwarmBuilder builder, Duration leaveTimeout) {
+  static Swarm start(SwarmBuilder builder, Duration leaveTimeout) {
     SwarmNode node = SwarmNode.start(BuilderAccess.settingsOf(builder));
     NodeProcess waiting = new NodeProcess(node, null);
     Thread hook = waiting.leaveAtShutdown(leaveTimeout);

@@ -61,11 +61,12 @@ final class OverlayOptions {
 
   @Option(
       names = "--durable-acks",
+      fallbackValue = "true",
       description =
-          "Confirms the writes of other nodes only when they are on this node's disk. Set it on all"
-              + " voters, so that confirmed writes survive a power cut of all. Needs --data-dir and"
-              + " --fsync always.")
-  private boolean durableAcks;
+          "Confirms the writes of other nodes only when they are on this node's disk, so that they"
+              + " survive a power cut of all. If given, it demands --data-dir and --fsync always, and"
+              + " reports voters without them (default: true with these two, except on a leaf).")
+  private @Nullable Boolean durableAcks;
 
   @Option(
       names = "--store-memory",
@@ -84,7 +85,10 @@ final class OverlayOptions {
 
   void applyTo(SwarmBuilder builder) {
     builder.syncInterval(syncInterval).antiEntropyInterval(antiEntropyInterval).fsync(fsync);
-    builder.replicaRetention(replicaRetention).durableAcks(durableAcks);
+    builder.replicaRetention(replicaRetention);
+    if (durableAcks != null) {
+      builder.durableAcks(durableAcks);
+    }
     if (dataDirectory != null) {
       builder.dataDirectory(dataDirectory);
     }

@@ -13,8 +13,8 @@ public final class LockException extends StarlingException {
     /** The table of locks is full, or too many requests wait. */
     FULL,
     /**
-     * This node lacks {@link Right#WRITE}, or it is strict and the swarm has no voters. Or its
-     * settings cannot make an update of a map atomic.
+     * This node lacks {@link Right#WRITE}, or the swarm has no voters and no quorum was chosen. Or
+     * its settings cannot make an update of a map atomic.
      */
     NOT_ALLOWED,
     /** The commander, or too many voters, run a release without locks. */

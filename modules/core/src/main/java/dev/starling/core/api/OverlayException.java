@@ -29,8 +29,8 @@ public final class OverlayException extends IllegalArgumentException {
     NOT_KEPT,
     /**
      * This node has no right to write, see {@link Rights}. Or the write is under a lease that has
-     * ended, and would replace a later one. Or it asks a strict node for {@link Ack#MAJORITY} in a
-     * swarm without voters.
+     * ended, and would replace a later one. Or it asks for {@link Ack#MAJORITY} in a swarm without
+     * voters.
      */
     NOT_ALLOWED
   }

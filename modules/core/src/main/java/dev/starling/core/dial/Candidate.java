@@ -172,7 +172,9 @@ final class Candidate {
 
   @Nullable Refusal refusal() {
     String reason = attempts.refusal();
-    return reason == null ? null : new Refusal(node, reason, sighting.isConfigured());
+    return reason == null
+        ? null
+        : new Refusal(node, reason, sighting.isConfigured(), sighting.isListed());
   }
 
   boolean isWanted(Now now) {

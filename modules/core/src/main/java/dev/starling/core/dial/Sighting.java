@@ -2,20 +2,26 @@ package dev.starling.core.dial;
 
 import dev.starling.core.port.Now;
 import java.time.Duration;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Who says that a node exists, and for how long that counts. */
 final class Sighting {
   static final Duration FOREVER = Duration.ofDays(36_525);
 
+  /** The strategies that report only members of the swarm. Others report whoever is near. */
+  private static final Set<String> LISTS = Set.of("epmd", "dns", "kubernetes");
+
   private @Nullable String strategy;
   private @Nullable Long untilNanos;
   private boolean configured;
+  private boolean listed;
   private boolean onlyRecalled;
 
   /** Takes a report of a strategy, or with null that of a member or the program. */
   void add(Now now, @Nullable String by, Duration holds) {
     strategy = strategy == null ? by : strategy;
+    listed |= by != null && LISTS.contains(by);
     onlyRecalled = false;
     if (holds.compareTo(FOREVER) >= 0) {
       configured = true;
@@ -55,6 +61,11 @@ final class Sighting {
   /** Returns whether it is in a fixed list of hosts, or the program has made it a base. */
   boolean isConfigured() {
     return configured;
+  }
+
+  /** Returns whether a strategy has reported it that finds no nodes of other swarms. */
+  boolean isListed() {
+    return listed;
   }
 
   boolean isNamed() {

@@ -1,7 +1,6 @@
 package dev.starling.core.label;
 
 import dev.starling.core.api.HealthConfig;
-import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.message.Feature;
@@ -24,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -119,7 +117,6 @@ public final class LabelExchange implements Protocol {
   /** The records as of the last round, from which the changes of the next one start. */
   private LabelSnapshot sent;
 
-  private @Nullable HeldTags held;
   private boolean roundWanted;
   private boolean memberCameUp;
 
@@ -208,56 +205,16 @@ public final class LabelExchange implements Protocol {
     }
   }
 
-  /**
-   * This process starts with tags that it does not announce yet. Until {@link #endHold}, each of
-   * its records must skip a version; see {@link HeldTags}.
-   */
-  public void hold(SortedMap<String, String> tags) {
-    held = new HeldTags(tags);
-  }
-
-  /** The own record is complete. It leaves at once, ahead of the program's next message. */
-  public void endHold(Now now) {
-    if (held != null) {
-      held = null;
-      allowedNanos = allowedNanos - now.nanos() > 0 ? now.nanos() : allowedNanos;
-    }
-  }
-
   /** The program sends to a node, or to a pattern of names. Call it before the message leaves. */
-  public void handleSending(Now now, String to) {
+  public void handleSending(String to) {
     restricted.catchUp(to);
-    HeldTags tags = held;
-    if (tags == null || (peers.containsKey(to) && tags.areShownTo(to))) {
-      return;
-    }
-    Collection<Peer> concerned =
-        peers.containsKey(to)
-            ? List.of(peer(to))
-            : to.indexOf('*') < 0 ? unrestricted.values() : peers.values();
-    List<Peer> blind = concerned.stream().filter(peer -> !tags.areShownTo(peer.node)).toList();
-    tags.showTo(to);
-    NodeHealth member = peers.containsKey(to) ? null : members.health(now, to);
-    String via = member == null ? null : member.via();
-    if (via != null) {
-      tags.showTo(via); // The receiver follows the nodes on its path to this one.
-    }
-    blind.stream()
-        .filter(peer -> tags.areShownTo(peer.node))
-        .forEach(peer -> send(peer, List.of(snapshot().own())));
   }
 
   /** The same for the subscribers of a topic. */
-  public void handlePublishing(Now now, String topic) {
-    if (held != null || restricted.isBusy()) {
-      snapshot().holders(LabelKind.TOPIC, topic).keySet().forEach(to -> handleSending(now, to));
+  public void handlePublishing(String topic) {
+    if (restricted.isBusy()) {
+      snapshot().holders(LabelKind.TOPIC, topic).keySet().forEach(this::handleSending);
     }
-  }
-
-  private LabelRecord seenBy(String node, LabelRecord record) {
-    return held != null && held.areShownTo(node) && record.node().equals(sent.own().node())
-        ? held.addTo(record)
-        : record;
   }
 
   /** Returns whether peers know members with labels that this node still waits for. */
@@ -266,8 +223,8 @@ public final class LabelExchange implements Protocol {
   }
 
   /** Returns the record for a hello, so that a peer lists this node and its labels at once. */
-  public @Nullable LabelRecord forHello(String node) {
-    LabelRecord own = seenBy(node, snapshot().own());
+  public @Nullable LabelRecord forHello() {
+    LabelRecord own = snapshot().own();
     return own.version() > 0 && own.weight() <= MAX_HELLO_WEIGHT ? own : null;
   }
 
@@ -563,7 +520,7 @@ public final class LabelExchange implements Protocol {
    * Sends the first message of a connection, once this node has a record that the peer may lack.
    */
   private void greet(Now now, Peer peer) {
-    LabelRecord own = seenBy(peer.node, snapshot().own());
+    LabelRecord own = snapshot().own();
     int others = snapshot().others().size() - (snapshot().others().containsKey(peer.node) ? 1 : 0);
     if (!peer.greeted && (own.version() > 0 || (others > 0 && !sessions.isLeaf()))) {
       peer.greeted = true;
@@ -620,9 +577,7 @@ public final class LabelExchange implements Protocol {
       if (ofLeaves.take(now, peer.node, record, change)) {
         continue;
       }
-      if (change == null
-          || (held != null && held.areShownTo(peer.node))
-          || !sessions.supports(peer.node, Feature.RELABEL)) {
+      if (change == null || !sessions.supports(peer.node, Feature.RELABEL)) {
         whole.add(record);
       } else if (!record.node().equals(peer.node)) {
         effects.send(peer.node, change);
@@ -636,7 +591,7 @@ public final class LabelExchange implements Protocol {
     int weight = 0;
     for (LabelRecord record : records) {
       if (!record.node().equals(peer.node)) {
-        part.add(seenBy(peer.node, record));
+        part.add(record);
         weight += record.weight();
       }
       if (weight >= MAX_MESSAGE_WEIGHT || part.size() == LabelMessage.MAX_RECORDS) {

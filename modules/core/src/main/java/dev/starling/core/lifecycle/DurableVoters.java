@@ -19,10 +19,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Reports the voters that lack {@code durableAcks}, on a node that has it. Such a voter confirms
- * from memory, so a majority that includes it is no majority of disks. Without a fixed set of
- * voters, each ordinary member counts for a majority, and is therefore reported. Observers are the
- * exception while each majority needs a node with the setting, as beside a single base.
+ * Reports the voters that lack {@code durableAcks}, on a node that was told to have it. Such a
+ * voter confirms from memory, so a majority that includes it is no majority of disks. Without a
+ * fixed set of voters, each ordinary member counts for a majority, and is therefore reported.
+ * Observers are the exception while each majority needs a node with the setting, as beside a single
+ * base.
  */
 public final class DurableVoters implements PeerListener, Timed {
   private static final Problems.Cause CAUSE =

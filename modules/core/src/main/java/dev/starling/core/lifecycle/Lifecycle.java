@@ -7,6 +7,7 @@ import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.dial.Connector;
+import dev.starling.core.dial.Refusal;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.lock.LockManager;
 import dev.starling.core.message.Feature;
@@ -80,12 +81,16 @@ public final class Lifecycle implements Protocol {
   private final Problems problems;
   private final ElectionOptions options;
   private final boolean durable;
+  private final boolean hasStoredData;
 
   /** Whether this node has the data of a member that serves, or has found that none exists. */
   private boolean hasData;
 
-  /** The members whose data a strict node has begun to load. They show that it is not the first. */
+  /** The members whose data this node has begun to load. They show that it is not the first. */
   private final SortedSet<String> unloaded = new TreeSet<>();
+
+  /** A node that shows the same by refusing this one; otherwise null. */
+  private @Nullable Refusal refusedBy;
 
   /** Whether it started a swarm by itself, and has now met an older node whose data it lacks. */
   private boolean awaitsElder;
@@ -142,6 +147,7 @@ public final class Lifecycle implements Protocol {
     this.problems = problems;
     this.options = options;
     this.durable = durable;
+    this.hasStoredData = !overlay.staged().vector().equals(VersionVector.EMPTY);
   }
 
   @Override
@@ -274,8 +280,9 @@ public final class Lifecycle implements Protocol {
 
   private void updateData(Now now) {
     Participation own = topology.participation(now);
-    boolean mustBeSure = options.awaitsData() && !hasData;
-    boolean anyMember = false;
+    boolean mustBeSure = !sessions.isLeaf() && !hasData;
+    int members = 0;
+    boolean hasSwarm = hasStoredData || own.hasStoredVoters();
     boolean hasAll = true;
     boolean hasSource = false;
     awaitsElder = false;
@@ -290,7 +297,8 @@ public final class Lifecycle implements Protocol {
         } else if (mustBeSure) {
           unloaded.add(node);
         }
-        anyMember = true;
+        members++;
+        hasSwarm |= stage == Stage.SERVING;
         hasAll &= has;
         hasSource |= source;
         joined |= source && (own.isElder(node) || overlay.wasHeld());
@@ -299,8 +307,10 @@ public final class Lifecycle implements Protocol {
         awaitsElder |= !has && overlay.wasHeld();
       }
     }
+    refusedBy = mustBeSure && !hasSwarm ? swarmThatRefuses(members) : null;
     if (mustBeSure && !hasSource) {
       hasAll &= unloaded.isEmpty() && !own.isAnyoneAway() && sessions.twinRefusal() == null;
+      hasAll &= refusedBy == null;
     }
     expectsData = !hasAll;
     // The commander counts no vote before its node has the data, so meeting it must be enough.
@@ -311,12 +321,31 @@ public final class Lifecycle implements Protocol {
       hasData = true;
       own.enter(now, Stage.SERVING);
     }
-    joined |= hasData && anyMember && hasAll;
+    joined |= hasData && members > 0 && hasAll;
+  }
+
+  /**
+   * Returns a listed node that refuses this one, if that may be the swarm which this node should
+   * join. A rollout would otherwise put empty nodes with a wrong setting in its place, also several
+   * at once. But new nodes that outnumber those who refuse them found their swarm.
+   *
+   * @param members how many nodes this one has met, which are all still starting
+   */
+  private @Nullable Refusal swarmThatRefuses(int members) {
+    List<Refusal> listed = connector.refusals().stream().filter(Refusal::listed).toList();
+    return listed.size() > members ? listed.get(0) : null;
   }
 
   /** Returns whether this node has the data and the labels that the swarm had when it started. */
   public boolean knowsSwarm() {
     return !lacksData() && !awaitsLabels;
+  }
+
+  /**
+   * Returns whether this node is join-only, and has no member from which it could load the data.
+   */
+  public boolean awaitsSwarm() {
+    return options.joinOnly() && !hasData && unloaded.stream().noneMatch(sessions::isConnected);
   }
 
   /** Returns whether nothing but the election can keep this node from being ready. */
@@ -361,6 +390,12 @@ public final class Lifecycle implements Protocol {
     if (!hasData && !unloaded.isEmpty() && !sessions.isConnected(unloaded.first())) {
       waitingFor.add(
           "the connection to " + unloaded.first() + " has ended before all its data had arrived");
+    } else if (refusedBy != null) {
+      waitingFor.add(
+          ("%s refuses this node (%s), so this one is not the first and does not start empty."
+                  + " Correct its cookie, swarm name, certificates or rights. If that node belongs to"
+                  + " another swarm, take it out of the hosts, the DNS name or the selector")
+              .formatted(refusedBy.node(), refusedBy.reason()));
     } else if (lacksData()) {
       waitingFor.add(
           overlay.hasMembers()

@@ -142,7 +142,7 @@ public final class OwnIncarnation {
             release,
             featuresFor(to),
             swarm.get(),
-            labels.forHello(to),
+            labels.forHello(),
             sessions.ownPace()));
   }
 

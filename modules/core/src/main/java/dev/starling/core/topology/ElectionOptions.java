@@ -11,23 +11,17 @@ import org.jspecify.annotations.Nullable;
  * @param joinOnly whether this node refuses to help found a swarm
  * @param discovers whether discovery may still find other nodes after the start
  * @param leases keeps the commander's lease instead of voters; null if there is no such store
- * @param strict whether this node refuses risks that its program has not accepted
- * @param choseQuorum false if the quorum is only the default
- * @param awaitsData whether its start should rather fail than end without the data of a member
+ * @param choseQuorum false if the quorum is only the default. This node then refuses what is unsafe
+ *     in a swarm without voters or a store
+ * @param demandsDisks whether it reports the voters that confirm writes from memory
  */
 public record ElectionOptions(
     @Nullable Duration lease,
     boolean joinOnly,
     boolean discovers,
     @Nullable LeasePort leases,
-    boolean strict,
     boolean choseQuorum,
-    boolean awaitsData) {
+    boolean demandsDisks) {
   public static final ElectionOptions DEFAULT =
-      new ElectionOptions(null, false, true, null, false, false, false);
-
-  /** Returns whether this node refuses what is unsafe in a swarm without voters or a store. */
-  public boolean needsQuorum() {
-    return strict && !choseQuorum;
-  }
+      new ElectionOptions(null, false, true, null, false, false);
 }

@@ -83,7 +83,7 @@ final class Electorate {
     this.voter = voter;
     this.durable = durable;
     this.mode = mode(config.quorum(), options);
-    this.search = new Search(config.discoveryGrace(), options.discovers(), options.awaitsData());
+    this.search = new Search(config.discoveryGrace(), options.discovers(), !isLeaf);
     Duration lease = options.lease();
     this.leaseNanos = leaseNanos(lease == null ? 0 : lease.toMillis());
     this.renewNanos = Math.min(health.pingInterval().toNanos(), leaseNanos / 4);

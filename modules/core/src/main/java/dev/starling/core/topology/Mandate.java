@@ -70,12 +70,11 @@ public final class Mandate {
     return election.whyLocksAreUnsafe();
   }
 
-  /** Returns why a strict node refuses work that relies on one commander; otherwise null. */
-  public @Nullable String strictRefusal() {
-    return electorate.options.needsQuorum()
-        ? refusalWithoutQuorum(
-            "a strict node refuses locks, the commander's jobs, shards and Ack.MAJORITY")
-        : null;
+  /** Returns why this node refuses work that relies on one commander; otherwise null. */
+  public @Nullable String quorumRefusal() {
+    return electorate.options.choseQuorum()
+        ? null
+        : refusalWithoutQuorum("locks, the commander's jobs, shards and Ack.MAJORITY are refused");
   }
 
   /**
@@ -87,9 +86,10 @@ public final class Mandate {
   public @Nullable String refusalWithoutQuorum(String refused) {
     return !electorate.acceptsNoVoters() && isKnownToLackVoters()
         ? refused
-            + " in a swarm without voters, where each side of a partition has its own commander. Set"
-            + " Quorum.majorityOf (--voters) or a lease store (--leases) on all nodes but leaves, or"
-            + " accept that risk on this node with Quorum.ONE (--quorum-size=1)"
+            + " in a swarm without voters, where each side of a partition has its own commander. Add"
+            + " quorum(Quorum.majorityOf(3)) (--voters=3) on all nodes but leaves, which needs at least"
+            + " two of them to run, or accept that risk on this node with quorum(Quorum.ONE)"
+            + " (--quorum-size=1)"
         : null;
   }
 

@@ -110,6 +110,11 @@ public final class Participation {
     return election.refusal() != null;
   }
 
+  /** Returns whether this process has found a set of voters in its data directory. */
+  public boolean hasStoredVoters() {
+    return electorate.voter.recovered.voters() != null;
+  }
+
   /** Returns whether this node has looked for others for long enough to find any that exist. */
   public boolean hasSearched() {
     return electorate.search.isOver();

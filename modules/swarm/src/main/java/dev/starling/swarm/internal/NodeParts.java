@@ -89,7 +89,7 @@ final class NodeParts {
   final CoreLoop loop;
   final Labels labels;
 
-  /** That of a framework, or else one for the start of a strict node. */
+  /** That of a framework, or else one for a start that waits for the data. */
   final @Nullable TagHold tagHold;
 
   final @Nullable StartEvents startEvents;
@@ -175,10 +175,6 @@ final class NodeParts {
             new MessageInbox.Host(
                 this::after, inboxProblems, settings.messaging().redeliverOnFailure()));
     inbox.setEarly(settings.awaitsData());
-    if (!settings.strict()) {
-      labels.showToReceivers();
-      inbox.afterSubscribe(labels::endHold);
-    }
     this.commanderWatch =
         new CommanderWatch(
             node.name(), loop::topology, System::nanoTime, loop::input, executor::executeInternal);
@@ -190,11 +186,6 @@ final class NodeParts {
             labels::endHold);
     this.beamViews = views(executor.beam(), executor.beam(), Runnable::run, () -> {});
     this.outbox = startOutbox(outboxThread == null ? null : outboxThread.disk());
-    // Stored messages of earlier processes leave during the start, too.
-    outbox
-        .pendingByReceiver()
-        .keySet()
-        .forEach(to -> loop.labels().handleSending(CoreLoop.now(), to));
     this.permissions =
         new Permissions(
             RightsAccess.of(settings.security().rights()).appliedBy(node.name()),

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Decides when a strict node gives up waiting for the shared data. Not thread-safe. */
+/** Decides when a starting node gives up waiting for the shared data. Not thread-safe. */
 public final class StartWatch {
   /** How often to ask for {@link #failure}. */
   public static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -31,7 +31,9 @@ public final class StartWatch {
     boolean advances = latestNanos != progressNanos || (partBytes > 0 && arrivedBytes > partBytes);
     progressNanos = latestNanos;
     partBytes = arrivedBytes;
-    if (advances || !core.topology().participation(now).hasSearched()) {
+    if (advances
+        || !core.topology().participation(now).hasSearched()
+        || core.lifecycle().awaitsSwarm()) {
       idleIntervals = 0;
     }
     if (idleIntervals++ < MAX_IDLE_INTERVALS || core.lifecycle().knowsSwarm()) {
@@ -44,7 +46,7 @@ public final class StartWatch {
             .limit(MAX_PROBLEMS)
             .map(problem -> problem.subject() + ": " + problem.text())
             .toList());
-    return "a strict node waits for the shared data, and has made no progress for a minute: "
+    return "it waits for the shared data, and has made no progress for a minute: "
         + String.join("; ", reasons);
   }
 }

@@ -132,9 +132,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     try {
       Path data = settings.storage().dataDirectory();
       outbox =
-          data == null
-              ? null
-              : OutboxThread.open(data, settings.messaging().outboxLimitBytes(), settings.strict());
+          data == null ? null : OutboxThread.open(data, settings.messaging().outboxLimitBytes());
       swarm = new SwarmNode(settings, disk, outbox);
     } catch (RuntimeException | Error e) {
       if (outbox != null) {
@@ -189,7 +187,7 @@ public final class SwarmNode implements Swarm, HostedNode {
       throw new SwarmException("cannot start " + parts.node.name() + ": " + Causes.describe(e), e);
     }
     ChangeLog.writeOwnMembership(parts.node.name(), describeStart());
-    loop.shared().faults().warnOfNoDisk(settings.warnsOfNoDisk());
+    ProductionAudit.run(parts.node.name(), settings);
     loop.start(parts::checkQueues);
     parts.labels.start();
     Duration leaveTimeout = settings.deployment().leaveTimeout();
@@ -247,7 +245,7 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   /**
-   * Waits for the shared data if the settings ask for that.
+   * Waits for the shared data, unless this node is a leaf.
    *
    * @throws SwarmException if they do not come; the node is closed then
    */

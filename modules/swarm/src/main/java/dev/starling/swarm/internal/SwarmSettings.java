@@ -45,12 +45,7 @@ public record SwarmSettings(
 
   /** Returns whether the start lasts until the node has the shared data. */
   public boolean awaitsData() {
-    return strict && !identity.leaf();
-  }
-
-  /** Returns whether the first write logs that it is kept only in memory. */
-  public boolean warnsOfNoDisk() {
-    return strict && storage.dataDirectory() == null;
+    return !identity.leaf();
   }
 
   public BufferMemory memory() {
@@ -83,9 +78,8 @@ public record SwarmSettings(
             deployment.joinOnly(),
             discovers,
             leases,
-            strict,
             election.choseQuorum(),
-            awaitsData()),
+            storage.demandsDisks()),
         deployment.swarmName(),
         network.pacing(),
         identity.leaf(),
@@ -136,12 +130,16 @@ public record SwarmSettings(
     }
   }
 
-  /** The shared data, and how it reaches the disk. */
+  /**
+   * The shared data, and how it reaches the disk. {@code demandsDisks} is false if {@code
+   * durableAcks} is only the default.
+   */
   public record Storage(
       OverlayConfig overlay,
       @Nullable Path dataDirectory,
       Fsync fsync,
       boolean durableAcks,
+      boolean demandsDisks,
       @Nullable String register) {}
 
   /** How messages are sent, stored and repeated. */

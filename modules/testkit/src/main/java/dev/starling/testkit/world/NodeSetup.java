@@ -7,6 +7,7 @@ import dev.starling.swarm.Mesh;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import dev.starling.swarm.internal.BuilderAccess;
+import dev.starling.swarm.internal.ProductionAudit;
 import dev.starling.swarm.internal.SwarmSettings;
 import java.util.ArrayList;
 import java.util.List;
@@ -105,7 +106,8 @@ record NodeSetup(SwarmSettings settings, List<String> seeds, boolean gossips) {
   }
 
   /** Tells a core what a real node tells it at its start. */
-  void begin(SwarmCore core, Now now) {
+  void begin(String node, SwarmCore core, Now now) {
+    ProductionAudit.run(node, settings);
     if (!settings.deployment().grantsCarryData()) {
       core.locks().carryNoData(now);
     }

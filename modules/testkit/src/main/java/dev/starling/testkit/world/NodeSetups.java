@@ -48,8 +48,7 @@ final class NodeSetups {
     NodeSetup setup = accepted.get(host);
     return setup == null
         ? ofWorld
-        : ofWorld.withLimit(
-            setup.settings().messaging().outboxLimitBytes(), setup.settings().strict());
+        : ofWorld.withLimit(setup.settings().messaging().outboxLimitBytes());
   }
 
   boolean hasDisk(String host) {
@@ -67,7 +66,7 @@ final class NodeSetups {
             .hidden(world.isHidden(host))
             .bufferMemory(BUFFER_BYTES)
             .storeMemory(OverlayConfig.DEFAULT.memory().limitBytes());
-    // For a strict node, the default is no choice.
+    // The default is no choice.
     if (choseQuorum || !topology.quorum().equals(TopologyConfig.DEFAULT.quorum())) {
       builder.quorum(topology.quorum());
     }

@@ -15,7 +15,6 @@ import dev.starling.core.port.Pace;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
 import dev.starling.swarm.discovery.DiscoveryContext;
-import dev.starling.swarm.internal.SwarmSettings;
 import dev.starling.swarm.internal.wire.Compressors;
 import dev.starling.swarm.internal.wire.MessageTrace;
 import java.time.Duration;
@@ -33,7 +32,6 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -172,9 +170,8 @@ public final class SimulatedProcess implements Transport {
     return setup == null ? Map.of() : setup.settings().identity().tags();
   }
 
-  /** Returns whether it has a builder, with a setting that is off by default. */
-  public boolean has(Predicate<SwarmSettings> setting) {
-    return setup != null && setting.test(setup.settings());
+  public boolean redeliversOnFailure() {
+    return setup == null || setup.settings().messaging().redeliverOnFailure();
   }
 
   Duration leaveTimeout() {

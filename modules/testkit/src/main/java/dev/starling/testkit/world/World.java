@@ -200,7 +200,6 @@ public final class World {
         joinOnly,
         true,
         leases == null ? null : leases.portOf(process),
-        false,
         setups.choseQuorum,
         false);
   }
@@ -449,7 +448,9 @@ public final class World {
     electionBug.begin(process);
     Leaf leaf = leaves.get(name);
     if (setup != null) {
-      process.input(CoreInput.of(CoreInput.Kind.WRITE, name), setup::begin);
+      process.input(
+          CoreInput.of(CoreInput.Kind.WRITE, name),
+          (core, now) -> setup.begin(process.node(), core, now));
       if (setup.completesMesh()) {
         new MeshQueries(process, random.split()).start();
       }

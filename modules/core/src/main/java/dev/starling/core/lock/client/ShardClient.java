@@ -318,7 +318,7 @@ public final class ShardClient {
     Commander commander = link.mandate.commander();
     String refusal = link.mayLock() ? link.whyUnsupported() : link.whyNotAllowed();
     if (refusal == null && claim.leaveEnd == null) {
-      refusal = link.mandate.strictRefusal();
+      refusal = link.mandate.quorumRefusal();
     }
     if (refusal != null) {
       report(now, claim, refusal);

@@ -103,7 +103,7 @@ public final class JobData {
   }
 
   private boolean isRefused(Now now) {
-    String refusal = mandate.strictRefusal();
+    String refusal = mandate.quorumRefusal();
     problems.reportRefusedJobs(now, refusal);
     return refusal != null;
   }

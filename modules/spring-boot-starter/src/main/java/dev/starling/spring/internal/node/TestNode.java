@@ -76,7 +76,7 @@ public final class TestNode implements DisposableBean {
       builder.cookie(SPARE_COOKIE);
     }
     boolean usesFolder = folder != null && folder.equals(settings.storage().dataDirectory());
-    if (usesFolder && !settings.storage().durableAcks()) {
+    if (usesFolder && !settings.storage().demandsDisks()) {
       builder.fsync(Fsync.OS); // Nobody reads the folder again.
     }
     Swarm swarm = builder.start();

@@ -14,10 +14,11 @@ public final class PropertyAdvice implements UnaryOperator<String> {
   private static final List<Map.Entry<String, String>> PHRASES =
       List.of(
           Map.entry("Quorum.majorityOf (--voters)", "--voters"),
-          Map.entry("Quorum.ONE (--quorum-size=1)", "--quorum-size=1"),
+          Map.entry("quorum(Quorum.majorityOf(3)) (--voters=3)", "--voters=3"),
+          Map.entry("quorum(Quorum.ONE) (--quorum-size=1)", "--quorum-size=1"),
+          Map.entry("swarmName (--swarm)", "--swarm"),
           Map.entry("dataDirectory (--data-dir)", "starling.data-directory"),
           Map.entry("waitForAbsent (--wait-for-absent)", "--wait-for-absent=true"),
-          Map.entry("strict() (--strict)", "--strict=true"),
           Map.entry("--voters, or Quorum.majorityOf,", "--voters"),
           Map.entry("with quorumSize and", "with --quorum-size and"),
           Map.entry("hidden(true) or --hidden", "starling.hidden=true"),

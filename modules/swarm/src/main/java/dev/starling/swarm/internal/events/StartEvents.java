@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Keeps the events of members and the commander while a strict node starts within a framework,
- * which can add its listener only afterwards. Used on the event loop.
+ * Keeps the events of members and the commander while a node starts within a framework, which can
+ * add its listener only afterwards. Used on the event loop.
  */
 public final class StartEvents {
   private final List<SwarmEvent> kept = new ArrayList<>();

@@ -43,7 +43,7 @@ public interface HostedNode {
   /** Returns whether this node has been ready, and now lacks at most a majority or a commander. */
   boolean keepsServing();
 
-  /** Adds a listener for good. It also gets the events of members that a strict start has met. */
+  /** Adds a listener for good. It also gets the events of members that the start has met. */
   void subscribeFromStart(Consumer<SwarmEvent> listener);
 
   /**

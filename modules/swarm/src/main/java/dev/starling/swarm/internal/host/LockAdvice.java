@@ -5,8 +5,8 @@ import dev.starling.core.lock.client.LockClient;
 import dev.starling.erldist.callback.Advice;
 
 /**
- * Tells those whom a leaving or strict node refuses a lock what they can do. Other failures pass
- * unchanged.
+ * Tells those whom a node refuses a lock, because it leaves or lacks a quorum, what they can do.
+ * Other failures pass unchanged.
  */
 public final class LockAdvice {
   /** For a program that builds and closes the node itself. */

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps nodes from announcing their first tags while a framework still assembles the program, or a
- * strict node waits for data, since tags attract work. Thread-safe.
+ * node waits for data, since tags attract work. Thread-safe.
  */
 public final class TagHold {
   private static final System.Logger LOG = BackgroundLogger.of("dev.starling.swarm");

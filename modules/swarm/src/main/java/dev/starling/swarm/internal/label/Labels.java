@@ -39,9 +39,6 @@ public final class Labels {
   /** Set until the first tags are announced, or withdrawn for good. Written with the lock. */
   private volatile @Nullable TagHold hold;
 
-  /** Whether the core may send held tags, under the version after that of the own record. */
-  private volatile boolean showsToReceivers;
-
   /** The grants under which the labels of this restricted leaf were last announced. */
   private @Nullable List<String> granted;
 
@@ -80,18 +77,6 @@ public final class Labels {
     return own;
   }
 
-  /**
-   * Lets the nodes to which the program sends see its tags during the hold. Call before the core
-   * gets its first input.
-   */
-  public void showToReceivers() {
-    LabelRecord tagged = withdrawn;
-    if (tagged != null && !tagged.of(LabelKind.TAG).isEmpty()) {
-      exchange.hold(tagged.of(LabelKind.TAG));
-      showsToReceivers = true;
-    }
-  }
-
   /** Call once the core takes inputs. */
   public void start() {
     TagHold until = hold;
@@ -125,7 +110,7 @@ public final class Labels {
       // In one step, so that nobody sees a part of them.
       Map<String, String> tags = Objects.requireNonNull(withdrawn).of(LabelKind.TAG);
       snapshot.updateAndGet(
-          current -> new LabelSnapshot(skipShown(withTags(current.own(), tags)), current.others()));
+          current -> new LabelSnapshot(withTags(current.own(), tags), current.others()));
       withdrawn = null;
       hold = null;
     }
@@ -195,7 +180,6 @@ public final class Labels {
   public synchronized boolean withdrawTags() {
     LabelRecord own = snapshot().own();
     withdrawn = hold == null ? own : withdrawn;
-    snapshot.updateAndGet(current -> new LabelSnapshot(skipShown(current.own()), current.others()));
     hold = null;
     own.of(LabelKind.TAG).keySet().forEach(key -> update(LabelKind.TAG, key, null));
     announce();
@@ -221,17 +205,8 @@ public final class Labels {
     snapshot.updateAndGet(
         current -> {
           LabelRecord own = current.own().with(kind, name, value);
-          return own.equals(current.own())
-              ? current
-              : new LabelSnapshot(skipShown(own), current.others());
+          return own.equals(current.own()) ? current : new LabelSnapshot(own, current.others());
         });
-  }
-
-  /** Raises a changed record above the form with the held tags that some nodes may have. */
-  private LabelRecord skipShown(LabelRecord own) {
-    return showsToReceivers && hold != null
-        ? new LabelRecord(own.node(), own.creation(), own.version() + 2, own.labels())
-        : own;
   }
 
   private void announce() {
@@ -247,9 +222,6 @@ public final class Labels {
   /** Passes the newest labels of this process to the core. Only for the event loop. */
   public synchronized void announceNow(SwarmCore core, Now now) {
     core.labels().announce(now, snapshot().own());
-    if (hold == null) {
-      core.labels().endHold(now);
-    }
   }
 
   private void handleChanged(LabelSnapshot next) {
@@ -274,8 +246,7 @@ public final class Labels {
           return own.labels().isEmpty()
               ? current
               : new LabelSnapshot(
-                  skipShown(
-                      new LabelRecord(own.node(), own.creation(), own.version() + 1, own.labels())),
+                  new LabelRecord(own.node(), own.creation(), own.version() + 1, own.labels()),
                   current.others());
         });
     announce();

@@ -35,13 +35,13 @@ public interface CoreAccess {
   TopologySnapshot topology();
 
   /** Returns why this node refuses work that relies on one commander; otherwise null. */
-  default @Nullable String strictRefusal() {
+  default @Nullable String quorumRefusal() {
     return null;
   }
 
-  /** Throws an {@link IllegalStateException} with the {@link #strictRefusal}, if there is one. */
+  /** Throws an {@link IllegalStateException} with the {@link #quorumRefusal}, if there is one. */
   default void requireQuorum() {
-    String refusal = strictRefusal();
+    String refusal = quorumRefusal();
     if (refusal != null) {
       throw new IllegalStateException(Advice.of(refusal));
     }

@@ -195,8 +195,8 @@ public final class CoreLoop implements CoreAccess {
   }
 
   @Override
-  public @Nullable String strictRefusal() {
-    return snapshots.strictRefusal;
+  public @Nullable String quorumRefusal() {
+    return snapshots.quorumRefusal;
   }
 
   /** Returns whether this node had the data and labels of the swarm after the latest input. */

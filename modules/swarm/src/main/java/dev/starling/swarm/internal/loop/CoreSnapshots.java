@@ -48,7 +48,7 @@ final class CoreSnapshots {
   volatile boolean keepsServing;
   private boolean wasReady;
   volatile boolean knowsSwarm;
-  volatile @Nullable String strictRefusal;
+  volatile @Nullable String quorumRefusal;
   volatile List<NodeHealth> nodes = List.of();
   volatile Set<String> leaves;
   volatile List<Link> links = List.of();
@@ -99,7 +99,7 @@ final class CoreSnapshots {
     Readiness latest = core.lifecycle().readiness(now);
     wasReady |= latest.isReady();
     keepsServing = latest.isReady() || (wasReady && core.lifecycle().lacksAtMostVote());
-    strictRefusal = core.topology().mandate(now).strictRefusal();
+    quorumRefusal = core.topology().mandate(now).quorumRefusal();
     readiness = latest;
     unsentWrites = core.unsentWrites();
     knowsSwarm = core.lifecycle().knowsSwarm();

@@ -11,7 +11,6 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -55,27 +54,11 @@ public final class DataFaults {
 
   private final Queue<Failure> watched = new ArrayDeque<>();
   private final LostMessages messages = new LostMessages();
-  private final AtomicBoolean warnsOfNoDisk = new AtomicBoolean();
   private volatile boolean watching;
   private boolean closed;
 
   public LostMessages messages() {
     return messages;
-  }
-
-  /** Sets whether the next write logs that this node has no data directory. */
-  public void warnOfNoDisk(boolean warns) {
-    warnsOfNoDisk.set(warns);
-  }
-
-  /** The program writes. */
-  public void noteWrite() {
-    if (warnsOfNoDisk.get() && warnsOfNoDisk.getAndSet(false)) {
-      LOG.log(
-          Logger.Level.WARNING,
-          "this node has no data directory, so its writes last only while another node has them"
-              + " or this one runs; to keep them, set dataDirectory (--data-dir)");
-    }
   }
 
   public long failedWrites() {

@@ -91,8 +91,7 @@ public final class EarlyReads {
       LOG.log(
           Level.WARNING,
           "the program has read {0} before the data of the other nodes had arrived, and may have"
-              + " missed entries; call swarm.awaitData(timeout) first, or start a node"
-              + " that is no leaf with strict() (--strict)",
+              + " missed entries; call swarm.awaitData(timeout) first",
           String.join(", ", missed));
     }
   }

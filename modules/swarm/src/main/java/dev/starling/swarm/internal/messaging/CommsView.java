@@ -137,7 +137,7 @@ public final class CommsView implements Comms, ClientInbox.Source {
   private void pass(SwarmCore core, Now now, Call call) {
     CompletableFuture<SendOutcome> completion = call.completion();
     try {
-      core.labels().handleSending(now, call.node());
+      core.labels().handleSending(call.node());
       SendOutcome first =
           core.comms()
               .send(

@@ -33,6 +33,7 @@ final class HeldMessages implements ClientInbox {
   private final LongSupplier nanoClock;
   private final Consumer<Boolean> stalls;
   private boolean reportedStall;
+  private boolean wasAsked;
   private long activeNanos;
 
   /**
@@ -63,6 +64,11 @@ final class HeldMessages implements ClientInbox {
       waiters.forEach(waiter -> waiter.complete(null));
       waiters.clear();
     }
+  }
+
+  /** Returns whether any client has asked for messages. Call it with the lock. */
+  boolean wasAsked() {
+    return wasAsked;
   }
 
   /** Call it with the lock. */
@@ -142,6 +148,7 @@ final class HeldMessages implements ClientInbox {
   @Override
   public CompletableFuture<Void> filled() {
     synchronized (inbox) {
+      wasAsked = true;
       if (!peek(1).isEmpty()) {
         return CompletableFuture.completedFuture(null);
       }

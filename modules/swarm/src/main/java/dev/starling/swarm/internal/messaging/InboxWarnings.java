@@ -12,6 +12,7 @@ final class InboxWarnings {
   private MessageInbox.@Nullable Run reported;
   private boolean warnedOfLateHandler;
   private boolean warnedOfWaitingBean;
+  private boolean toldOfNoClient;
 
   void idleHandlers() {
     LOG.log(
@@ -27,6 +28,17 @@ final class InboxWarnings {
           "stored messages wait until all beans exist, so a bean that awaits one gets it only"
               + " after 30 s; if a bean does that, register its handler and wait in an"
               + " ApplicationRunner instead");
+    }
+  }
+
+  void noClient(WaitingMessages messages) {
+    if (!toldOfNoClient && messages.peek(any -> true) != null) {
+      toldOfNoClient = true;
+      LOG.log(
+          Level.INFO,
+          "received messages wait in the inbox, and a critical one is confirmed only when a client"
+              + " has read it from GET /api/v1/inbox and deleted it; to confirm them on arrival,"
+              + " start this node with --inbox=false");
     }
   }
 

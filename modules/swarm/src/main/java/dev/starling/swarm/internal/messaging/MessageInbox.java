@@ -68,8 +68,6 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
   /** Null until all beans exist. */
   private volatile @Nullable Runnable handlerAdded;
 
-  private Runnable afterSubscribe = () -> {};
-
   /** Only for the thread that adds messages. */
   private boolean wakeScheduled;
 
@@ -142,11 +140,6 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     return failures.failureCount();
   }
 
-  /** Sets what runs once a new handler takes messages. Call it before the program has the node. */
-  public void afterSubscribe(Runnable action) {
-    afterSubscribe = action;
-  }
-
   Subscription subscribe(Consumer<? super MessageReceived> action) {
     // A new object, since the same action may be subscribed twice.
     Consumer<MessageReceived> handler = message -> action.accept(message);
@@ -161,7 +154,6 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
       }
     }
     wake();
-    afterSubscribe.run();
     if (gate.isStarting() && handlerAdded != null) {
       handlerAdded.run();
     }
@@ -303,6 +295,9 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     String stall = null;
     if (held != null) {
       held.reportStall(waitsLong);
+      if (!held.wasAsked()) {
+        warnings.noClient(messages);
+      }
     } else if (current != null && current.atNanos() - longAgoNanos <= 0) {
       stall = warnings.reportLongRun(current);
     } else if (waitsLong) {

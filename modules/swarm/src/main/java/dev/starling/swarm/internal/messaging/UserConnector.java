@@ -83,7 +83,7 @@ public final class UserConnector {
               }
               core.view().pin(to);
               if (!asBase) {
-                core.labels().handleSending(now, to);
+                core.labels().handleSending(to);
                 transport.flush(to); // A call passes the labels that wait for the end of the turn.
               }
               if (isConnected(to)) {

@@ -207,7 +207,7 @@ final class Index {
     return Map.of(
         "outbox_messages", (long) pending.size() - gone.size(),
         "outbox_bytes", usage.bytes() - gone.stream().mapToLong(Letter::bytes).sum(),
-        "outbox_used_percent", usage.percent(outcomeBytes()));
+        "outbox_used_percent", usage.percent());
   }
 
   synchronized long deliveries(List<LetterId> delivered) {
@@ -244,15 +244,6 @@ final class Index {
   /** Keeps as many outcomes as were loaded, except for those beyond an earlier limit. */
   void keepLoadedOutcomes(int earlierLimit) {
     usage.keepOutcomes(Math.min(ended.size(), earlierLimit));
-  }
-
-  /** Returns whether a given limit has let the outbox take more than the disk can spare. */
-  boolean crowdsDisk(boolean didBefore) {
-    return usage.ignoresDisk() && usage.crowdsDisk(outcomeBytes(), didBefore);
-  }
-
-  private long outcomeBytes() {
-    return ended.snapshotBytes(RECORD_BYTES + longestName);
   }
 
   /** Returns the size of the bodies that are also in the heap and the journal. */
@@ -302,7 +293,7 @@ final class Index {
     return records * (RECORD_BYTES + longestName)
         + keys.size() * KEY_BYTES
         + copiedBytes
-        + outcomeBytes();
+        + ended.snapshotBytes(RECORD_BYTES + longestName);
   }
 
   /** Returns records that give this state. They are encoded one at a time. */

@@ -53,8 +53,6 @@ public final class OutboxDisk implements OutboxStore {
   private static final Problems.Cause DAMAGED =
       new Problems.Cause(Problem.Kind.DISK, "outbox-damaged");
   private static final String ENDS_SOON = ". This problem ends after two minutes";
-  private static final Problems.Cause CROWDING =
-      new Problems.Cause(Problem.Kind.DISK, "outbox-fills-disk");
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   /** After so many retries, a body is damaged if it cannot be read right after a write. */
@@ -100,7 +98,6 @@ public final class OutboxDisk implements OutboxStore {
   private boolean failing;
 
   private boolean retrying;
-  private boolean crowding;
 
   /** Whether the receiver of the next message is ready. Only the event loop uses it. */
   private boolean departureExpected;
@@ -131,9 +128,6 @@ public final class OutboxDisk implements OutboxStore {
       OutboxManager outbox, Now now, Handlers handlers, Consumer<BiConsumer<SwarmCore, Now>> loop) {
     inputs = loop;
     outbox.start(now, this, index.begin(), handlers);
-    if (index.crowdsDisk(false)) {
-      worker.runAfter(Duration.ZERO, this::reportSpace);
-    }
     if (loss.isCut()) {
       worker.runAfter(Duration.ZERO, this::reportCut);
       schedule();
@@ -181,25 +175,8 @@ public final class OutboxDisk implements OutboxStore {
   /** Notices what others have done to the disk. A task for the worker. */
   void inspect() {
     index.follow(usableBytes.getAsLong());
-    reportSpace();
     if (damaged && attempt(() -> damaged = files.hasDamagedFiles()) == null && !damaged) {
       inputs.accept((core, now) -> core.problems().solved(DAMAGED, directory));
-    }
-  }
-
-  private void reportSpace() {
-    if (crowding == index.crowdsDisk(crowding)) {
-      return;
-    }
-    crowding = !crowding;
-    if (crowding) {
-      String text =
-          "the outbox takes more than its disk can spare, and outbox-limit lets it fill the rest,"
-              + " which would stop writes of shared data; free space, cancel needless messages, remove the"
-              + " limit, or make the node strict";
-      lasts(CROWDING, directory, text);
-    } else {
-      inputs.accept((core, now) -> core.problems().solved(CROWDING, directory));
     }
   }
 
@@ -351,7 +328,6 @@ public final class OutboxDisk implements OutboxStore {
       reportDamage(unrepaired);
       unrepaired = null;
     }
-    reportSpace();
     if (requests.hasAdditions()) {
       schedule();
     }

@@ -7,17 +7,10 @@ package dev.starling.swarm.internal.outbox;
  * @param maxMessages that are pending
  * @param maxOutcomes that stay readable
  * @param fileBytes the size at which a new file of bodies begins
- * @param followsDisk whether pending messages and outcomes must also leave room on the disk
  */
-public record OutboxLimits(
-    long maxBytes, int maxMessages, int maxOutcomes, int fileBytes, boolean followsDisk) {
+public record OutboxLimits(long maxBytes, int maxMessages, int maxOutcomes, int fileBytes) {
   /** More than any disk has, and far from an overflow. */
   static final long UNLIMITED_BYTES = 1L << 55;
-
-  /** Creates limits with a fixed number of bytes. */
-  public OutboxLimits(long maxBytes, int maxMessages, int maxOutcomes, int fileBytes) {
-    this(maxBytes, maxMessages, maxOutcomes, fileBytes, false);
-  }
 
   /** Returns limits with which a full outbox takes about half of a heap. */
   public static OutboxLimits forHeap(long heapBytes) {
@@ -25,15 +18,13 @@ public record OutboxLimits(
         1L << 30,
         (int) Math.min(1_000_000, heapBytes / 1_024),
         (int) Math.min(100_000, heapBytes / 2_048),
-        4 << 20,
-        true);
+        4 << 20);
   }
 
   /** Returns these limits with the setting {@code outboxLimit}, which is 0 unless it is given. */
-  public OutboxLimits withLimit(long bytes, boolean strict) {
+  public OutboxLimits withLimit(long bytes) {
     return bytes == 0
         ? this
-        : new OutboxLimits(
-            Math.min(bytes, UNLIMITED_BYTES), maxMessages, maxOutcomes, fileBytes, strict);
+        : new OutboxLimits(Math.min(bytes, UNLIMITED_BYTES), maxMessages, maxOutcomes, fileBytes);
   }
 }

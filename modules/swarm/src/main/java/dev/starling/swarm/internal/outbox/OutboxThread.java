@@ -29,13 +29,13 @@ public final class OutboxThread implements OutboxDisk.Worker, AutoCloseable {
   private final AtomicBoolean inspecting = new AtomicBoolean();
   private final OutboxDisk disk;
 
-  private OutboxThread(Path directory, long limitBytes, boolean strict) {
+  private OutboxThread(Path directory, long limitBytes) {
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     this.disk =
         new OutboxDisk(
             DirectoryStorage.at(directory),
             () -> usableBytes(directory),
-            OutboxLimits.forHeap(Runtime.getRuntime().maxMemory()).withLimit(limitBytes, strict),
+            OutboxLimits.forHeap(Runtime.getRuntime().maxMemory()).withLimit(limitBytes),
             this);
   }
 
@@ -43,12 +43,11 @@ public final class OutboxThread implements OutboxDisk.Worker, AutoCloseable {
    * Reads the outbox, if there is one.
    *
    * @param limitBytes 0 to derive the limit from the disk
-   * @param strict whether the disk lowers a given limit, too
    * @throws SwarmException if it cannot be read
    */
-  public static OutboxThread open(Path dataDirectory, long limitBytes, boolean strict) {
+  public static OutboxThread open(Path dataDirectory, long limitBytes) {
     Path directory = dataDirectory.resolve(FOLDER);
-    OutboxThread thread = new OutboxThread(directory, limitBytes, strict);
+    OutboxThread thread = new OutboxThread(directory, limitBytes);
     try {
       if (Files.exists(directory)) {
         thread.disk.open();

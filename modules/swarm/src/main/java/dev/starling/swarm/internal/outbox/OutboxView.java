@@ -185,7 +185,7 @@ public final class OutboxView implements Outbox, OutboxListing, DiscardingOutbox
       if (key != null && !claim(key)) {
         return;
       }
-      core.labels().handleSending(now, node);
+      core.labels().handleSending(node);
       try {
         id = core.outbox().send(now, node, body, lifetimeMillis, key, this).toString();
       } catch (OutboxException e) {

@@ -17,9 +17,6 @@ final class Usage {
    */
   private static final int RECORDS_BYTES = 640;
 
-  /** A snapshot, a log of twice its size, and the reserve. */
-  private static final int SNAPSHOTS_ON_DISK = 6;
-
   /** Half of the space stays free for shared data and other programs, but no more than this. */
   private static final long MAX_SPARED_BYTES = 256L << 20;
 
@@ -86,7 +83,7 @@ final class Usage {
   }
 
   int maxOutcomes() {
-    return fittingOutcomes == 0 || !limits.followsDisk()
+    return fittingOutcomes == 0
         ? limits.maxOutcomes()
         : (int) Math.min(limits.maxOutcomes(), fittingOutcomes);
   }
@@ -97,27 +94,7 @@ final class Usage {
   }
 
   private long maxDiskBytes() {
-    return limits.followsDisk() ? spare(spaceBytes) : OutboxLimits.UNLIMITED_BYTES;
-  }
-
-  private static long spare(long spaceBytes) {
     return Math.max(spaceBytes / 2, spaceBytes - MAX_SPARED_BYTES);
-  }
-
-  boolean ignoresDisk() {
-    return !limits.followsDisk();
-  }
-
-  /**
-   * Returns whether messages and outcomes take more than the disk can spare. Once they do, they
-   * must shrink by a tenth.
-   *
-   * @param outcomeBytes what the outcomes take in a snapshot
-   */
-  boolean crowdsDisk(long outcomeBytes, boolean didBefore) {
-    long ofOutcomes = SNAPSHOTS_ON_DISK * outcomeBytes;
-    long most = spare(spaceBytes + ofOutcomes);
-    return total.diskBytes() + ofOutcomes > (didBefore ? most - most / 10 : most);
   }
 
   boolean hasBacklog(String receiver) {
@@ -182,7 +159,7 @@ final class Usage {
             : total.diskBytes() + " of the " + maxDiskBytes() + " bytes that its disk can spare";
     return new OutboxException(
         OutboxException.Reason.DISK,
-        fullFor(to) + "it takes " + taken + "; wait, cancel some, free space, or set outbox-limit");
+        fullFor(to) + "it takes " + taken + "; wait, cancel some, or free space");
   }
 
   private String fullFor(String to) {
@@ -194,11 +171,9 @@ final class Usage {
     return total.bytes();
   }
 
-  /** Returns how near the first limit is. If the disk sets none, its whole space is one. */
-  long percent(long outcomeBytes) {
-    long ofOutcomes = ignoresDisk() ? SNAPSHOTS_ON_DISK * outcomeBytes : 0;
-    long most = ignoresDisk() ? spaceBytes + ofOutcomes : maxDiskBytes();
-    long ofDisk = 100 * (total.diskBytes() + ofOutcomes) / Math.max(1, most);
+  /** Returns how near the first limit is. */
+  long percent() {
+    long ofDisk = 100 * total.diskBytes() / Math.max(1, maxDiskBytes());
     long ofBytes = Math.max(ofDisk, 100 * total.bytes() / limits.maxBytes());
     return Math.min(100, Math.max(100 * total.messages() / limits.maxMessages(), ofBytes));
   }

@@ -251,7 +251,6 @@ final class OverlayWrites {
       } else {
         writeGuards = guards.present(index, this);
         index.use().noteWrite();
-        index.faults().noteWrite();
         if (guards.scoped()) {
           index.use().noteRead();
         }
@@ -278,7 +277,7 @@ final class OverlayWrites {
       if (!core.peers().ownRights().contains(Right.WRITE) && core.peers().ownGrants() == null) {
         return "this node may not write: its own rights do not grant it \"write\"";
       }
-      return ack == Ack.MAJORITY ? core.topology().mandate(now).strictRefusal() : null;
+      return ack == Ack.MAJORITY ? core.topology().mandate(now).quorumRefusal() : null;
     }
 
     @Override

@@ -245,7 +245,7 @@ public final class Topics {
         publication.setSpeaker(speaker);
         publication.setSizes(wireBytes, bytes);
         absent = publication.absent();
-        core.labels().handlePublishing(now, topic);
+        core.labels().handlePublishing(topic);
         core.topics().publish(now, publication);
       } else {
         left();

@@ -13,21 +13,19 @@ import org.junit.jupiter.api.Test;
 class UsageTest {
   @Test
   void theGaugeFollowsADiskThatIsSmallerThanTheSetting() {
-    Usage usage = new Usage(OutboxLimits.forHeap(1L << 30).withLimit(2 << 20, false));
-    usage.follow(2_000_000, 100_000);
-    assertEquals(75, usage.percent(1_000_000));
+    Usage usage = new Usage(OutboxLimits.forHeap(1L << 30).withLimit(2 << 20));
     for (int i = 0; i < 10_000; i++) {
       usage.count(new Letter(new LetterId(1, i), "base@h", 20, 0, 1, 1), 1);
     }
-    usage.follow(1_650_000, 0);
-    assertEquals(80, usage.percent(0));
+    usage.follow(9_900_000, 0);
+    assertEquals(80, usage.percent());
     usage.follow(Long.MAX_VALUE, 0);
-    assertEquals(9, usage.percent(0));
+    assertEquals(9, usage.percent());
   }
 
   @Test
   void aRefusalExplainsALimitThatHasShrunk() {
-    Usage usage = new Usage(new OutboxLimits(1 << 30, 100, 100, 1 << 20, true));
+    Usage usage = new Usage(new OutboxLimits(1 << 30, 100, 100, 1 << 20));
     Letter letter = new Letter(new LetterId(1, 1), "truck@h", 100_000, 0, 1, 1);
     usage.count(letter, 1);
     usage.follow(0, 0);
