@@ -1,10 +1,33 @@
 # shellcheck shell=bash
 # Sourced by ./starling, and by the program "starling" of the packages.
 
+# keep_output_for_data: sets the array "last" to the options that move the JVM's own output to standard error. No option
+# redirects a log, so each log of the user's that names no other place is asked for again there.
+keep_output_for_data() {
+  local words word log='^-Xlog(:([^:]*)(:(stdout|#0)?(:.*)?)?)?$' moved=(-Xlog:all=off:stdout -XX:-PrintGC -XX:-PrintGCDetails)
+  read -rd '' -a words <<<"${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_OPTS:-} ${_JAVA_OPTIONS:-}" || true
+  for word in ${words[@]+"${words[@]}"}; do
+    case $word in
+      -Xlog:disable | -Xlog:async* | -Xlog:help) continue ;;
+      -verbose:gc | -XX:+PrintGC) word=-Xlog:gc ;;
+      -XX:+PrintGCDetails) word='-Xlog:gc*' ;;
+      -verbose | -verbose:class) word=-Xlog:class+load,class+unload ;;
+    esac
+    [[ ! $word =~ $log ]] || moved+=("-Xlog:${BASH_REMATCH[2]}:stderr${BASH_REMATCH[5]}")
+  done
+  last=(-XX:+DisplayVMOutputToStderr "${moved[@]}")
+  # The JVM reads this variable after its command line.
+  case ${_JAVA_OPTIONS:-} in *-Xlog* | *-verbose* | *PrintGC*) _JAVA_OPTIONS+=" ${moved[*]}" ;; esac
+  # It reads these before, and warns of this old option at once.
+  case "${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-}" in
+    *-Xloggc:*) export JAVA_TOOL_OPTIONS="-Xlog:all=off:stdout ${JAVA_TOOL_OPTIONS:-}" ;;
+  esac
+}
+
 # launch JAVA JAR ARCHIVE ARGUMENT...: replaces this shell by the command line. ARCHIVE is what class-archive.sh wrote; it
 # may be missing. JAVA_OPTS holds further JVM options, separated by blanks or line breaks.
 launch() {
-  local java=$1 jar=$2 archive=$3 flags options caller=()
+  local java=$1 jar=$2 archive=$3 flags options caller=() last=()
   shift 3
   # The command that runs under a lock gets the locale and the folder of the caller.
   if [ "${1:-}" = lock ]; then
@@ -34,8 +57,12 @@ launch() {
   # The JIT compilers allocate blocks of 32 kB. With this setting, glibc returns freed blocks to the system; otherwise a
   # node grows by 10 to 15 MB over time. -XX:TrimNativeHeapInterval helps as much, but early updates of JDK 17 lack it.
   [ "${1:-}" != node ] || export MALLOC_MMAP_THRESHOLD_=${MALLOC_MMAP_THRESHOLD_:-30000}
-  # A warning of the JVM on standard output would become part of a streamed backup.
-  [ "${1:-}" != backup ] || flags+=(-Xlog:disable -Xlog:all=warning:stderr)
+  # A line of the JVM on standard output would become part of a backup, or of what a script reads.
+  if [ "${1:-}" != node ]; then
+    # At the level "warning", the flight recorder announces its start on standard output.
+    flags+=(-Xlog:all=off:stdout "-Xlog:all=warning,jfr+startup=error:stderr")
+    keep_output_for_data
+  fi
   if [ -s "$archive" ]; then
     # Hides the messages of a JVM that cannot use the archive, for example with another garbage collector.
     flags+=("-XX:SharedArchiveFile=$archive" -Xlog:disable "-Xlog:all=error,cds*=off:stderr")
@@ -44,6 +71,6 @@ launch() {
   [[ ${JAVA_OPTS:-} != *-XX:+Use*GC* ]] || flags+=(-XX:-UseParallelGC -XX:-UseSerialGC)
   read -rd '' -a options <<<"${JAVA_OPTS:-}" || true
   # The demo starts its nodes with the same options.
-  exec "$java" "${flags[@]}" ${options[@]+"${options[@]}"} "-Dstarling.jvm.flags=$(printf '%s\n' "${flags[@]}")" \
-    ${caller[@]+"${caller[@]}"} -jar "$jar" "$@"
+  exec "$java" "${flags[@]}" ${options[@]+"${options[@]}"} ${last[@]+"${last[@]}"} \
+    "-Dstarling.jvm.flags=$(printf '%s\n' "${flags[@]}")" ${caller[@]+"${caller[@]}"} -jar "$jar" "$@"
 }
