@@ -16,7 +16,8 @@ defmodule Starling.Client do
   With `config :starling, follow: false`, a client with a list uses only the nodes in it.
 
   With `nodes: :auto`, a request in the client's first seven seconds waits for the first node, but
-  no longer than a `:timeout` or `:wait` that it was given. Without distribution it fails at once.
+  no longer than its `:timeout` or `:wait`, or four seconds without one. Without distribution it
+  fails at once.
 
   The client stays with one node until that leaves, becomes unready, or is silent for three seconds.
   It also returns to a node that comes earlier in the list. Requests do not pass through its process.
@@ -146,17 +147,20 @@ defmodule Starling.Client do
 
   @doc false
   # Dials all nodes now, and waits for one whose watcher is not among those `tried`.
-  @spec await(t(), [pid()], :any | :listed) :: {:ok, Peer.route()} | {:error, Starling.reason()}
-  def await(client, tried, among \\ :any), do: call(client, {:await, tried, among})
+  @spec await(t(), [pid()], :any | :listed, timeout()) ::
+          {:ok, Peer.route()} | {:error, Starling.reason()}
+  def await(client, tried, among \\ :any, timeout \\ :infinity),
+    do: call(client, {:await, tried, among}, timeout)
 
   @doc false
   @spec feed(t(), term()) :: {:ok, pid()} | {:error, Starling.reason()}
-  def feed(client, topic), do: call(client, {:feed, topic})
+  def feed(client, topic), do: call(client, {:feed, topic}, :infinity)
 
-  @spec call(t(), term()) :: term()
-  defp call(client, request) do
-    GenServer.call(client.pid, request, :infinity)
+  @spec call(t(), term(), timeout()) :: term()
+  defp call(client, request, timeout) do
+    GenServer.call(client.pid, request, timeout)
   catch
+    :exit, {:timeout, _} -> {:error, :noconnection}
     :exit, _ -> {:error, {:no_client, client.name}}
   end
 

@@ -22,6 +22,10 @@ defmodule Starling.Request do
   # After this time beyond its own duration, a request goes to no further node.
   @patience_ms 12_000
 
+  # The default timeout of a write. A call without a time of its own waits as long for a first node,
+  # so that an enclosing `GenServer.call` gets its answer.
+  @timeout_ms 4_000
+
   @catch_up_ms 2_000
   @busy_pause_ms 5
   @boot_pause_ms 20
@@ -51,8 +55,7 @@ defmodule Starling.Request do
   @doc "Writes shared data."
   @spec write(Starling.nodes(), tuple(), keyword()) :: :ok | {:error, Starling.reason()}
   def write(nodes, request, options) do
-    limit = options[:timeout]
-    options = Keyword.validate!(options, ack: :local, timeout: 4_000)
+    options = Keyword.validate!(options, ack: :local, timeout: @timeout_ms)
     timeout = millis(:timeout, options[:timeout])
 
     attempt = fn _client, route ->
@@ -60,7 +63,7 @@ defmodule Starling.Request do
       ask(route, {:ack, options[:ack], timeout, request}, timeout)
     end
 
-    with :ok <- run(nodes, name(request), timeout, attempt, limit) do
+    with :ok <- run(nodes, name(request), timeout, attempt, timeout) do
       if options[:ack] not in [:majority, :all] and
            name(request) not in [:count, :delete_counter],
          do: Process.put({__MODULE__, List.wrap(nodes)}, unsecured_writes(nodes) + 1)
@@ -112,7 +115,7 @@ defmodule Starling.Request do
 
   @doc """
   Makes an attempt on one node after the other, until one has a final answer. `limit` is the time
-  that the user has given the request, if any. It bounds the wait for a client's first node.
+  of the request, or four seconds if it has none. It bounds the wait for a client's first node.
   """
   @spec on_any(Client.t(), non_neg_integer(), attempt(), timeout() | nil) :: term()
   def on_any(client, duration_ms, attempt, limit) do
@@ -122,7 +125,7 @@ defmodule Starling.Request do
       client: client,
       attempt: attempt,
       began: now,
-      limit: limit,
+      limit: millis(:timeout, limit || @timeout_ms),
       until: now + duration_ms + @patience_ms
     }
 
@@ -149,13 +152,16 @@ defmodule Starling.Request do
 
   @spec await_node(map(), [pid()], {:error, term()} | nil) :: term()
   defp await_node(call, tried, failure) do
-    in_time? = not is_integer(call.limit) or Wire.now() < call.began + call.limit
+    in_time? = Wire.now() < call.began + call.limit
 
     if in_time? and Client.booting?(call.client) and Client.routes(call.client) == [] do
       Process.sleep(@boot_pause_ms)
       next(call, tried, failure)
     else
-      case Client.await(call.client, tried) do
+      # A short limit still leaves the time to connect.
+      left = Wire.left(call.began + max(call.limit, @timeout_ms))
+
+      case Client.await(call.client, tried, :any, if(tried == [], do: left, else: :infinity)) do
         {:ok, route} -> try_on(call, route, tried, failure)
         error -> failure || error
       end

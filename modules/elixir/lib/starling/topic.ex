@@ -30,7 +30,7 @@ defmodule Starling.Topic do
            do: Request.ask(route, {:publish, name, value, priority}, given || 60_000)
     end
 
-    Request.run(nodes, :publish, timeout, attempt, given)
+    Request.run(nodes, :publish, timeout, attempt, timeout)
   end
 
   @doc """

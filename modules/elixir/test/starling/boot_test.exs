@@ -56,6 +56,30 @@ defmodule Starling.BootTest do
     assert log =~ "does not run here: :noconnection"
   end
 
+  test "calls with default options end before an enclosing GenServer.call does" do
+    calls = [
+      fn -> Starling.Map.put(Booting, "m", "k", 1) end,
+      fn -> Starling.Set.add(Booting, "s", "e") end,
+      fn -> Starling.Counter.add(Booting, "c", 1) end,
+      fn -> Starling.Map.fetch(Booting, "m", "k") end,
+      fn -> Starling.Map.update(Booting, "m", "k", 1, & &1) end,
+      fn -> Starling.Topic.publish(Booting, "t", 1) end,
+      fn -> Starling.Lock.acquire(Booting, "l") end
+    ]
+
+    patient = Task.async(fn -> Starling.Map.put(Booting, "m", "k", 1, timeout: :infinity) end)
+    answers = calls |> Enum.map(&Task.async/1) |> Task.await_many(5_000)
+    assert Enum.uniq(answers) == [{:error, :noconnection}]
+    assert Task.shutdown(patient) == nil
+  end
+
+  test "the timeout also ends the wait for a connection that does not come about" do
+    :sys.suspend(Booting)
+    put = Task.async(fn -> Starling.Map.put(Booting, "m", "k", 1, timeout: 50) end)
+    assert Task.await(put, 5_000) == {:error, :noconnection}
+    :sys.resume(Booting)
+  end
+
   test "without distribution, a request fails at once" do
     code = """
     {:ok, _} = Starling.Client.start_link(name: Swarm)
