@@ -59,10 +59,9 @@ public interface Comms {
    * Map}.
    *
    * <p>It is converted as by {@link Value#from(Object)}, except that a record gets the key <code>
-   * &#64;type</code> if its sealed interface could not read it back otherwise. A receiver that
-   * lacks a subtype may still take it for another one. To prevent that, send {@code
-   * Codec.of(Order.class).encode(order)}, where {@code Order} is the interface, and keep its older
-   * subtypes as they are.
+   * &#64;type</code> if another subtype of its sealed interface also fits its components. So a
+   * receiver that lacks this subtype refuses it, as long as the sender keeps the older subtypes as
+   * they are.
    *
    * @throws dev.starling.core.api.ValueException if {@link Value#from(Object)} cannot convert it
    */

@@ -13,7 +13,7 @@ final class Tagging {
       new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> record) {
-          return isReadOnlyWithTag(record, null);
+          return isAmbiguous(record, null);
         }
       };
 
@@ -33,7 +33,7 @@ final class Tagging {
             && !(object instanceof Value)
             && value instanceof Value.Dictionary map
             && !map.entries().containsKey(SealedTypes.TAG)
-            && isReadOnlyWithTag(object.getClass(), Value.of(request.addedKey()))
+            && isAmbiguous(object.getClass(), Value.of(request.addedKey()))
         ? SealedTypes.withTag(map, object.getClass())
         : value;
   }
@@ -51,12 +51,12 @@ final class Tagging {
     return ValueWriter.TAGGING.write(object, JavaType.ANY, null, 0);
   }
 
-  /** Returns whether a sealed interface of a record reads it back only if it has a tag. */
+  /** Returns whether another subtype of a sealed interface of a record also fits its map. */
   static boolean needsTag(Record record) {
     return NEEDS_TAG.get(record.getClass());
   }
 
-  private static boolean isReadOnlyWithTag(Class<?> record, @Nullable Value addedKey) {
+  private static boolean isAmbiguous(Class<?> record, @Nullable Value addedKey) {
     List<Class<?>> interfaces = interfacesOf(record);
     RecordType type = RecordType.of(record);
     if (interfaces.isEmpty() || type.struct != null) {
@@ -75,9 +75,18 @@ final class Tagging {
       if (without && !with) {
         return false; // Another subtype has the same simple name.
       }
-      helps |= with && !without;
+      helps |= with && (!without || fitsOthers(parent, plain));
     }
     return helps;
+  }
+
+  /** A reader that lacks the record of such a map would take it for another one. */
+  private static boolean fitsOthers(Class<?> parent, Value map) {
+    try {
+      return SealedTypes.fitting(SealedTypes.leaves(JavaType.of(parent)), map).size() > 1;
+    } catch (ValueException | TypeNotPresentException | LinkageError e) {
+      return true; // A subtype that is out of this program's reach may fit.
+    }
   }
 
   private static boolean isReadAs(Class<?> record, Class<?> parent, Value value) {

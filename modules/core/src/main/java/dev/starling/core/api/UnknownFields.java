@@ -18,10 +18,10 @@ final class UnknownFields {
    * Returns for each new element of a list the index of the old one that it continues, or -1.
    * Elements have no identity, so the rules prefer losing a field to giving it to another element:
    * an equal element is the same one wherever it has moved; a changed map is the same one if its
-   * position and its first field are the same.
+   * first field is the same, and is either unique or at the same position.
    *
    * @param known the old elements, without unknown fields
-   * @param ordered false for a set, where a unique first field is enough
+   * @param ordered false for a set, whose positions mean nothing
    */
   static int[] origins(List<Value> known, List<Value> fresh, boolean ordered) {
     int[] origins = new int[fresh.size()];
@@ -44,16 +44,15 @@ final class UnknownFields {
         taken[origins[i]] = true;
       }
     }
-    Map<Value, Integer> oldPlaces = ordered ? Map.of() : placesOfFirstFields(known);
-    Map<Value, Integer> newPlaces = ordered ? Map.of() : placesOfFirstFields(fresh);
+    Map<Value, Integer> oldPlaces = placesOfFirstFields(known);
+    Map<Value, Integer> newPlaces = placesOfFirstFields(fresh);
     for (int i = 0; i < origins.length; i++) {
       Value first = origins[i] < 0 ? firstField(fresh.get(i)) : null;
-      if (first != null && (ordered || newPlaces.getOrDefault(first, -1) == i)) {
-        int old = ordered ? i : oldPlaces.getOrDefault(first, -1);
-        if (old >= 0
-            && old < taken.length
-            && !taken[old]
-            && first.equals(firstField(known.get(old)))) {
+      if (first != null) {
+        boolean stays = ordered && i < taken.length && first.equals(firstField(known.get(i)));
+        boolean isUnique = newPlaces.getOrDefault(first, -1) == i;
+        int old = stays ? i : isUnique ? oldPlaces.getOrDefault(first, -1) : -1;
+        if (old >= 0 && !taken[old]) {
           origins[i] = old;
         }
       }

@@ -183,7 +183,10 @@ class TypeRefTest {
     assertEquals(List.of("c", "-", "a"), notesAfter(c, new Item("d", 1), a));
     assertEquals(List.of("a", "b", "c"), notesAfter(a, new Item("b", 2), c));
     assertEquals(List.of("a", "-", "c"), notesAfter(a, new Item("x", 1), c));
-    assertEquals(List.of("-", "c"), notesAfter(new Item("b", 2), c));
+    assertEquals(List.of("b", "c"), notesAfter(new Item("b", 2), c));
+    assertEquals(List.of("c", "a"), notesAfter(new Item("c", 2), new Item("a", 3)));
+    assertEquals(List.of("-", "a"), notesAfter(new Item("a", 2), a));
+    assertEquals(List.of("c", "-", "-"), notesAfter(c, new Item("a", 2), new Item("a", 3)));
     assertEquals(List.of("a", "-"), notesAfter(a, a));
   }
 

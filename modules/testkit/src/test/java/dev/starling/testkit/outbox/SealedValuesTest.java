@@ -86,7 +86,7 @@ class SealedValuesTest {
 
   private <T> void check(T sent, Codec<T> codec, Codec<?> older) {
     for (Value value : undeclared(sent)) {
-      assertEquals(sent, codec.decode(value), value::toString);
+      checkDeclared(sent, value, codec, older);
     }
     assertEqualOrRefused(sent, () -> codec.decode(Value.from(sent)));
     assertEqualOrRefused(sent, () -> codec.decode(Value.elixir(sent)));
@@ -176,16 +176,13 @@ class SealedValuesTest {
   }
 
   @Test
-  void whatCanBeReadBackKeepsItsForm() {
+  void whatFitsNoOtherSubtypeKeepsItsForm() {
     record Plain(New.Halt declared, int count) {}
     for (Object sent :
         List.of(
-            new New.Honk(3),
-            new New.Race("depot", 3),
             new Old.Unload(),
-            new Old.Drive("depot"),
             new Plain(new New.Halt(), 1),
-            List.of(new New.Honk(3), New.Light.OFF))) {
+            List.of(new Old.Unload(), New.Light.OFF))) {
       undeclared(sent).stream()
           .filter(value -> !(value instanceof Value.Dictionary map && map.find("id").isPresent()))
           .forEach(value -> assertEquals(Value.from(sent), value));

@@ -3,6 +3,7 @@ package dev.starling.swarm.internal.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Codec;
 import dev.starling.core.api.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,20 @@ class ConversionsTest {
 
     assertEquals(Value.from(order), Conversions.toValue(order));
     assertEquals(order, Conversions.toValue(order, Order.class).as(Order.class));
+  }
+
+  sealed interface Shape {}
+
+  record Circle(int radius) implements Shape {}
+
+  record Ring(int radius, int hole) implements Shape {}
+
+  @Test
+  void aRecordIsTaggedWhereTheCodecOfItsInterfaceTagsIt() {
+    for (Shape shape : List.of(new Circle(2), new Ring(2, 1))) {
+      assertEquals(Codec.of(Shape.class).encode(shape), Conversions.toValue(shape));
+    }
+    assertEquals(Value.from(new Circle(2)), Conversions.toValue(new Circle(2)));
   }
 
   @Test
