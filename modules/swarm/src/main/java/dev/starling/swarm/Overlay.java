@@ -180,17 +180,16 @@ public interface Overlay {
   }
 
   /**
-   * Calls {@code listener} for every change from now on, including local ones. A listener that is
-   * too slow loses changes without notice; use {@link #subscribe(Consumer, Consumer)} to be
-   * notified.
+   * Calls {@code listener} for every change from now on, including local ones. While it is too
+   * slow, the changes of each entry are combined into one, so it still gets the latest value.
    */
   default Subscription subscribe(Consumer<? super OverlayChanged> listener) {
     return subscribe(listener, missed -> {});
   }
 
   /**
-   * Same as {@link #subscribe(Consumer)}, and calls {@code missed} when changes were lost. Read
-   * {@link #snapshot} then: it includes them.
+   * Same as {@link #subscribe(Consumer)}, but a slow listener loses changes, and {@code missed} is
+   * called. Read {@link #snapshot} then: it includes them.
    */
   Subscription subscribe(
       Consumer<? super OverlayChanged> listener, Consumer<? super EventsMissed> missed);

@@ -92,13 +92,17 @@ public interface SharedSet<E> {
   /**
    * Calls {@code listener} for each present element, and then for the changes, as {@link
    * SharedMap#watch} describes. A program that applies them to an empty set ends up with what
-   * {@link #elements} returns. The additions and removals of one element alternate.
+   * {@link #elements} returns. The additions and removals of one element alternate, unless the
+   * listener throws.
    */
   default Watch watch(Consumer<? super Change<E>> listener) {
     throw SharedData.unsupported(this, "watches");
   }
 
-  /** Same as {@link #subscribe(Consumer, Consumer)}, without notice of lost changes. */
+  /**
+   * Calls {@code listener} for the changes from now on, as {@link SharedMap#subscribe(Consumer)}
+   * describes.
+   */
   default Subscription subscribe(Consumer<? super Change<E>> listener) {
     return subscribe(listener, missed -> {});
   }

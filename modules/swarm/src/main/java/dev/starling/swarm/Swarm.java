@@ -46,7 +46,8 @@ import java.util.function.Consumer;
  * listener receives the next event. A slow listener does not delay others. If more than 10,000
  * events wait for it, or they exceed its share of {@link SwarmBuilder#bufferMemory}, it loses
  * events and receives one {@link SwarmEvent.EventsMissed} in their place. The listener of a {@link
- * SharedMap#watch watch} gets the latest values instead.
+ * SharedMap#watch watch}, and a subscriber of shared data without a callback for such gaps, get the
+ * latest values instead.
  *
  * <p><b>Completion stages</b> run dependent functions on the same executor, or on the calling
  * thread if the stage is already complete. User code never runs on the event loop of the node, so

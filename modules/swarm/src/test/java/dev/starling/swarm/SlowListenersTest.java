@@ -6,15 +6,19 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.starling.core.api.Value;
 import dev.starling.erldist.connection.Await;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -83,6 +87,63 @@ class SlowListenersTest {
   }
 
   @Test
+  void aBlockedSubscriberOfAMapGetsAnUnbrokenChainToEachLatestValue() throws InterruptedException {
+    Map<Integer, Integer> copy = new ConcurrentHashMap<>();
+    AtomicInteger breaks = new AtomicInteger();
+    map.subscribe(
+        change -> {
+          block();
+          breaks.addAndGet(Objects.equals(copy.get(change.key()), change.before()) ? 0 : 1);
+          copy.compute(change.key(), (key, old) -> change.after());
+        });
+    many(i -> map.put(i, i));
+    many(i -> i % 2 == 0 ? map.put(i, -i) : map.remove(i));
+
+    goOn.complete(true);
+    map.put(0, 0).toCompletableFuture().join();
+    Await.until("the last write has arrived", () -> copy.containsKey(0));
+    assertEquals(map.entries(), copy);
+    assertEquals(0, breaks.get());
+  }
+
+  @Test
+  void blockedSubscribersOfSetsCountersAndTheOverlayEndWithTheLatestState()
+      throws InterruptedException {
+    SharedSet<Integer> set = node.set("set", Integer.class);
+    Map<Integer, Boolean> members = new ConcurrentHashMap<>();
+    Map<String, Boolean> places = new ConcurrentHashMap<>();
+    AtomicLong count = new AtomicLong();
+    set.subscribe(
+        change -> {
+          block();
+          members.compute(change.element(), (key, old) -> change.isMember() ? true : null);
+        });
+    node.overlay()
+        .subscribe(
+            change -> {
+              block();
+              places.put(change.kind() + change.id(), true);
+            });
+    node.counter("counter")
+        .subscribe(
+            value -> {
+              block();
+              count.set(value);
+            });
+    many(set::add);
+    many(i -> set.remove(2 * i));
+    many(i -> node.overlay().updateEntity("id" + i, Map.of("speed", i)));
+    many(i -> node.overlay().addAnnotation("id" + i, Value.map(Map.of())));
+    many(i -> node.counter("counter").add(1));
+
+    goOn.complete(true);
+    Set<Integer> all = set.elements();
+    Await.until("the copy equals the set", () -> members.keySet().equals(all));
+    Await.until("each entry of the overlay is known", () -> places.size() == 2 * MANY);
+    Await.until("the count is right", () -> count.get() == MANY);
+  }
+
+  @Test
   void loadedFailsIfTheNodeIsClosedFirst() {
     map.put(0, 0);
     Watch early = map.watch(change -> block());
@@ -111,17 +172,14 @@ class SlowListenersTest {
     logger.addHandler(handler);
     try {
       SharedSet<Integer> set = node.set("blocked", Integer.class);
-      map.subscribe(change -> block());
-      set.subscribe(change -> block());
-      node.overlay().subscribe(change -> block());
+      map.subscribe(change -> block(), missed -> {});
+      set.subscribe(change -> block(), missed -> {});
+      node.overlay().subscribe(change -> block(), missed -> {});
       many(i -> map.put(i, i));
       many(set::add);
       many(i -> node.overlay().updateEntity("truck", Map.of("speed", i)));
       for (String words :
-          List.of(
-              "map products.*use watch",
-              "set blocked.*use watch",
-              "the overlay.*subscribe\\(listener, missed\\)")) {
+          List.of("map products.*use watch", "set blocked.*use watch", "the overlay.*snapshot")) {
         Await.until(
             "a warning matches " + words,
             () ->

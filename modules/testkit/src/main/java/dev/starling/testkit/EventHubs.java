@@ -23,7 +23,6 @@ import dev.starling.swarm.internal.outbox.OutboxView;
 import dev.starling.swarm.internal.topic.TopicHub;
 import dev.starling.swarm.internal.topic.Topics;
 import dev.starling.testkit.world.CoreInput;
-import dev.starling.testkit.world.EventQueue;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;
@@ -80,7 +79,7 @@ final class EventHubs {
       ProcessAccess access = new ProcessAccess(process, hubs, shared);
       MessageInbox.Host host =
           new MessageInbox.Host(
-              this::after, new InboxProblems(access::input), process.redeliversOnFailure());
+              access::after, new InboxProblems(access::input), process.redeliversOnFailure());
       this.inbox =
           new MessageInbox(
               Runnable::run, Long.MAX_VALUE, new Ignored(), Duration.ofDays(1), () -> 0, host);
@@ -137,14 +136,6 @@ final class EventHubs {
       process.input(
           CoreInput.of(CoreInput.Kind.HANDLED, process.node()),
           (core, now) -> core.outbox().handleVerdict(message.number(), verdict));
-    }
-
-    private void after(Duration delay, Runnable task) {
-      CoreInput input = CoreInput.of(CoreInput.Kind.HANDLED, process.node());
-      EventQueue queue = process.world().eventQueue();
-      queue.at(
-          queue.nowNanos() + delay.toNanos(),
-          () -> process.input(input, (core, now) -> due.add(task)));
     }
 
     private Now now() {

@@ -11,7 +11,9 @@ import dev.starling.swarm.internal.loop.Backlog;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import dev.starling.testkit.world.CoreInput;
+import dev.starling.testkit.world.EventQueue;
 import dev.starling.testkit.world.SimulatedProcess;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -42,6 +44,15 @@ record ProcessAccess(SimulatedProcess process, EventHubs hubs, SharedIndex share
   @Override
   public void afterInput(Runnable action) {
     hubs.afterInput(process, action);
+  }
+
+  @Override
+  public void after(Duration delay, Runnable task) {
+    CoreInput input = CoreInput.of(CoreInput.Kind.HANDLED, process.node());
+    EventQueue queue = process.world().eventQueue();
+    queue.at(
+        queue.nowNanos() + delay.toNanos(),
+        () -> process.input(input, (core, now) -> afterInput(task)));
   }
 
   @Override

@@ -20,6 +20,7 @@ import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.EventQueue;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -111,5 +112,10 @@ final class OutboxProcess implements Observer, CoreAccess {
   @Override
   public Map<Priority, MessageCounts> messageCounts() {
     return process.core().comms().counts();
+  }
+
+  @Override
+  public void after(Duration delay, Runnable task) {
+    throw new UnsupportedOperationException("an outbox sets no timer");
   }
 }

@@ -3,6 +3,7 @@ package dev.starling.testkit.data;
 import static dev.starling.testkit.Internals.worldOf;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -17,11 +18,15 @@ import dev.starling.swarm.Watch;
 import dev.starling.testkit.VirtualSwarm;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -163,18 +168,74 @@ class WatchTest {
     assertEquals(List.of(), changes);
   }
 
+  private Watch watchRefusing(Predicate<Change<String, Integer>> refused) {
+    return map("a")
+        .watch(
+            change -> {
+              changes.add(change);
+              if (refused.test(change)) {
+                throw new AssertionError("the database is away");
+              }
+            });
+  }
+
   @Test
-  void aListenerThatThrowsGetsTheNextChange() {
+  void aKeyWhoseListenerThrowsIsRepeatedAfterGrowingPausesWhileOthersGoOn() {
     settle(map("a").put("k", 1));
-    settle(
-        map("a")
-            .watch(
-                change -> {
-                  changes.add(change);
-                  throw new AssertionError("a bug of the program");
-                })
-            .loaded());
+    AtomicBoolean away = new AtomicBoolean(true);
+    Watch watch = watchRefusing(change -> away.get() && change.key().equals("k"));
+    settle(map("a").put("other", 5));
+    assertTrue(changes.contains(new Change<>("other", null, 5)));
+    swarm.advance(ofSeconds(120));
+    int tries = Collections.frequency(changes, change(null, 1));
+    assertTrue(tries >= 10 && tries <= 14, tries + " tries");
+    assertFalse(watch.loaded().toCompletableFuture().isDone());
+
+    changes.clear();
+    away.set(false);
+    swarm.advance(ofSeconds(120));
+    assertEquals(List.of(change(null, 1)), changes);
+    watch.loaded().toCompletableFuture().join();
+  }
+
+  @Test
+  void aRepeatLeadsFromTheLastAcceptedValueToTheLatest() {
+    settle(map("a").put("k", 1));
+    settle(watchRefusing(change -> Objects.equals(change.after(), 2)).loaded());
     settle(map("a").put("k", 2));
-    assertEquals(List.of(change(null, 1), change(1, 2)), changes);
+    settle(map("a").put("k", 3));
+    swarm.advance(ofSeconds(60));
+    assertEquals(List.of(change(null, 1), change(1, 2), change(1, 3)), distinctChanges());
+    assertEquals(1, Collections.frequency(changes, change(1, 3)));
+  }
+
+  @Test
+  void aRemovalIsRepeatedUntilTheWatchIsClosed() {
+    settle(map("a").put("k", 1));
+    Watch watch = watchRefusing(Change::isRemoval);
+    settle(watch.loaded());
+    settle(map("a").remove("k"));
+    assertTrue(Collections.frequency(changes, change(1, null)) > 1);
+
+    watch.close();
+    changes.clear();
+    swarm.advance(ofSeconds(60));
+    assertEquals(List.of(), changes);
+  }
+
+  @Test
+  void anEntryThatWasNeverAcceptedIsTakenBackOnce() {
+    settle(map("a").put("k", 1));
+    Watch watch = watchRefusing(change -> true);
+    swarm.advance(ofSeconds(1));
+    settle(map("a").remove("k"));
+    swarm.advance(ofSeconds(60));
+    assertEquals(List.of(change(null, 1), change(null, null)), distinctChanges());
+    assertEquals(1, Collections.frequency(changes, change(null, null)));
+    watch.loaded().toCompletableFuture().join();
+  }
+
+  private List<Change<String, Integer>> distinctChanges() {
+    return changes.stream().distinct().toList();
   }
 }

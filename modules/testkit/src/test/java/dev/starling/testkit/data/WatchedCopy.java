@@ -8,9 +8,11 @@ import dev.starling.swarm.Watch;
 import dev.starling.swarm.internal.leader.VirtualSleep;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +23,7 @@ final class WatchedCopy {
     PROMPT,
     SLOW,
     THROWS,
+    REFUSES,
     WRITES,
     CLOSES
   }
@@ -28,6 +31,10 @@ final class WatchedCopy {
   final Temper temper;
   final List<String> errors = new ArrayList<>();
   private final Map<Integer, Object> copy = new HashMap<>();
+
+  /** The keys whose last call has thrown. */
+  private final Set<Integer> failed = new HashSet<>();
+
   private final SplittableRandom random;
   private final SharedMap<Integer, Integer> map;
   private final @Nullable SharedSet<Integer> set;
@@ -59,8 +66,16 @@ final class WatchedCopy {
   }
 
   private void apply(int key, @Nullable Object before, @Nullable Object after) {
+    boolean isRepeat = !failed.add(key);
+    if (temper == Temper.REFUSES && random.nextInt(3) == 0) {
+      throw new IllegalStateException("the database is away");
+    }
     Object had = after == null ? copy.remove(key) : copy.put(key, after);
-    if (closed || running || !Objects.equals(had, before) || Objects.equals(before, after)) {
+    boolean follows =
+        isRepeat
+            ? temper == Temper.THROWS || set != null || Objects.equals(had, before)
+            : Objects.equals(had, before) && !Objects.equals(before, after);
+    if (closed || running || !follows) {
       errors.add(
           "%s changes from %s to %s; had %s, closed %s, running %s"
               .formatted(key, before, after, had, closed, running));
@@ -69,6 +84,7 @@ final class WatchedCopy {
     running = true;
     try {
       misbehave();
+      failed.remove(key);
     } catch (InterruptedException e) {
       errors.add("interrupted");
     } finally {

@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 /**
  * Delivers events to listeners in order and one at a time. Each listener has its own bounded queue.
  * If the queue is full, the listener receives one {@link EventsMissed} in place of all events until
- * it has caught up.
+ * it has caught up, or else the {@linkplain #subscribeToLatest latest change of each key}.
  */
 public final class EventHub {
   static final int MAX_WAITING = 10_000;
@@ -86,7 +86,19 @@ public final class EventHub {
    */
   public Subscription subscribe(
       Predicate<SwarmEvent> wanted, Consumer<? super SwarmEvent> listener, String description) {
-    Subscriber subscriber = new Subscriber(wanted, listener, description);
+    return add(new Subscriber(wanted, listener, description, false));
+  }
+
+  /**
+   * Subscribes to the changes of one collection, or of the overlay. Those that do not fit into the
+   * queue become {@link LatestChanges}.
+   */
+  public Subscription subscribeToLatest(
+      Predicate<SwarmEvent> wanted, Consumer<? super SwarmEvent> listener, String description) {
+    return add(new Subscriber(wanted, listener, description, true));
+  }
+
+  private Subscription add(Subscriber subscriber) {
     subscribers.add(subscriber);
     return subscriber;
   }
@@ -119,12 +131,14 @@ public final class EventHub {
     return executor;
   }
 
-  /** Runs a listener on the calling thread, and logs and counts what it throws. */
-  public void call(Runnable listener) {
+  /** Runs a listener on the calling thread. If it throws, logs and counts that, and is false. */
+  public boolean call(Runnable listener) {
     try {
       listener.run();
+      return true;
     } catch (Throwable t) {
       failures.logFailure("a listener threw an exception", t);
+      return false;
     }
   }
 
@@ -163,17 +177,30 @@ public final class EventHub {
     }
   }
 
+  /** Stands in for a {@link Gap}. Changed only while it is in the queue. */
+  private record Combined(LatestChanges changes) implements Entry {
+    @Override
+    public long bytes() {
+      return 0;
+    }
+  }
+
   private final class Subscriber extends SerialQueue<Entry> implements Subscription {
     private final Predicate<SwarmEvent> wanted;
     private final Consumer<? super SwarmEvent> listener;
     private final String description;
+    private final boolean combines;
     private final AtomicLong messagesDone = new AtomicLong();
     private long messagesAdded;
     private volatile boolean closed;
 
     Subscriber(
-        Predicate<SwarmEvent> wanted, Consumer<? super SwarmEvent> listener, String description) {
+        Predicate<SwarmEvent> wanted,
+        Consumer<? super SwarmEvent> listener,
+        String description,
+        boolean combines) {
       super(executor, MAX_WAITING, maxBytes);
+      this.combines = combines;
       this.wanted = wanted;
       this.listener = listener;
       this.description = description;
@@ -186,7 +213,10 @@ public final class EventHub {
       if (addOrBeginGap(waiting)) {
         LOG.log(
             Level.WARNING,
-            "a listener is too slow and loses events; {0} events are waiting: {1}",
+            combines
+                ? "a listener is too slow, and gets only the latest value of each key until it has"
+                    + " caught up; {0} events are waiting: {1}"
+                : "a listener is too slow and loses events; {0} events are waiting: {1}",
             size(),
             description);
       }
@@ -200,14 +230,25 @@ public final class EventHub {
       if (last() instanceof Gap gap) {
         dropped.increment();
         gap.count++;
+      } else if (last() instanceof Combined combined) {
+        dropped.add(combined.changes().add(waiting.event()) ? 1 : 0);
       } else if (!offer(waiting)) {
-        dropped.increment();
-        force(new Gap(waiting.event().atMillis()));
+        force(beginGap(waiting.event()));
         return true;
       } else if (waiting.event() instanceof SwarmEvent.MessageReceived) {
         messagesAdded++;
       }
       return false;
+    }
+
+    private Entry beginGap(SwarmEvent first) {
+      if (combines) {
+        LatestChanges changes = new LatestChanges();
+        changes.add(first);
+        return new Combined(changes);
+      }
+      dropped.increment();
+      return new Gap(first.atMillis());
     }
 
     synchronized Unfinished unfinishedMessages() {
@@ -217,10 +258,16 @@ public final class EventHub {
 
     @Override
     protected void handle(Entry entry) {
-      SwarmEvent event =
-          entry instanceof Gap gap
-              ? new EventsMissed(gap.atMillis, gap.count)
-              : ((Waiting) entry).event();
+      if (entry instanceof Combined combined) {
+        combined.changes().all().forEach(this::deliver);
+      } else if (entry instanceof Gap gap) {
+        deliver(new EventsMissed(gap.atMillis, gap.count));
+      } else {
+        deliver(((Waiting) entry).event());
+      }
+    }
+
+    private void deliver(SwarmEvent event) {
       if (!closed) {
         try {
           listener.accept(event);

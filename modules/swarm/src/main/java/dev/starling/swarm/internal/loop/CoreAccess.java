@@ -8,6 +8,7 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.port.Now;
 import dev.starling.erldist.callback.Advice;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -30,6 +31,9 @@ public interface CoreAccess {
    * Runs an action once readers can see the effects of the current input. Call only from an input.
    */
   void afterInput(Runnable action);
+
+  /** Runs a short task after a delay, unless the node has ended. Any thread may call this. */
+  void after(Duration delay, Runnable task);
 
   /** Returns the topology from the latest snapshot. A new commander is visible at once. */
   TopologySnapshot topology();

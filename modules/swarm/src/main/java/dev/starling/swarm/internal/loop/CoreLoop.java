@@ -24,6 +24,7 @@ import dev.starling.core.topic.TopicManager;
 import dev.starling.swarm.internal.events.ChangeLog;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -273,6 +275,15 @@ public final class CoreLoop implements CoreAccess {
   @Override
   public void afterInput(Runnable action) {
     afterInput.add(action);
+  }
+
+  @Override
+  public void after(Duration delay, Runnable task) {
+    try {
+      var unused = eventLoop.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException e) {
+      // The node has ended.
+    }
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.starling.swarm.Watch;
 import dev.starling.swarm.internal.events.SerialRunner;
 import dev.starling.swarm.internal.loop.Follower;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -26,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  * delivered one. It first does so for a listing of all ids.
  *
  * <p><b>Invariant: each entry whose stored value is not the delivered one is listed, marked, or
- * being read.</b> A marked id exists or was delivered, which bounds the memory.
+ * being read.</b> A marked id exists, was delivered or has failed, which bounds the memory.
+ *
+ * <p>An id for which the listener throws is marked again after a {@linkplain Repeats pause}.
  */
 final class CollectionWatch extends SerialRunner<String> implements Follower, Watch {
   // Steps that wait among the ids, which all begin with a control character.
@@ -41,6 +44,11 @@ final class CollectionWatch extends SerialRunner<String> implements Follower, Wa
   /** Changed without the lock, so that the event loop does not wait while it grows. */
   private final Map<String, Value> delivered = new ConcurrentHashMap<>();
 
+  private final Repeats repeats;
+
+  /** What keeps the watch from being loaded. Belongs to the thread of the listener. */
+  private final Set<String> awaited = new HashSet<>(Set.of(LOADED));
+
   // Guarded by this object, which is locked after the index.
   private final Set<String> marked = new LinkedHashSet<>(Set.of(LIST));
   private Iterator<String> listed = Collections.emptyIterator();
@@ -54,6 +62,7 @@ final class CollectionWatch extends SerialRunner<String> implements Follower, Wa
     this.prefix = SharedKey.prefix(data.kind(), data.name());
     this.listener = listener;
     this.loaded = data.writes().calls().open();
+    this.repeats = new Repeats(data.loop(), this::repeat);
   }
 
   /**
@@ -90,7 +99,10 @@ final class CollectionWatch extends SerialRunner<String> implements Follower, Wa
 
   @Override
   public synchronized void mark(String id, boolean exists) {
-    if (exists || id.equals(reading) || delivered.containsKey(id)) {
+    if (exists
+        || id.equals(reading)
+        || delivered.containsKey(id)
+        || repeats.failed().contains(id)) {
       marked.add(id);
     } else {
       marked.remove(id);
@@ -105,6 +117,17 @@ final class CollectionWatch extends SerialRunner<String> implements Follower, Wa
   @Override
   public void afterNews() {
     data.loop().afterInput(this::wake);
+  }
+
+  /** Not on the event loop, because all entries may be due at once. */
+  private void repeat(Set<String> ids) {
+    data.events()
+        .executor()
+        .execute(
+            () -> {
+              ids.forEach(id -> mark(id, false));
+              wake();
+            });
   }
 
   @Override
@@ -131,7 +154,10 @@ final class CollectionWatch extends SerialRunner<String> implements Follower, Wa
   protected void handle(String id) {
     switch (id) {
       case LIST -> list();
-      case LOADED -> loaded.complete(null);
+      case LOADED -> {
+        awaited.addAll(repeats.failed());
+        countAsLoaded(LOADED);
+      }
       default -> deliver(id);
     }
   }
@@ -149,8 +175,20 @@ final class CollectionWatch extends SerialRunner<String> implements Follower, Wa
     String key = id.substring(prefix.length());
     Value value = data.index().getStored(data.kind(), data.name(), key, id);
     Value before = value == null ? delivered.remove(id) : delivered.put(id, value);
-    if (!Objects.equals(before, value) && !closed) {
-      data.events().call(() -> listener.accept(key, value));
+    if (closed || (Objects.equals(before, value) && !repeats.failed().contains(id))) {
+      return;
+    }
+    if (data.events().call(() -> listener.accept(key, value))) {
+      repeats.handleSuccess(id);
+      countAsLoaded(id);
+    } else {
+      repeats.handleFailure(id);
+    }
+  }
+
+  private void countAsLoaded(String id) {
+    if (awaited.remove(id) && awaited.isEmpty()) {
+      loaded.complete(null);
     }
   }
 

@@ -5,6 +5,7 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
+import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.Value;
@@ -122,12 +123,22 @@ record NamedCollection(
     }
   }
 
+  private boolean isOwn(SwarmEvent event) {
+    return event instanceof SharedChanged change
+        && change.kind() == kind
+        && change.collection().equals(name);
+  }
+
+  Subscription subscribe(Consumer<SharedChanged> listener) {
+    return events.subscribeToLatest(
+        this::isOwn,
+        event -> listener.accept((SharedChanged) event),
+        "a subscriber of " + describe());
+  }
+
   Subscription subscribe(Consumer<SharedChanged> listener, Consumer<? super EventsMissed> missed) {
     return events.subscribe(
-        event ->
-            event instanceof SharedChanged change
-                && change.kind() == kind
-                && change.collection().equals(name),
+        this::isOwn,
         event -> {
           if (event instanceof SharedChanged change) {
             listener.accept(change);

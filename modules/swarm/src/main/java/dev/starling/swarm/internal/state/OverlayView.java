@@ -151,6 +151,14 @@ public final class OverlayView implements Overlay {
   }
 
   @Override
+  public Subscription subscribe(Consumer<? super OverlayChanged> listener) {
+    return events.subscribeToLatest(
+        event -> event instanceof OverlayChanged,
+        event -> listener.accept((OverlayChanged) event),
+        "a subscriber of the overlay");
+  }
+
+  @Override
   public Subscription subscribe(
       Consumer<? super OverlayChanged> listener, Consumer<? super EventsMissed> missed) {
     return events.subscribe(
@@ -162,7 +170,7 @@ public final class OverlayView implements Overlay {
             missed.accept(gap);
           }
         },
-        "a subscriber of the overlay. With subscribe(listener, missed), it is told of each gap, and can read snapshot() then");
+        "a subscriber of the overlay, which can read snapshot() when it is told of the gap");
   }
 
   private CompletionStage<Void> put(OverlayKind kind, String id, Value.Dictionary value) {

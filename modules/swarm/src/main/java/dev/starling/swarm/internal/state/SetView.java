@@ -4,6 +4,7 @@ import dev.starling.core.api.Ack;
 import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
+import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.Page;
@@ -106,29 +107,32 @@ final class SetView<E> implements SharedSet<E> {
   @Override
   public Watch watch(Consumer<? super Change<E>> listener) {
     Objects.requireNonNull(listener, "listener");
-    return CollectionWatch.begin(
-        data,
+    TypedCopy<E, Boolean> copy =
         new TypedCopy<>(
             data,
             type,
             value -> true,
-            change -> {
-              if (change.before() == null || change.isRemoval()) {
-                listener.accept(new Change<>(change.key(), !change.isRemoval()));
-              }
-            }));
+            change -> listener.accept(new Change<>(change.key(), !change.isRemoval())));
+    // Other programs may store any value for an element, and a new one is no change.
+    return CollectionWatch.begin(
+        data, (key, value) -> copy.accept(key, value == null ? null : Value.TRUE));
+  }
+
+  @Override
+  public Subscription subscribe(Consumer<? super Change<E>> listener) {
+    return data.subscribe(change -> tell(listener, change));
   }
 
   @Override
   public Subscription subscribe(
       Consumer<? super Change<E>> listener, Consumer<? super EventsMissed> missed) {
-    return data.subscribe(
-        change -> {
-          E element = element(change.key());
-          if (element != null) {
-            listener.accept(new Change<>(element, change.after() != null));
-          }
-        },
-        missed);
+    return data.subscribe(change -> tell(listener, change), missed);
+  }
+
+  private void tell(Consumer<? super Change<E>> listener, SharedChanged change) {
+    E element = element(change.key());
+    if (element != null) {
+      listener.accept(new Change<>(element, change.after() != null));
+    }
   }
 }

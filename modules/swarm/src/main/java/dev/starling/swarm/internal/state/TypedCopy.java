@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts what a {@link CollectionWatch} delivers, and remembers what its listener has got. Used
- * by one thread at a time.
+ * by one thread at a time. It throws what the listener throws, and then expects that text again.
  *
  * <p>Other programs can write several texts that stand for one key, such as {@code 7} and {@code
  * 007}. As in a listing, the last of them in their order counts.
@@ -29,6 +29,9 @@ final class TypedCopy<K, V> implements BiConsumer<String, @Nullable Value> {
 
   /** The other entries of the keys that have several texts. */
   private final Map<K, TreeMap<String, Shown<V>>> shadowed = new HashMap<>();
+
+  /** For each key whose last call has thrown, the change of that call. */
+  private final Map<K, Change<K, V>> failed = new HashMap<>();
 
   TypedCopy(
       NamedCollection data,
@@ -52,24 +55,41 @@ final class TypedCopy<K, V> implements BiConsumer<String, @Nullable Value> {
             ? null
             : data.orReport(text, () -> new Shown<>(text, value, decode.apply(value)));
     Shown<V> before = shown.get(key);
-    if (before == null && after == null) {
-      return;
-    }
     if (before != null && (!before.text().equals(text) || shadowed.containsKey(key))) {
       after = lastOfSeveral(key, before, text, after);
-      if (after.stored().equals(before.stored())) {
-        shown.put(key, new Shown<>(after.text(), before.stored(), before.value()));
-        return;
-      }
     }
+    boolean isSame =
+        before == null ? after == null : after != null && after.stored().equals(before.stored());
     if (after == null) {
       shown.remove(key);
     } else {
+      // The listener keeps the object that it has got.
+      V kept = isSame && before != null ? before.value() : after.value();
+      after = new Shown<>(after.text(), after.stored(), kept);
       shown.put(key, after);
     }
-    listener.accept(
-        new Change<>(
-            key, before == null ? null : before.value(), after == null ? null : after.value()));
+    Change<K, V> last = failed.remove(key);
+    if (last != null || !isSame) {
+      tell(new Change<>(key, last == null ? valueOf(before) : last.before(), valueOf(after)));
+    }
+  }
+
+  private @Nullable V valueOf(@Nullable Shown<V> entry) {
+    return entry == null ? null : entry.value();
+  }
+
+  /**
+   * A call that has thrown may have done a part of its work. So the key is repeated even if it is
+   * back at the accepted value. If it has none, that happens once, or passing keys would pile up.
+   */
+  private void tell(Change<K, V> change) {
+    if (change.before() == null && change.isRemoval()) {
+      data.events().call(() -> listener.accept(change));
+    } else {
+      failed.put(change.key(), change);
+      listener.accept(change);
+      failed.remove(change.key());
+    }
   }
 
   /** The removal of an entry whose key does not fit is no problem, but its cure. */
