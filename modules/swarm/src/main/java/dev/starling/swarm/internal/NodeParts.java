@@ -71,8 +71,6 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the parts of a node, and passes messages and events from one to another. */
@@ -173,7 +171,7 @@ final class NodeParts {
             settings.messaging().comms().criticalDeadline(),
             System::nanoTime,
             new MessageInbox.Host(
-                this::after, inboxProblems, settings.messaging().redeliverOnFailure()));
+                loop::after, inboxProblems, settings.messaging().redeliverOnFailure()));
     inbox.setEarly(settings.awaitsData());
     this.commanderWatch =
         new CommanderWatch(
@@ -223,14 +221,6 @@ final class NodeParts {
             labels.ownGrants() == null,
             from -> loop.input((core, now) -> core.sessions().handleForbiddenSignal(now, from))));
     bundles.restrict(peer -> RightsAccess.of(permissions.rights()).isRestricted(peer));
-  }
-
-  private void after(Duration delay, Runnable task) {
-    try {
-      var unused = node.eventLoop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
-    } catch (RejectedExecutionException e) {
-      // The node has ended.
-    }
   }
 
   /** Looks after the messages and tags that wait for the program. Call this periodically. */
