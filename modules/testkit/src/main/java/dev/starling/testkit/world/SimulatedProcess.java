@@ -88,6 +88,7 @@ public final class SimulatedProcess implements Transport {
   private double clockRate = 1;
   private BiPredicate<String, Message> lost = (target, message) -> false;
   private long standbyNanos;
+  private long pausedNanos;
   private long pings;
   private boolean timerMissed;
   private boolean dead;
@@ -273,7 +274,7 @@ public final class SimulatedProcess implements Transport {
 
   public Now now() {
     long nowNanos = world.nowNanos();
-    long elapsedNanos = originNanos + nowNanos + (long) (nowNanos * (clockRate - 1));
+    long elapsedNanos = originNanos - pausedNanos + nowNanos + (long) (nowNanos * (clockRate - 1));
     return new Now(elapsedNanos - standbyNanos, clock.millis(), elapsedNanos);
   }
 
@@ -283,6 +284,17 @@ public final class SimulatedProcess implements Transport {
     world.stop(host());
     meanwhile.run();
     standbyNanos += now().nanos() - beforeNanos;
+    world.resume(host());
+  }
+
+  /** Lets time pass in which its virtual machine is paused, so that all its clocks stand still. */
+  public void pauseMachine(Runnable meanwhile) {
+    Now before = now();
+    world.stop(host());
+    meanwhile.run();
+    Now after = now();
+    pausedNanos += after.elapsedNanos() - before.elapsedNanos();
+    clock.step(before.epochMillis() - after.epochMillis());
     world.resume(host());
   }
 

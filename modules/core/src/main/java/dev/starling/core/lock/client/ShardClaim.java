@@ -189,14 +189,14 @@ public final class ShardClaim {
   }
 
   /** This node has the data for the shards that came with a token. */
-  void begin(Now now, Token token, GrantData data) {
+  void begin(Now now, Token token, GrantData data, Consumer<Now> overtaken) {
     arriving.forEach(
         (shard, granted) -> {
           if (granted.equals(token)) {
             owned.put(shard, token);
             String what = "shard " + shard + " of \"" + name + "\"";
             WriteGuard writeGuard =
-                data.beginWriteGuard(now, what, stamps, then -> stampsOf(then, shard));
+                data.beginWriteGuard(now, what, stamps, then -> stampsOf(then, shard), overtaken);
             if (writeGuard != null) {
               writeGuards.put(shard, writeGuard);
             }
@@ -277,6 +277,11 @@ public final class ShardClaim {
     boolean inTime = securing.entrySet().removeAll(shards.entrySet());
     urgent |= inTime;
     return inTime;
+  }
+
+  /** The lease is over, although the clocks of this node say otherwise. */
+  void lapse(Now now) {
+    end = Deadline.after(now, 0);
   }
 
   /** Forgets the shards whose lease has ended. Returns whether it still owned one of them. */

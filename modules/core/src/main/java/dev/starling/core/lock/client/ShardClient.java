@@ -220,12 +220,8 @@ public final class ShardClient {
       if (end.leftNanos(now) > 0
           && claim.hold(now, shards, token, end, data.stampsOf(now, sent, answer))
           && !data.inherit(
-              now,
-              0,
-              null,
-              () -> claim.awaitsData(token),
-              then -> claim.begin(then, token, data))) {
-        claim.begin(now, token, data);
+              now, 0, null, () -> claim.awaitsData(token), then -> begin(then, claim, token))) {
+        begin(now, claim, token);
       }
       prepare(now, claim);
       if (mustGiveWay(now, claim, answer)) {
@@ -233,6 +229,18 @@ public final class ShardClient {
       }
       report(now, claim, null);
     }
+  }
+
+  private void begin(Now now, ShardClaim claim, Token token) {
+    claim.begin(
+        now,
+        token,
+        data,
+        overtaken -> {
+          claim.lapse(overtaken);
+          expire(overtaken, claim);
+          alarm.setWithin(overtaken, 0);
+        });
   }
 
   /** Begins after the first answer, so that the same survey serves the shards that came with it. */

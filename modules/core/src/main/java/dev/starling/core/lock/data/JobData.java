@@ -117,7 +117,9 @@ public final class JobData {
             now,
             "the command",
             new Allowance(first, first, first, now.elapsedNanos()),
-            then -> stamps(then, first));
+            then -> stamps(then, first),
+            // A commander hears of a later term before it gets the writes of that term.
+            then -> {});
     Objects.requireNonNull(jobs).begin(term, writeGuard);
   }
 

@@ -308,9 +308,13 @@ public final class LockServer {
     }
     forced.add(entry.claim());
     stamps.handleCutShort(now, 0);
+    tellGone(now, entry);
+    return Result.DONE;
+  }
+
+  private void tellGone(Now now, LockEntry entry) {
     queue(
         now, entry.token().node(), new Answer(entry.claim(), 0, Result.GONE, 0, LockChanges.NONE));
-    return Result.DONE;
   }
 
   private void write(Now now, LockEntry entry) {
@@ -367,6 +371,8 @@ public final class LockServer {
     if (!over.isEmpty()) {
       replication.write(now, over);
       over.forEach(entry -> releasedWrites.handleEnded(entry.name()));
+      // A holder that has ceased to renew may be a paused machine, whose clocks stand still.
+      over.stream().filter(entry -> entry.leaseMillis() > 0).forEach(entry -> tellGone(now, entry));
     }
   }
 

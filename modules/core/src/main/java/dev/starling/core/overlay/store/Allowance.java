@@ -9,8 +9,19 @@ import dev.starling.crdt.HybridClock;
  * @param floor see {@link dev.starling.core.message.Stamps}, also for the ceiling
  * @param time the time of the grantor at {@code nanos} of {@link Now#elapsedNanos}, or a little
  *     more
+ * @param end the timestamp at which the lease ends without a further renewal
  */
-public record Allowance(long floor, long ceiling, long time, long nanos) {
+public record Allowance(long floor, long ceiling, long time, long nanos, long end) {
+  /** Creates the timestamps of a lease whose end the data need not show. */
+  public Allowance(long floor, long ceiling, long time, long nanos) {
+    this(floor, ceiling, time, nanos, Long.MAX_VALUE);
+  }
+
+  /** A renewal does not shorten a lease. */
+  public Allowance renewing(Allowance before) {
+    return new Allowance(floor, ceiling, time, nanos, Math.max(end, before.end));
+  }
+
   long timeAt(Now now) {
     return time + HybridClock.stamp((now.elapsedNanos() - nanos) / 1_000_000, 0);
   }

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * in two ways. It could be concurrent and have the higher timestamp, so it stays within the {@link
  * Allowance} of the lease. Or it could replace that value or undo its removal, so after the end of
  * the lease it may only replace what the node had before, and its own late writes.
+ *
+ * <p>The clocks of a paused virtual machine stand still, so its lease seems to last. The guard
+ * therefore also believes the data: a write that was made after the end of the lease ends it.
  *
  * <p>Belongs to the event loop, apart from {@link #beganNanos}, {@link #isSucceeded}, {@link
  * #hasWrites} and {@link #markUsed}.
@@ -54,6 +58,7 @@ public final class WriteGuard {
   private final WriteGuards all;
   private final String what;
   private final Source source;
+  private final Consumer<Now> overtaken;
   private final Map<OverlayKey, Late> late = new HashMap<>();
   private final long firstFloor;
   private final long beganNanos;
@@ -64,6 +69,9 @@ public final class WriteGuard {
 
   /** The same at the last renewal. */
   private Seen renewed;
+
+  /** The same at the renewal before, since the last answer may have waited through a pause. */
+  private Seen certain;
 
   private volatile Phase phase = Phase.CURRENT;
   private volatile boolean written;
@@ -76,16 +84,19 @@ public final class WriteGuard {
       WriteGuards all,
       String what,
       Allowance first,
-      Source source) {
+      Source source,
+      Consumer<Now> overtaken) {
     this.beganNanos = now.nanos();
     this.replica = replica;
     this.all = all;
     this.what = what;
     this.source = source;
+    this.overtaken = overtaken;
     this.stamps = first;
     this.firstFloor = first.floor();
     this.seen = present();
     this.renewed = seen;
+    this.certain = renewed;
   }
 
   public long beganNanos() {
@@ -105,6 +116,7 @@ public final class WriteGuard {
   /** The lease may have been renewed. */
   public void refresh(Now now) {
     readLease(now);
+    certain = renewed;
     renewed = seen;
     restamp(now);
   }
@@ -242,6 +254,13 @@ public final class WriteGuard {
       Map<OverlayKey, ? extends Value.@Nullable Dictionary> values,
       List<WriteGuard> ofChange) {
     readLease(now);
+    if (values.keySet().stream().anyMatch(this::hasChangedAfterEnd)) {
+      seen = certain;
+      if (!hasEnded()) {
+        lose();
+        overtaken.accept(now);
+      }
+    }
     if (!hasEnded()) {
       // The removal of an absent key changes nothing here, but the next holder must see it, too.
       written = written || values.values().stream().anyMatch(Objects::isNull);
@@ -258,6 +277,18 @@ public final class WriteGuard {
                     .formatted(what, harm));
           }
         });
+  }
+
+  /** The ceiling would prove nothing: a writer without a lease passes it if a renewal is late. */
+  private boolean hasChangedAfterEnd(OverlayKey key) {
+    for (var write : replica.staged().writes(key)) {
+      if (write.stamp() > stamps.end()
+          && !write.dot().replica().node().equals(replica.node())
+          && !certain.changes().contains(write.dot())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private @Nullable String harmOfLate(OverlayKey key, boolean removes) {

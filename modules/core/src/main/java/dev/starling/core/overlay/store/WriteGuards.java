@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Tells a {@link WriteGuard} when this node has begun a later one of the same lock, shard or
@@ -57,11 +58,20 @@ public final class WriteGuards {
     }
   }
 
-  /** A holder begins. Also the writes that are under no lease stay above its floor. */
+  /**
+   * A holder begins. Also the writes that are under no lease stay above its floor.
+   *
+   * @param overtaken ends the lease, when the data show that it is over
+   */
   public WriteGuard begin(
-      Now now, OverlayReplica replica, String what, Allowance first, WriteGuard.Source source) {
+      Now now,
+      OverlayReplica replica,
+      String what,
+      Allowance first,
+      WriteGuard.Source source,
+      Consumer<Now> overtaken) {
     replica.stampAbove(now, first.floor());
-    WriteGuard writeGuard = new WriteGuard(now, replica, this, what, first, source);
+    WriteGuard writeGuard = new WriteGuard(now, replica, this, what, first, source, overtaken);
     handleBegun(what, writeGuard);
     return writeGuard;
   }
