@@ -34,7 +34,11 @@ final class MembershipLayer {
       LaterProtocols later) {
     CoreConfig config = start.config();
     String self = config.node();
-    SwarmName swarm = new SwarmName(config.swarm(), start.problems());
+    // Without a name of its own, an ordinary node would carry its data into any swarm that it
+    // meets.
+    boolean remembers = config.swarm().isEmpty() && !config.leaf();
+    SwarmName swarm =
+        new SwarmName(remembers ? start.kept().home().swarm() : config.swarm(), start.problems());
     this.move =
         new SwarmMove(
             start.kept().home(),

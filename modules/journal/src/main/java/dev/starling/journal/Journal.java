@@ -87,10 +87,20 @@ public final class Journal implements AutoCloseable {
    */
   public static OpenedJournal open(Storage storage, Options options, Consumer<byte[]> reader)
       throws JournalException {
+    return open(storage, options, reader, () -> {});
+  }
+
+  /**
+   * Same as {@link #open(Storage, Options, Consumer)}, and runs {@code check} after the last
+   * record. If that throws, the journal is closed without beginning a new generation.
+   */
+  public static OpenedJournal open(
+      Storage storage, Options options, Consumer<byte[]> reader, Runnable check)
+      throws JournalException {
     return locked(
         storage,
         options,
-        journal -> new OpenedJournal(journal, List.of(), journal.recover(reader)));
+        journal -> new OpenedJournal(journal, List.of(), journal.recover(reader, check)));
   }
 
   /**
@@ -116,7 +126,7 @@ public final class Journal implements AutoCloseable {
           if (salvage.read(reader, gaps)) {
             journal.giveUp(salvage);
           } else {
-            journal.recover(null);
+            journal.recover(null, () -> {});
           }
           return journal;
         });
@@ -151,7 +161,8 @@ public final class Journal implements AutoCloseable {
     }
   }
 
-  private RecoveryReport recover(@Nullable Consumer<byte[]> reader) throws IOException {
+  private RecoveryReport recover(@Nullable Consumer<byte[]> reader, Runnable check)
+      throws IOException {
     Recovery recovery = new Recovery(storage);
     log = recovery.run();
     snapshotBytes = recovery.snapshotBytes();
@@ -159,6 +170,7 @@ public final class Journal implements AutoCloseable {
     if (reader != null) {
       recovery.records().forEach(reader::accept);
     }
+    check.run();
     if (log == null) {
       begin(recovery.records());
     }

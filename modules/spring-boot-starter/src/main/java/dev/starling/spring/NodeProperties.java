@@ -20,6 +20,7 @@ import org.springframework.util.unit.DataSize;
  *
  * @param strict Whether the start logs the unmet items of the checklist for production.
  * @param formerCookie Another cookie that is valid while some nodes still use it.
+ * @param formerSwarm Earlier name of the swarm, whose stored data the node may bring along.
  * @param rightsFile File that says what each node may do. Default: all may do everything.
  * @param quorumSize Votes that a commander needs among a fixed set of machines, instead of voters.
  * @param role Initial role: auto, observer or relay. Default: auto.
@@ -56,6 +57,7 @@ import org.springframework.util.unit.DataSize;
 record NodeProperties(
     @Nullable Boolean strict,
     @Nullable String formerCookie,
+    @Nullable String formerSwarm,
     @Nullable Path rightsFile,
     @Nullable Integer quorumSize,
     @Nullable Role role,
@@ -91,6 +93,7 @@ record NodeProperties(
       builder.strict();
     }
     ifSet(formerCookie, builder::formerCookie);
+    ifSet(formerSwarm, builder::formerSwarmName);
     ifSet(rightsFile, builder::rightsFile);
     ifSet(quorumSize, builder::quorumSize);
     ifSet(role, builder::role);

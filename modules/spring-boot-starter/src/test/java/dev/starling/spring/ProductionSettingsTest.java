@@ -55,6 +55,7 @@ class ProductionSettingsTest {
       starling.strict=true
       starling.name=shop@shop-0.invalid
       starling.swarm=production
+      starling.former-swarm=pilot
       starling.cookie-file=/absent/cookie
       starling.former-cookie=the-cookie-of-last-year
       starling.rights-file=/absent/rights

@@ -250,7 +250,8 @@ class PropertiesTest {
         .flatMap(type -> Stream.of(type.getRecordComponents()))
         .map(RecordComponent::getName)
         .forEach(settings::remove);
-    settings.removeAll(Set.of("swarmName", "quorum", "tls", "tag")); // These have other names.
+    settings.removeAll(
+        Set.of("swarmName", "formerSwarmName", "quorum", "tls", "tag")); // These have other names.
     assertEquals(Set.of("handOverOnShutdown", "listenerExecutor", "rights"), settings);
   }
 

@@ -102,6 +102,7 @@ public final class SwarmBuilder {
   private @Nullable LeaseStore leases;
   private boolean joinOnly;
   private String swarmName = "";
+  private String formerSwarmName = "";
   private Map<String, String> tags = Map.of();
   private Duration leaveTimeout = Lifecycle.DEFAULT_LEAVE_TIMEOUT;
   private boolean handOverOnShutdown = true;
@@ -145,22 +146,37 @@ public final class SwarmBuilder {
   /**
    * The name of the swarm, such as {@code shop-prod}. Nodes with different names stay apart, even
    * if they have the same cookie and one gets the address of the other. Default: none; the node
-   * takes the first name that it meets.
+   * takes the name that its data directory remembers, or else the first that it meets.
    *
    * @param name 1 to 64 bytes of UTF-8 without control characters, and without blanks at its ends
    */
   public SwarmBuilder swarmName(String name) {
+    this.swarmName = checkSwarmName("swarm", name);
+    return this;
+  }
+
+  /**
+   * Lets this node bring the stored data of the swarm with that name into one with a new {@link
+   * #swarmName}. Default: none; the start fails if the data directory belongs to another swarm, and
+   * a leaf sets such data aside.
+   */
+  public SwarmBuilder formerSwarmName(String name) {
+    this.formerSwarmName = checkSwarmName("former-swarm", name);
+    return this;
+  }
+
+  private static String checkSwarmName(String setting, String name) {
     int bytes = name.getBytes(StandardCharsets.UTF_8).length;
     if (bytes == 0
         || bytes > MAX_SWARM_NAME_BYTES
         || !name.equals(name.strip())
         || name.chars().anyMatch(Character::isISOControl)) {
       throw new IllegalArgumentException(
-          "swarm: the name is not usable; accepted: 1 to 64 bytes without control characters, and"
+          setting
+              + ": the name is not usable; accepted: 1 to 64 bytes without control characters, and"
               + " without blanks at the ends");
     }
-    this.swarmName = name;
-    return this;
+    return name;
   }
 
   /**
@@ -774,7 +790,14 @@ public final class SwarmBuilder {
             quorum != null),
         new SwarmSettings.Resources(listenerExecutor, busyPolling, bufferMemory),
         new SwarmSettings.Deployment(
-            swarmName, lease, leases, joinOnly, leaveTimeout, handOverOnShutdown, grantsCarryData),
+            swarmName,
+            formerSwarmName,
+            lease,
+            leases,
+            joinOnly,
+            leaveTimeout,
+            handOverOnShutdown,
+            grantsCarryData),
         strict);
   }
 

@@ -170,13 +170,17 @@ public final class VirtualSwarm {
    */
   public void start(String... nodes) {
     List<VirtualNode> started = new ArrayList<>();
-    for (String node : nodes) {
-      if (!node(node).isAlive()) {
-        started.add(node(node));
-      }
-      world.start(node);
-    }
     List<SwarmException> failures = new ArrayList<>();
+    for (String node : nodes) {
+      try {
+        if (!node(node).isAlive()) {
+          world.start(node);
+          started.add(node(node));
+        }
+      } catch (SwarmException e) {
+        failures.add(e);
+      }
+    }
     for (VirtualNode node : started) {
       try {
         node.finishStart();

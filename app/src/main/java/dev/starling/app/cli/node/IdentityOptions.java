@@ -32,8 +32,16 @@ public final class IdentityOptions {
       paramLabel = "NAME",
       description =
           "Name of the swarm. Nodes with different names stay apart, even with the same cookie"
-              + " (default: the first name that this node meets).")
+              + " (default: the name in the data directory, or the first that this node meets).")
   private @Nullable String swarmName;
+
+  @Option(
+      names = "--former-swarm",
+      paramLabel = "NAME",
+      description =
+          "Brings the stored data of that swarm into one with a new name. Without it, a node"
+              + " refuses the data directory of another swarm.")
+  private @Nullable String formerSwarmName;
 
   @Option(
       names = "--tag",
@@ -198,6 +206,9 @@ public final class IdentityOptions {
     }
     if (swarmName != null) {
       builder.swarmName(swarmName);
+    }
+    if (formerSwarmName != null) {
+      builder.formerSwarmName(formerSwarmName);
     }
     tags.forEach(given -> given.values().forEach(builder::tag));
     if (cookie != null) {

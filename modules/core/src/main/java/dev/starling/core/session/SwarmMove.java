@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a data directory remember its swarm, and decides whether a leaf with another swarm name has
- * moved or was only renamed. See {@code docs/protocols/leaves.md}.
+ * moved or was only renamed. Other nodes do not start under another name. See {@code
+ * docs/protocols/leaves.md}.
  *
  * <p><b>Invariant.</b> While {@link #isHolding}, the overlay has no members, and the outbox no path
  * to another node.
@@ -116,7 +117,7 @@ public final class SwarmMove implements Protocol {
     if (formerName.isEmpty() || formerName.equals(name)) {
       // The first name of a leaf may be mistyped, so it counts only when a base accepts it.
       remember(home.named(sessions.isLeaf() ? formerName : name));
-    } else if (!sessions.isLeaf() || hasShared) {
+    } else if (hasShared) {
       problems.occurred(now, CHANGED, SUBJECT, 1, difference + MERGING_TEXT);
     } else {
       holding = true;

@@ -157,7 +157,10 @@ public final class SwarmNode implements Swarm, HostedNode {
     return settings.storage().dataDirectory() == null
         ? null
         : DiskJournal.open(
-            settings.storage().dataDirectory(), settings.storage().fsync(), Incarnations.next());
+            settings.storage().dataDirectory(),
+            settings.storage().fsync(),
+            Incarnations.next(),
+            settings.storedSwarm());
   }
 
   private SwarmNode(

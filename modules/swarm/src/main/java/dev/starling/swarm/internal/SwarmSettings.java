@@ -19,6 +19,7 @@ import dev.starling.swarm.LeaseStore;
 import dev.starling.swarm.Mesh;
 import dev.starling.swarm.TlsMode;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
+import dev.starling.swarm.internal.disk.StoredSwarm;
 import dev.starling.swarm.internal.events.BufferMemory;
 import dev.starling.swarm.internal.security.RightsInFile;
 import java.io.IOException;
@@ -46,6 +47,11 @@ public record SwarmSettings(
   /** Returns whether the start lasts until the node has the shared data. */
   public boolean awaitsData() {
     return !identity.leaf();
+  }
+
+  /** Returns which data directories the node may use. */
+  public StoredSwarm storedSwarm() {
+    return new StoredSwarm(deployment.swarmName(), deployment.formerSwarmName(), identity.leaf());
   }
 
   public BufferMemory memory() {
@@ -168,9 +174,10 @@ public record SwarmSettings(
   /** A discovery strategy, given by name. */
   public record NamedStrategy(String name, Map<String, String> options) {}
 
-  /** How the node joins and leaves. The swarm name is empty if there is none. */
+  /** How the node joins and leaves. A swarm name is empty if there is none. */
   public record Deployment(
       String swarmName,
+      String formerSwarmName,
       @Nullable Duration lease,
       @Nullable LeaseStore leases,
       boolean joinOnly,

@@ -6,6 +6,7 @@ import dev.starling.core.outbox.Handlers;
 import dev.starling.core.outbox.OutboxManager;
 import dev.starling.core.outbox.OutboxStore;
 import dev.starling.core.port.StateJournal;
+import dev.starling.swarm.internal.disk.StoredSwarm;
 import dev.starling.swarm.internal.outbox.OutboxDisk;
 import dev.starling.swarm.internal.outbox.OutboxLimits;
 import dev.starling.testkit.disk.PowerCut;
@@ -73,7 +74,7 @@ public final class Disks {
    * @param image the state to start with if the settings let no state remain on disks
    * @throws IOException if the disk does not work
    */
-  Content open(String node, StateJournal.Image image) throws IOException {
+  Content open(String node, StateJournal.Image image, StoredSwarm swarm) throws IOException {
     if (settings.persistentVotes()) {
       Votes kept = votes.computeIfAbsent(node, first -> new Votes());
       return new Content(
@@ -84,7 +85,7 @@ public final class Disks {
       return new Content(image, null);
     }
     try {
-      VirtualJournal journal = VirtualJournal.open(world, node);
+      VirtualJournal journal = VirtualJournal.open(world, node, swarm);
       OutboxLimits limits = world.setups.outboxLimits(node, outboxLimits);
       outboxes.put(node, VirtualOutbox.open(world, node, limits));
       return new Content(journal.kept(), journal);

@@ -9,6 +9,7 @@ import dev.starling.journal.OpenedJournal;
 import dev.starling.journal.Options;
 import dev.starling.swarm.internal.disk.JournalRecords;
 import dev.starling.swarm.internal.disk.MoveRecords;
+import dev.starling.swarm.internal.disk.StoredSwarm;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,12 +53,13 @@ final class VirtualJournal implements ProcessJournal {
    *
    * @throws JournalException if the disk fails
    */
-  static VirtualJournal open(World world, String node) throws JournalException {
+  static VirtualJournal open(World world, String node, StoredSwarm swarm) throws JournalException {
     DataDirectory directory = world.disks().directory(node);
     JournalRecords.Replay sum = new JournalRecords().new Replay();
     OpenedJournal opened =
-        dev.starling.journal.Journal.open(directory.disk, Options.DEFAULT, sum::add);
-    Image kept = sum.image();
+        dev.starling.journal.Journal.open(
+            directory.disk, Options.DEFAULT, sum::add, () -> swarm.admit(sum.image()));
+    Image kept = swarm.admit(sum.image());
     if (directory.isConsideredTooOld(world.clockOf(node).millis())
         && world.disks().isForgettingOld()) {
       kept = new Image(kept.incarnation(), kept.vote(), Image.EMPTY.store());

@@ -15,6 +15,7 @@ import dev.starling.core.slice.Slices;
 import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.view.ViewConfig;
 import dev.starling.swarm.SwarmBuilder;
+import dev.starling.swarm.internal.disk.StoredSwarm;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -432,7 +433,13 @@ public final class World {
     network.setPower(name, true);
     Disks.Content disk;
     try {
-      disk = disks.open(name, image);
+      disk =
+          disks.open(
+              name,
+              image,
+              setup == null
+                  ? new StoredSwarm(swarmName, "", isLeaf(name))
+                  : setup.settings().storedSwarm());
     } catch (IOException e) {
       // A supervisor would restart the process until the disk works again.
       log("cannot start", name + ": " + e.getMessage());

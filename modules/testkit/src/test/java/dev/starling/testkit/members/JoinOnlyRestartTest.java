@@ -189,18 +189,25 @@ class JoinOnlyRestartTest {
     found("a", "b");
     for (int round = 0; round < 2; round++) {
       cutPower("a", "b");
+      bringAlong(NAME);
       join("prodcution", "a", "b");
       assertWait("last ready under the swarm name \"production\"", "a", "b");
     }
     cutPower("a", "b");
+    bringAlong("prodcution");
     join(NAME, "a", "b");
     assertServe("a", "b");
+  }
+
+  private void bringAlong(String former) {
+    swarm.nodes().forEach(node -> swarm.configure(node, it -> it.formerSwarmName(former)));
   }
 
   @Test
   void oneStartWithoutTheOptionRenamesASwarmWhoseOtherNodesWait() {
     found("a", "b");
     cutPower("a", "b");
+    bringAlong(NAME);
     join("renamed", "a");
     assertWait("rename", "a");
     start("b", "renamed", false, it -> {});

@@ -43,7 +43,7 @@ class RefusedVoterTest {
     for (int round = 0; round < 2; round++) {
       swarm.leave(C);
       swarm.advance(ofSeconds(10));
-      restart(C, it -> it.swarmName(MISTYPED));
+      restart(C, RefusedVoterTest::misname);
       assertRefused(C, "the swarm names differ");
       restart(C);
       assertBecomesReady(C);
@@ -54,7 +54,7 @@ class RefusedVoterTest {
   void withoutASetOfVotersTheListedHostsCount() {
     quorum = Quorum.ofSize(2);
     found();
-    restart(C, it -> it.swarmName(MISTYPED));
+    restart(C, RefusedVoterTest::misname);
     assertRefused(C, "the swarm names differ");
   }
 
@@ -73,7 +73,7 @@ class RefusedVoterTest {
   @Test
   void theWaitEndsWhenTheRefusingVotersStop() {
     found();
-    restart(C, it -> it.swarmName(MISTYPED));
+    restart(C, RefusedVoterTest::misname);
     assertRefused(C, "the swarm names differ");
     swarm.kill(A);
     assertBecomesReady(C);
@@ -85,7 +85,7 @@ class RefusedVoterTest {
   @Test
   void withoutJoinOnlyARefusedVoterBecomesReady() {
     found();
-    restart(C, it -> it.swarmName(MISTYPED).joinOnly(false));
+    restart(C, it -> misname(it.joinOnly(false)));
     assertBecomesReady(C);
   }
 
@@ -121,6 +121,11 @@ class RefusedVoterTest {
     }
   }
 
+  /** Without the former name, the node would refuse its data directory. */
+  private static void misname(SwarmBuilder builder) {
+    builder.swarmName(MISTYPED).formerSwarmName("production");
+  }
+
   private boolean reportsCandidate(String node) {
     return swarm.node(node).problems().stream().anyMatch(it -> it.kind() == Problem.Kind.CANDIDATE);
   }
@@ -142,7 +147,7 @@ class RefusedVoterTest {
         node,
         it -> {
           it.swarmName("production").quorum(quorum).joinOnly(true).dataDirectory(Path.of("data"));
-          it.rights(Rights.parse("*@* all"));
+          it.formerSwarmName(MISTYPED).rights(Rights.parse("*@* all"));
           if (listsHosts) {
             it.discovery("epmd", Map.of("hosts", String.join(",", A, B, C)));
           }

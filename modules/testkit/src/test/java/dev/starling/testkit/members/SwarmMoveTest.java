@@ -7,6 +7,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OutboxMessage;
@@ -16,6 +17,7 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.SharedMap;
+import dev.starling.swarm.SwarmException;
 import dev.starling.testkit.VirtualSwarm;
 import dev.starling.testkit.world.SetAsideContent;
 import java.io.IOException;
@@ -234,6 +236,7 @@ class SwarmMoveTest {
     if (baseLosesItsData) {
       worldOf(swarm).disks().lose("bench");
     }
+    swarm.configure("bench", it -> it.formerSwarmName("bench"));
     base("bench", "renamed");
     truck("renamed", "bench");
     settle();
@@ -248,6 +251,7 @@ class SwarmMoveTest {
     swarm.leave("hq");
     send("hq", "report");
     swarm.kill("truck");
+    swarm.configure("hq", it -> it.formerSwarmName("first"));
     base("hq", "second");
     truck("second", "hq");
     settle();
@@ -264,7 +268,7 @@ class SwarmMoveTest {
     truck("renamed", "spare");
     swarm.advance(ofSeconds(90));
     assertEquals(Map.of("test", 1), config("spare").entries());
-    swarm.configure("bench", it -> it.quorumSize(2));
+    swarm.configure("bench", it -> it.formerSwarmName("bench").quorumSize(2));
     start("bench", "renamed", "spare", false);
     settle();
     assertNothingLost("spare");
@@ -277,6 +281,7 @@ class SwarmMoveTest {
     settle();
     truck("renamed", "spare,bench");
     swarm.advance(ofSeconds(2));
+    swarm.configure("bench", it -> it.formerSwarmName("bench"));
     base("bench", "renamed");
     settle();
     assertNothingLost("bench");
@@ -341,13 +346,90 @@ class SwarmMoveTest {
   }
 
   @Test
-  void anOrdinaryNodeOnlyWarns() {
+  void anOrdinaryNodeRefusesTheDirectoryOfAnotherSwarm() {
     bench("bench", "hq");
     base("hq", "production");
-    start("truck", "production", "hq", false);
+    SwarmException refused =
+        assertThrows(SwarmException.class, () -> start("truck", "production", "hq", false));
+    assertTrue(String.valueOf(refused.getMessage()).contains("(--former-swarm) to \"bench\""));
+    swarm.configure("truck", it -> it.formerSwarmName("another"));
+    assertThrows(SwarmException.class, () -> swarm.start("truck"));
+    settle();
+    assertFalse(swarm.node("truck").isAlive());
+    assertEquals(Map.of(), config("hq").entries());
+    assertEquals(List.of(), received);
+
+    base("truck", "bench");
+    assertEquals(Map.of("limit", 250, "test", 1, "unsent", 1), config("truck").entries());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFormerNameBringsTheDataAlong(boolean leaf) {
+    bench("bench", "hq");
+    base("hq", "production");
+    swarm.configure("truck", it -> it.formerSwarmName("bench"));
+    start("truck", "production", "hq", leaf);
     settle();
     assertState("hq", Map.of("limit", 250, "test", 1, "unsent", 1), "old");
-    assertEquals(List.of("swarm-changed"), codes());
+    assertEquals(List.of(), codes());
+  }
+
+  @Test
+  void aLoneNodeIsNamedAndRenamedOnce() {
+    base("hq", "");
+    settle();
+    put("hq", "limit", 80);
+    swarm.leave("hq");
+    base("hq", "first");
+    settle();
+    swarm.leave("hq");
+    swarm.configure("hq", it -> it.formerSwarmName("first"));
+    base("hq", "second");
+    settle();
+    swarm.kill("hq");
+
+    swarm.configure("hq", it -> it.formerSwarmName("none"));
+    assertThrows(SwarmException.class, () -> base("hq", "first"));
+    base("hq", "second");
+    assertEquals(Map.of("limit", 80), config("hq").entries());
+  }
+
+  @Test
+  void aNodeWithoutANameStaysInTheSwarmThatItHasMet() {
+    base("bench", "bench");
+    start("spare", "", "bench", false);
+    settle();
+    put("spare", "limit", 250);
+    swarm.leave("spare");
+    swarm.leave("bench");
+    base("hq", "production");
+    start("spare", "", "hq", false);
+    settle();
+    assertEquals(Map.of(), config("hq").entries());
+
+    swarm.leave("spare");
+    swarm.configure("spare", it -> it.formerSwarmName("bench"));
+    swarm.start("spare");
+    settle();
+    assertEquals(Map.of("limit", 250), config("hq").entries());
+  }
+
+  @Test
+  void aMistypedFirstNameIsSimplyCorrected() {
+    base("hq", "production");
+    settle();
+    put("hq", "limit", 80);
+    swarm.add("new");
+    swarm.configure(
+        "new", it -> it.swarmName("prodution").joinOnly(true).dataDirectory(Path.of("data")));
+    worldOf(swarm).start("new");
+    settle();
+    swarm.kill("new");
+
+    start("new", "production", "hq", false);
+    settle();
+    assertEquals(Map.of("limit", 80), config("new").entries());
   }
 
   @ParameterizedTest

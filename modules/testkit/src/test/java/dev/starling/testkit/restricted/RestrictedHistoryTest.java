@@ -239,7 +239,8 @@ class RestrictedHistoryTest extends RestrictedFleet {
       start(TRUCK, A, it -> it.swarmName(name));
       put(TRUCK, "own", "fresh", name);
       restart(TRUCK);
-      start(A, A, it -> it.swarmName(name));
+      String former = name.equals("trial") ? "bench" : "trial";
+      start(A, A, it -> it.swarmName(name).formerSwarmName(former));
       settle();
       assertMap(
           moved ? Map.of("fresh", name) : Map.of("fresh", name, "sent", "old", "unsent", "old"),

@@ -126,6 +126,11 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
    * @throws SwarmException if the directory cannot be used
    */
   public static DiskJournal open(Path directory, Fsync fsync, long proposed) {
+    return open(directory, fsync, proposed, StoredSwarm.ANY);
+  }
+
+  /** The same for a node, which refuses the directory of another swarm before it changes it. */
+  public static DiskJournal open(Path directory, Fsync fsync, long proposed, StoredSwarm swarm) {
     JournalRecords.Replay sum = new JournalRecords().new Replay();
     byte[] mark = new JournalRecords().shutdown();
     AtomicBoolean endsWithMark = new AtomicBoolean();
@@ -137,7 +142,11 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
     OpenedJournal opened;
     try {
       opened =
-          dev.starling.journal.Journal.open(DirectoryStorage.at(directory), options(fsync), reader);
+          dev.starling.journal.Journal.open(
+              DirectoryStorage.at(directory),
+              options(fsync),
+              reader,
+              () -> swarm.admit(sum.image()));
     } catch (IllegalArgumentException e) {
       throw new SwarmException(
           "cannot use the data directory: record "
@@ -153,7 +162,7 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
     boolean done = false;
     try {
       logRecovery(directory, opened.report(), endsWithMark.get());
-      DiskJournal journal = recover(opened, sum, directory, proposed);
+      DiskJournal journal = recover(opened, sum, directory, proposed, swarm);
       journal.setAside.noteLosses(opened.report());
       done = true;
       return journal;
@@ -184,7 +193,11 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
   }
 
   private static DiskJournal recover(
-      OpenedJournal opened, JournalRecords.Replay sum, Path directory, long proposed) {
+      OpenedJournal opened,
+      JournalRecords.Replay sum,
+      Path directory,
+      long proposed,
+      StoredSwarm swarm) {
     Image kept = ImageRepair.repair(sum.image(), System.currentTimeMillis());
     boolean repaired = sum.refused() > 0 || !kept.equals(sum.image());
     if (repaired) {
@@ -202,7 +215,7 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
       long above = 1L + ThreadLocalRandom.current().nextInt(MAX_GAP_MICROS);
       incarnation = kept.incarnation() + above;
     }
-    return new DiskJournal(opened.journal(), kept, incarnation, directory, repaired);
+    return new DiskJournal(opened.journal(), swarm.admit(kept), incarnation, directory, repaired);
   }
 
   private static void closeQuietly(dev.starling.journal.Journal files) {
