@@ -430,33 +430,9 @@ public final class PrivateAuthority {
     }
   }
 
-  /** Erlang has separate options for each side of a connection. */
   private void writeErlangOptions(String name) throws IOException {
-    String common =
-        """
-        {certfile, "%s"},
-           {keyfile, "%s"},
-           {cacertfile, "%s"},
-           {verify, verify_peer},
-           {versions, ['tlsv1.3', 'tlsv1.2']}\
-        """
-            .formatted(
-                erlangPath(certificate(name)), erlangPath(key(name)), erlangPath(certificate()));
-    Files.writeString(
-        options(name),
-        """
-        [{server,
-          [%s,
-           {fail_if_no_peer_cert, true}]},
-         {client,
-          [%s]}].
-        """
-            .formatted(common, common));
+    Files.writeString(options(name), ErlangOptions.of(certificate(name), key(name), certificate()));
     WholeFiles.sync(options(name));
-  }
-
-  private static String erlangPath(Path file) {
-    return file.toAbsolutePath().toString().replace("\\", "\\\\").replace("\"", "\\\"");
   }
 
   private void create() throws IOException {

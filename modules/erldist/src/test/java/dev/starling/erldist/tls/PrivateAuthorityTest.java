@@ -173,7 +173,7 @@ final class PrivateAuthorityTest {
       authority.issue(A, List.of(), YEAR);
       load(authority);
       assertFalse(Files.exists(leftover));
-      assertTrue(Files.readString(authority.options(A)).endsWith("]}].\n"));
+      assertTrue(Files.readString(authority.options(A)).endsWith("end().\n"));
       authority.revoke(A);
       assertTrue(
           PemFiles.revocationLists(authority.certificate())
