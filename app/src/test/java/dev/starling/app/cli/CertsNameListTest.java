@@ -2,7 +2,6 @@ package dev.starling.app.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,7 +15,6 @@ import java.nio.file.Path;
 import java.security.cert.X509CRL;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -107,29 +105,27 @@ final class CertsNameListTest {
         "web1/web2/db.test >",
         "workshop >",
         "Fleet/a@fleet > 1",
-        "# trucks/Name/a@fleet/b > 2 4",
+        "# trucks/Name/a@fleet/b > 2",
+        "a@trucks.test/Trucks.test > 2",
         "Host/10.0.0.1/depot.test > 1",
-        "17,a@fleet/18;b@fleet/19|c@fleet/d@fleet > 1 2 3",
+        "d@fleet/17,a@fleet > 2",
+        "18;b@fleet > 1",
+        "19|c@fleet > 1",
       })
-  void namesTheLinesThatLookLikeASpreadsheet(String names, @Nullable String lines)
+  void refusesALineThatLooksLikeASpreadsheet(String names, @Nullable String line)
       throws IOException {
-    Run run = certs(from(names.replace('/', '\n')));
-    assertEquals(0, run.exitCode(), run.err());
-    assertEquals(
-        lines == null ? List.of() : List.of(lines.split(" ", -1)),
-        run.err()
-            .lines()
-            .map(it -> it.replaceFirst(".*warning: .*, line (\\d+): .*", "$1"))
-            .toList());
+    String list = from(names.replace('/', '\n'));
+    if (line == null) {
+      succeeds(list);
+    } else {
+      assertRefused("names, line " + line + ": ", list);
+      assertFalse(Files.exists(folder.resolve("certs")));
+    }
   }
 
   @Test
-  void countsTheDoubtfulLinesBeyondTen() throws IOException {
-    String names = IntStream.range(0, 12).mapToObj(i -> i + ",a@fleet\n").collect(joining());
-    List<String> warnings = certs(from(names)).err().lines().toList();
-    assertEquals(
-        List.of("starling certs: warning: further such lines: 2"),
-        warnings.stream().skip(10).toList());
+  void takesSuchANameAsAnArgument() throws IOException {
+    assertTrue(succeeds("workshop", from("a@fleet")).startsWith("workshop: "));
   }
 
   @Test

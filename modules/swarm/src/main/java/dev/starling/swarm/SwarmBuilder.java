@@ -256,7 +256,9 @@ public final class SwarmBuilder {
 
   /**
    * What each node may do, this one included. Must be the same on all nodes. Without {@link #tls},
-   * nodes can use any name, so rights only prevent mistakes. Default: {@link Rights#ALL}.
+   * nodes can use any name, so rights only prevent mistakes. A node that is no leaf therefore needs
+   * TLS to start with {@linkplain Rights#restrict restricted leaves}, unless it listens only on
+   * loopback. Default: {@link Rights#ALL}.
    *
    * @throws IllegalArgumentException if they only {@linkplain Rights#refuse refuse} names
    */
@@ -270,11 +272,11 @@ public final class SwarmBuilder {
    * Same as {@link #rights}, with a file in the format of {@link Rights#parse}. Changes of the file
    * take effect within 15 s, except that this node itself gains or loses the right to lead only by
    * a restart. A changed file that is unusable or seems incomplete is not used, and is a
-   * {@linkplain Swarm#problems problem}. It seems incomplete if rights that restrict or refuse lose
-   * all their rules, or lose {@code unlisted refuse} without {@code unlisted allow}.
+   * {@linkplain Swarm#problems problem}. It seems incomplete if it has no rule, or if it admits
+   * unlisted names that were refused, without the line {@code unlisted allow}.
    *
-   * @throws IllegalArgumentException if the file cannot be read, has a wrong line, or only refuses
-   *     names
+   * @throws IllegalArgumentException if the file cannot be read, has a wrong line, has no rule, or
+   *     only refuses names
    */
   public SwarmBuilder rightsFile(Path file) {
     this.rightsFile = new RightsInFile(file);

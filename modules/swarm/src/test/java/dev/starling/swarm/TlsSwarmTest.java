@@ -140,27 +140,61 @@ class TlsSwarmTest {
 
   @Test
   @Tag("full")
-  void aStrictBaseReportsRestrictedLeavesWhoseCertificatesBindNoName() throws Exception {
-    Rights rights =
-        Rights.parse("unlisted refuse\nbase*@* all\nvan*@* restricted\nfull@* send-own");
+  void aRestrictedLeafNeedsItsOwnCertificateUnlessTheBaseOnlyPrefersTls() throws Exception {
+    Rights rights = Rights.parse("base*@* all\nvan*@* restricted\nfull@* send-own");
     String van = "van1@" + HOST;
     authority.issue(van, List.of(), Duration.ofDays(1));
-    try (Swarm strict = node("base1", TlsMode.REQUIRE).strict().rights(rights).start();
-        Swarm other = node("base2", TlsMode.REQUIRE).rights(rights).start();
+    try (Swarm requiring = node("base1", TlsMode.REQUIRE).rights(rights).start();
+        Swarm preferring = node("base2", TlsMode.PREFER).rights(rights).start();
         Swarm full = node("full", TlsMode.REQUIRE).leaf(true).rights(rights).start()) {
-      connect(full, strict);
+      connect(full, requiring);
+      String plain = "rights [restricted-without-tls]";
       try (Swarm unbound = node("van1", TlsMode.REQUIRE).leaf(true).rights(rights).start()) {
-        connect(unbound, other);
-        connect(unbound, strict);
+        assertThrows(ExecutionException.class, () -> connect(unbound, requiring));
         awaitProblems(
-            strict, Problem.Kind.RIGHTS, List.of("restricted leaves [certificate-binds-no-name]"));
-        assertTrue(strict.problems().toString().contains("used by " + van + "; "));
-        assertEquals(List.of(), subjects(other, Problem.Kind.RIGHTS));
+            requiring, Problem.Kind.RIGHTS, List.of(van + " [certificate-binds-no-name]"));
+        assertTrue(requiring.problems().toString().contains("starling certs " + van));
+        connect(unbound, preferring);
+        awaitProblems(
+            preferring,
+            Problem.Kind.RIGHTS,
+            List.of("restricted leaves [certificate-binds-no-name]", plain));
       }
       try (Swarm bound = leaf(van).rights(rights).start()) {
-        connect(bound, strict);
-        awaitProblems(strict, Problem.Kind.RIGHTS, List.of());
+        connect(bound, requiring);
+        connect(bound, preferring);
+        awaitProblems(requiring, Problem.Kind.RIGHTS, List.of());
+        awaitProblems(preferring, Problem.Kind.RIGHTS, List.of(plain));
       }
+    }
+  }
+
+  @Test
+  void aBaseWithRestrictedLeavesNeedsTlsBeyondLoopback() {
+    Rights rights = Rights.parse("base@* all\nvan*@* restricted");
+    for (SwarmBuilder open :
+        List.of(node("base").listen("0.0.0.0"), node("base").name("base@depot"))) {
+      String error =
+          assertThrows(IllegalArgumentException.class, () -> open.rights(rights).start().close())
+              .getMessage();
+      assertTrue(error.contains("without TLS") && error.contains("starling certs"), error);
+    }
+    node("base").rights(rights).start().close();
+    node("base", TlsMode.PREFER).listen("0.0.0.0").rights(rights).start().close();
+  }
+
+  @Test
+  @Tag("full")
+  void aRunningBaseWithoutTlsTakesNoRightsThatRestrict(@TempDir Path own) throws Exception {
+    Path file = Files.writeString(own.resolve("rights"), "base@* all\n");
+    try (Swarm base = node("base").listen("0.0.0.0").rightsFile(file).start()) {
+      Files.writeString(file, "base@* all\nvan*@* restricted\n");
+      long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+      while (base.problems().isEmpty() && System.nanoTime() < end) {
+        LockSupport.parkNanos(5_000_000);
+      }
+      String problems = base.problems().toString();
+      assertTrue(problems.matches("(?s).*unusable-file.*without TLS any leaf.*"), problems);
     }
   }
 

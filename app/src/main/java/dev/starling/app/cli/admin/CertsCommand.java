@@ -147,7 +147,7 @@ public final class CertsCommand extends AppCommand {
     if (!revoke) {
       given.requireIssuable();
       CertificateSubject.of(names.get(0), moreHosts);
-      given.doubts().forEach(this::tell);
+      given.requireOneColumn();
     } else if (namesFile != null) {
       given.requireRevocable(directory);
     }

@@ -1,6 +1,7 @@
 package dev.starling.app.cli.admin;
 
 import dev.starling.app.cli.text.Printable;
+import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.input.TextFile;
 import dev.starling.erldist.internal.AuthorityAccess;
 import dev.starling.erldist.internal.CertificateSubject;
@@ -11,10 +12,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class NameList {
   private static final int MAX_BYTES = 16 << 20;
-  private static final int MAX_DOUBTS = 10;
 
   /** A node may have such a name, but it is more likely the rest of another column. */
   private static final Pattern ODD_NAME = Pattern.compile(".*[,;:|'=].*@.*");
@@ -78,35 +80,36 @@ final class NameList {
         });
   }
 
-  /** Returns warnings of the lines that look like the heading or the columns of a spreadsheet. */
-  List<String> doubts() {
+  /** Checks that no line looks like the heading or the columns of a spreadsheet. */
+  void requireOneColumn() {
     List<TextFile.Line> lines = entries.stream().map(Entry::line).filter(Objects::nonNull).toList();
     boolean hasNodes = entries.stream().anyMatch(entry -> entry.name().contains("@"));
     // Hosts may be single words, so among hosts only a first line that is unlike the rest counts.
     boolean isRestQualified =
         lines.size() > 1
             && lines.stream().skip(1).noneMatch(line -> SINGLE_WORD.matcher(line.text()).matches());
-    List<String> doubts = new ArrayList<>();
+    Set<String> hostsOfNodes =
+        names().stream()
+            .filter(name -> name.contains("@"))
+            .map(name -> name.substring(name.indexOf('@') + 1).toLowerCase(Locale.ROOT))
+            .filter(host -> !host.equals("localhost") && Addresses.literal(host) == null)
+            .collect(Collectors.toSet());
     for (TextFile.Line line : lines) {
       if (ODD_NAME.matcher(line.text()).matches()) {
-        doubts.add(doubt(line, "looks like several columns, and all of it becomes one name"));
-      } else if ((hasNodes || isRestQualified) && SINGLE_WORD.matcher(line.text()).matches()) {
-        doubts.add(
-            doubt(
-                line,
-                "looks like a heading, and its certificate is valid for every node on that host"));
+        throw refusal(line, "looks like several columns, and all of it would become one name");
+      } else if (hostsOfNodes.contains(line.text().toLowerCase(Locale.ROOT))
+          || ((hasNodes || isRestQualified) && SINGLE_WORD.matcher(line.text()).matches())) {
+        throw refusal(
+            line,
+            "looks like a heading, and its certificate would be valid for every node on that host");
       }
     }
-    if (doubts.size() > MAX_DOUBTS) {
-      doubts.set(MAX_DOUBTS, "warning: further such lines: " + (doubts.size() - MAX_DOUBTS));
-      return doubts.subList(0, MAX_DOUBTS + 1);
-    }
-    return doubts;
   }
 
-  private static String doubt(TextFile.Line line, String why) {
-    return "warning: %s: \"%s\" %s; if that is a mistake, correct the list, and revoke this name"
-        .formatted(line.origin(), Printable.of(line.text()), why);
+  private static IllegalArgumentException refusal(TextFile.Line line, String why) {
+    return new IllegalArgumentException(
+        "names-from: %s: \"%s\" %s; correct the list, or give this name as an argument"
+            .formatted(line.origin(), Printable.of(line.text()), why));
   }
 
   /** Checks that each name has had a certificate in this directory. */

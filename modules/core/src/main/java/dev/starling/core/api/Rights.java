@@ -174,7 +174,9 @@ public final class Rights {
 
   /**
    * Makes nodes restricted leaves, and adds grants to them. They lose all rights that other
-   * patterns give them. In a file, it is {@code restricted}, followed by the grants.
+   * patterns give them. In a file, it is {@code restricted}, followed by the grants. All other
+   * nodes then {@linkplain #refuseUnlisted refuse unlisted names}, unless the rights were
+   * {@linkplain #parse parsed} from a text with the line {@code unlisted allow}.
    *
    * @param grants as in a file, one in each argument, such as {@code "to:base@*"} or {@code
    *     "write:entities/{name}"}
@@ -212,8 +214,8 @@ public final class Rights {
    * all} in any case, separated by blanks or commas. In place of rights, a line can have the word
    * {@code restricted} and the {@linkplain #restrict grants of a restricted leaf}, or only the word
    * {@link #refuse refuse}. The line {@code unlisted refuse} {@linkplain #refuseUnlisted refuses
-   * all other names}, and {@code unlisted allow} states the default. Ignores empty lines, and what
-   * follows a {@code #}.
+   * all other names}, as any line with {@code restricted} does, and {@code unlisted allow} admits
+   * them. Ignores empty lines, and what follows a {@code #}.
    *
    * @throws IllegalArgumentException if a line has another form or more than 1,000 characters
    *     before its comment, or if there are more than 100,000 grants; the message names the line
@@ -388,8 +390,11 @@ public final class Rights {
     @Override
     public Rights appliedBy(String node) {
       Rights own = Rights.this;
-      if (isSuspended(node)) {
-        own = new Rights(last, unlisted, node);
+      // A restricted leaf chooses its bases by their addresses, and nobody connects to it.
+      Unlisted applied =
+          unlisted == Unlisted.UNSAID && isRestricted(node) ? Unlisted.ALLOW : unlisted;
+      if (isSuspended(node) || applied != unlisted) {
+        own = new Rights(last, applied, isSuspended(node) ? node : spared);
         own.index = index();
       }
       return isRestricted(node) && onlyRestricts() ? own.grant("*@*", Right.values()) : own;
@@ -402,7 +407,7 @@ public final class Rights {
 
     @Override
     public boolean refusesUnlisted() {
-      return unlisted == Unlisted.REFUSE;
+      return unlisted == Unlisted.REFUSE || (unlisted == Unlisted.UNSAID && hasRestricted());
     }
 
     @Override

@@ -43,15 +43,15 @@ public abstract class RightsAccess<R> {
 
   /**
    * Returns the rights that a node applies to others: these, except that no line refuses the node
-   * itself, and that a restricted leaf trusts its bases with everything if no pattern has any
-   * right.
+   * itself. A restricted leaf refuses unlisted names only if the rights say so, and trusts its
+   * bases with everything if no pattern has any right.
    */
   public abstract R appliedBy(String node);
 
   /** Returns whether there are restricted patterns, and none with a right. */
   public abstract boolean onlyRestricts();
 
-  /** Returns whether {@code unlisted refuse} applies. */
+  /** Returns whether {@code unlisted refuse} applies, which a restricted pattern implies. */
   public abstract boolean refusesUnlisted();
 
   /** Returns whether the rights have the line {@code unlisted allow}. */

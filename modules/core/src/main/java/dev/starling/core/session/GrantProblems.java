@@ -136,7 +136,7 @@ final class GrantProblems implements Timed {
         RightsAccess.of(rights).hasRestricted()
                 && !RightsAccess.of(rights).refusesUnlisted()
                 && !sessions.isLeaf()
-            ? "some leaves are restricted, but a name without a line still reads all shared data; add the line \"unlisted refuse\""
+            ? "some leaves are restricted, but a name without a line still reads all shared data; give each node a line, and remove \"unlisted allow\""
             : null);
     show(
         now,

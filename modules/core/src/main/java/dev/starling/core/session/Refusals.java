@@ -31,7 +31,7 @@ public final class Refusals implements Timed {
   private static final String BY_NAME =
       SUSPENSION + "a line of its rights says \"refuse\"; remove that line to admit the node again";
   private static final String UNLISTED =
-      "its rights say \"unlisted refuse\", and have no line for that name; add one if the node belongs to the swarm";
+      "its rights say or imply \"unlisted refuse\", and have no line for that name; add one if the node belongs to the swarm";
   private static final String NO_RESTRICTED_LEAF =
       "its rights restrict that name, but the node is no restricted leaf; start that node with this release, as a leaf, and with rights that restrict it";
   private static final String NOT_RESTRICTED =

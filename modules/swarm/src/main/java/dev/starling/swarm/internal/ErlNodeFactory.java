@@ -1,5 +1,7 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.core.api.Rights;
+import dev.starling.core.grant.RightsAccess;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.connection.Cookie;
 import dev.starling.erldist.connection.NodeName;
@@ -98,6 +100,26 @@ final class ErlNodeFactory {
     boolean plainAllowed = settings.security().tls().mode() == TlsMode.PREFER;
     builder.connections(endpoint -> endpoint.tls(identity).plainAllowed(plainAllowed));
     return identity;
+  }
+
+  /**
+   * Refuses rights that restrict leaves on a base that other hosts reach without TLS.
+   *
+   * @throws IllegalArgumentException if they do
+   */
+  static void requireTlsForLeaves(SwarmSettings settings, NodeName name, Rights rights) {
+    if (settings.security().tls() != null
+        || settings.identity().leaf()
+        || !RightsAccess.of(rights).hasRestricted()) {
+      return;
+    }
+    String listen = settings.network().listen();
+    if (!(listen == null ? name.isLoopback() : address("listen", listen).isLoopbackAddress())) {
+      throw new IllegalArgumentException(
+          "rights: they restrict leaves, but without TLS any leaf can take the name of a base and"
+              + " read everything; give this node a certificate (\"starling certs\"), with the TLS"
+              + " mode prefer until each leaf has its own, or listen only on 127.0.0.1");
+    }
   }
 
   /** Describes a started node to discovery strategies. */

@@ -133,6 +133,7 @@ final class NodeParts {
     ErlNodeBuilder builder = ErlNodeFactory.builder(settings, cookieFile);
     CoreConfig.checkRestriction(
         builder.name().toString(), settings.security().rights(), settings.identity().leaf());
+    ErlNodeFactory.requireTlsForLeaves(settings, builder.name(), settings.security().rights());
     this.certificates = ErlNodeFactory.addTls(builder, settings);
     this.node =
         builder
@@ -187,7 +188,6 @@ final class NodeParts {
     this.permissions =
         new Permissions(
             RightsAccess.of(settings.security().rights()).appliedBy(node.name()),
-            settings.strict(),
             (from, right) ->
                 loop.input((core, now) -> core.sessions().handleNotAllowed(now, from, right)));
     this.receivers =

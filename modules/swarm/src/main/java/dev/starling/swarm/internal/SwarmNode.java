@@ -22,6 +22,7 @@ import dev.starling.core.outbox.OutboxManager;
 import dev.starling.core.problem.Problems;
 import dev.starling.erldist.callback.Advice;
 import dev.starling.erldist.callback.OffloadedFuture;
+import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.PeerInfo;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.PacedConnection;
@@ -184,6 +185,12 @@ public final class SwarmNode implements Swarm, HostedNode {
     if (parts.disk != null) {
       parts.disk.start(loop::diskAnswered);
     }
+    CertificateWatch certificates =
+        parts.certificates == null ? null : new CertificateWatch(parts.certificates, loop);
+    if (certificates != null && requiresTls() && !settings.identity().leaf()) {
+      certificates.requireOwnCertificates(
+          node -> RightsAccess.of(parts.permissions.rights()).isRestricted(node));
+    }
     try {
       parts.node.start().toCompletableFuture().join();
     } catch (CompletionException e) {
@@ -223,9 +230,8 @@ public final class SwarmNode implements Swarm, HostedNode {
             || !RightsAccess.of(settings.security().rights()).suspensions().isEmpty())) {
       watchSuspensions();
     }
-    if (parts.certificates != null) {
-      new CertificateWatch(parts.certificates, loop, settings.strict())
-          .start(parts.node.eventLoop());
+    if (certificates != null) {
+      certificates.start(parts.node.eventLoop());
     }
     if (settings.network().mesh() != Mesh.PARTIAL && !settings.identity().leaf()) {
       parts.mesh.start();
@@ -434,6 +440,7 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   private void changeRights(Rights rights) {
+    ErlNodeFactory.requireTlsForLeaves(settings, NodeName.parse(parts.node.name()), rights);
     parts.permissions.change(RightsAccess.of(rights).appliedBy(parts.node.name()));
     checkProofOfNames(rights);
     RegisterGrants.warnOf(rights, registerMap());
@@ -454,9 +461,13 @@ public final class SwarmNode implements Swarm, HostedNode {
     repeat(() -> mistyped.check(parts.permissions.rights()));
   }
 
+  private boolean requiresTls() {
+    SwarmSettings.Tls tls = settings.security().tls();
+    return tls != null && tls.mode() == TlsMode.REQUIRE;
+  }
+
   private void checkProofOfNames(Rights rights) {
-    boolean plain =
-        settings.security().tls() == null || settings.security().tls().mode() == TlsMode.PREFER;
+    boolean plain = !requiresTls();
     loop.input(
         (core, now) -> {
           if (plain && RightsAccess.of(rights).hasRestricted() && !settings.identity().leaf()) {

@@ -367,7 +367,7 @@ class DoorTest {
     for (int round = 0; round < 2; round++) {
       fleet.apply(Rights.parse("*@hq all\nunlisted refuse"));
       fleet.assertProblem(TRUCK, "refused", "unlisted");
-      fleet.apply(Rights.parse("*@hq all\ntruck*@fleet restricted " + GRANTS));
+      fleet.apply(Rights.parse("unlisted allow\n*@hq all\ntruck*@fleet restricted " + GRANTS));
       swarm.advance(ofSeconds(15));
       fleet.star.assertExchange(TRUCK, OFFICE);
       assertEquals(List.of(), fleet.codes(TRUCK));

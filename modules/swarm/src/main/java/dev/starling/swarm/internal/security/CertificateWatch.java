@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Shows a problem while the certificate of this node is about to expire or does not fit its clock,
@@ -35,7 +36,6 @@ public final class CertificateWatch {
 
   private final WatchedIdentity certificates;
   private final CoreLoop loop;
-  private final UnboundLeaves unbound;
   private final LockedOut lockedOut;
   private final Set<String> reported = new HashSet<>();
 
@@ -45,11 +45,19 @@ public final class CertificateWatch {
   private final Set<String> due = new HashSet<>();
   private final SortedSet<String> unboundNames = new TreeSet<>();
 
-  public CertificateWatch(WatchedIdentity certificates, CoreLoop loop, boolean strict) {
+  public CertificateWatch(WatchedIdentity certificates, CoreLoop loop) {
     this.certificates = certificates;
     this.loop = loop;
-    this.unbound = new UnboundLeaves(strict);
     this.lockedOut = new LockedOut(certificates);
+  }
+
+  /**
+   * Refuses these nodes unless their certificates are their own. Call it before the node listens.
+   */
+  public void requireOwnCertificates(Predicate<String> nodes) {
+    certificates.requireOwn(
+        nodes,
+        leaf -> loop.input((core, now) -> UnboundLeaves.showRefused(core.problems(), now, leaf)));
   }
 
   public void start(EventExecutor eventLoop) {
@@ -90,9 +98,9 @@ public final class CertificateWatch {
       }
       shown.isOfLeaf |= core.peers().isLeaf(node);
       lockedOut.check(core, now, node, shown);
-      if (!shown.bindsName
-          && core.peers().grantsOf(node) != null
-          && core.monitor().members().isMember(node)) {
+      if (shown.bindsName) {
+        UnboundLeaves.showRenewed(core.problems(), node);
+      } else if (core.peers().grantsOf(node) != null && core.monitor().members().isMember(node)) {
         unboundNames.add(node);
       }
       // A vehicle that is out of service must not be listed for ever.
@@ -121,6 +129,6 @@ public final class CertificateWatch {
         .filter(node -> !due.contains(node))
         .forEach(node -> core.problems().solved(OF_LEAF, node));
     reported.retainAll(due);
-    unbound.show(core.problems(), now.epochMillis(), unboundNames);
+    UnboundLeaves.showAdmitted(core.problems(), now.epochMillis(), unboundNames);
   }
 }

@@ -15,15 +15,13 @@ import org.jspecify.annotations.Nullable;
 public final class Permissions {
   private final BiConsumer<String, Right> refusals;
   private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
-  private final boolean strict;
   private volatile Rights rights;
 
   /**
    * @param refusals counts and reports that a node lacks a right
    */
-  public Permissions(Rights rights, boolean strict, BiConsumer<String, Right> refusals) {
+  public Permissions(Rights rights, BiConsumer<String, Right> refusals) {
     this.rights = rights;
-    this.strict = strict;
     this.refusals = refusals;
   }
 
@@ -54,10 +52,10 @@ public final class Permissions {
 
   /** Returns why a node that may send must not take the messages for this node; otherwise null. */
   public @Nullable String inboxRefusal(String node) {
-    return strict && !mayRelay(node)
+    return !mayRelay(node)
         ? "not allowed: "
             + node
-            + " has only the right send-own, so this strict node does not give it the messages"
+            + " has only the right send-own, so this node does not give it the messages"
             + " of others. To get its own, register a process as swarm_comms; to get all, it needs the right send"
         : null;
   }

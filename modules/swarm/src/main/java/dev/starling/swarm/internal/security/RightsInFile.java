@@ -41,7 +41,7 @@ public final class RightsInFile {
   /**
    * Reads the file. Blocks.
    *
-   * @throws IllegalArgumentException if it cannot be read, or has a wrong line
+   * @throws IllegalArgumentException if it cannot be read, has a wrong line, or has no rule
    */
   public RightsInFile(Path file) {
     this.file = file;
@@ -79,11 +79,19 @@ public final class RightsInFile {
   }
 
   private static Rights parse(Path file, String text) {
+    Rights rights;
     try {
-      return requireUsable(Rights.parse(text));
+      rights = requireUsable(Rights.parse(text));
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(file + ", " + e.getMessage(), e);
     }
+    if (!RightsAccess.of(rights).hasRules()) {
+      throw new IllegalArgumentException(
+          file
+              + " has no rule for any node, so it seems to be incomplete; write it again, or write"
+              + " \"*@* all\" to give all nodes all rights");
+    }
+    return rights;
   }
 
   /** Names the lines whose patterns have a syntax that does not exist. */
@@ -120,7 +128,11 @@ public final class RightsInFile {
     return problems.failure();
   }
 
-  /** Reads the file again, and passes on changed rights. Blocks. */
+  /**
+   * Reads the file again, and passes on changed rights. Blocks.
+   *
+   * @param changed may refuse them with an {@link IllegalArgumentException}
+   */
   public synchronized void refresh(Consumer<Rights> changed) {
     if (InputFiles.isPipe(file)) {
       return;
@@ -131,12 +143,12 @@ public final class RightsInFile {
       if (now != null && !now.equals(text(bytes))) {
         Rights next = parse(file, now);
         requireWhole(RightsAccess.of(rights), RightsAccess.of(next), unendedLine(content));
+        changed.accept(next);
         logReadmissions(RightsAccess.of(rights), RightsAccess.of(next));
         bytes = content;
         rights = next;
         warnings().forEach(ForeignSyntax::warn);
         LOG.log(Level.INFO, "the rights in {0} have changed and are in use", file);
-        changed.accept(next);
       }
       bytes = content;
       problems.succeeded();
@@ -170,17 +182,11 @@ public final class RightsInFile {
           file
               + " ends after a name, so it seems to be incomplete; write it again, or end the line");
     }
-    if ((used.hasRestricted() || used.refusesUnlisted() || suspendsAny(used))
-        && used.hasRules()
-        && !next.hasRules()) {
-      throw new IllegalArgumentException(
-          file + " has no rule for any node, so it seems to be incomplete; write it again");
-    }
     if (used.refusesUnlisted() && !next.refusesUnlisted() && !next.saysUnlistedAllow()) {
       throw new IllegalArgumentException(
           file
-              + " has lost the line \"unlisted refuse\", so it seems to be incomplete; write it"
-              + " again, or add \"unlisted allow\" if any node may read all shared data");
+              + " has lost \"unlisted refuse\" or its last restricted line, so it seems to be"
+              + " incomplete; write it again, or add \"unlisted allow\" if any node may read all shared data");
     }
   }
 }

@@ -1,44 +1,48 @@
 package dev.starling.swarm.internal.security;
 
 import dev.starling.core.api.Problem;
+import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
-import dev.starling.erldist.callback.BackgroundLogger;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Tells of restricted leaves whose certificate is valid for every name on its host. Each of them
- * can start as another vehicle, and gets the grants of that one. They stay admitted, since a fleet
- * that runs with such certificates could not be reached to renew them.
+ * could start as another vehicle, and get the grants of that one. A base that requires TLS refuses
+ * them. One that only prefers TLS admits them, so that they can fetch new certificates.
  */
 final class UnboundLeaves {
-  private static final Logger LOG = BackgroundLogger.of("dev.starling.swarm");
   private static final Problems.Cause CAUSE =
       new Problems.Cause(Problem.Kind.RIGHTS, "certificate-binds-no-name");
   private static final String SUBJECT = "restricted leaves";
   private static final int MAX_NAMED = 5;
-  private static final long WARNING_GAP_MILLIS = 3_600_000;
 
-  private final boolean strict;
-  private @Nullable Long warnedMillis;
+  private UnboundLeaves() {}
 
-  UnboundLeaves(boolean strict) {
-    this.strict = strict;
+  /** Returns why a leaf is refused. */
+  static String refusal(String leaf) {
+    return "its certificate is valid for every name on its host, but a restricted leaf needs its"
+        + " own; make one with \"starling certs "
+        + leaf
+        + "\" or with CN="
+        + leaf
+        + ", and revoke the old one. Until then, --tls-mode prefer admits the leaf";
   }
 
-  /** Shows one problem for all these leaves, or warns once an hour. */
-  void show(Problems problems, long nowMillis, SortedSet<String> leaves) {
+  static void showRefused(Problems problems, Now now, String leaf) {
+    problems.occurred(now, CAUSE, leaf, 1, "this leaf is refused: " + refusal(leaf));
+  }
+
+  static void showRenewed(Problems problems, String leaf) {
+    problems.solved(CAUSE, leaf);
+  }
+
+  /** Shows one problem for all that are admitted. */
+  static void showAdmitted(Problems problems, long nowMillis, SortedSet<String> leaves) {
     if (leaves.isEmpty()) {
       problems.solved(CAUSE, SUBJECT);
-      warnedMillis = null;
-    } else if (strict) {
+    } else {
       problems.report(nowMillis, CAUSE, SUBJECT, describe(leaves));
-    } else if (warnedMillis == null || Math.abs(nowMillis - warnedMillis) >= WARNING_GAP_MILLIS) {
-      warnedMillis = nowMillis;
-      LOG.log(Level.WARNING, describe(leaves));
     }
   }
 

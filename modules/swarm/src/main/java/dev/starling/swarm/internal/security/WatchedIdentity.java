@@ -18,6 +18,8 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -36,6 +38,8 @@ public final class WatchedIdentity implements TlsIdentity {
   final Map<String, Shown> peers = new LinkedHashMap<>();
 
   private final Issuers issuers = new Issuers();
+  private Predicate<String> needsOwn = node -> false;
+  private Consumer<String> lacksOwn = node -> {};
 
   /** The certificate with which a peer has connected. */
   static final class Shown {
@@ -85,15 +89,25 @@ public final class WatchedIdentity implements TlsIdentity {
     this.files = files;
   }
 
+  void requireOwn(Predicate<String> nodes, Consumer<String> refused) {
+    this.needsOwn = nodes;
+    this.lacksOwn = refused;
+  }
+
   @Override
   public void verify(NodeName peer, SSLSession session) throws CertificateException {
     files.verify(peer, session);
     try {
       Certificate[] chain = session.getPeerCertificates();
-      peers.remove(peer.toString());
-      peers.put(
-          peer.toString(),
-          new Shown((X509Certificate) chain[0], issuers.of(chain), TlsAccess.authorities(files)));
+      String node = peer.toString();
+      Shown shown =
+          new Shown((X509Certificate) chain[0], issuers.of(chain), TlsAccess.authorities(files));
+      if (!shown.bindsName && needsOwn.test(node)) {
+        lacksOwn.accept(node);
+        throw new CertificateException(UnboundLeaves.refusal(node));
+      }
+      peers.remove(node);
+      peers.put(node, shown);
     } catch (SSLPeerUnverifiedException e) {
       throw new CertificateException(e);
     }

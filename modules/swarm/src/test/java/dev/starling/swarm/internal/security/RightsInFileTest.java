@@ -177,7 +177,6 @@ class RightsInFileTest {
         "unlisted allow\n",
         "unlisted refuse\nbase@* all\ntruck*@fleet ",
         "base@* all\n",
-        "base@* all\ntruck*@fleet restricted\n",
         "base@* all\ntruck*@fleet restricted\nunlisted ref"
       })
   void keepsItsRightsWhileTheFileIsIncomplete(String part, @TempDir Path folder) throws Exception {
@@ -200,12 +199,14 @@ class RightsInFileTest {
   @CsvSource({
     "a@* all;unlisted refuse, a@* all;unlisted allow, true",
     "a@* all;unlisted refuse, unlisted refuse;b@* all, true",
-    "a@* all;t@* restricted, a@* all, true",
+    "a@* all;t@* restricted, a@* all, false",
+    "a@* all;t@* restricted, a@* all;unlisted allow, true",
+    "a@* all;t@* restricted;unlisted refuse, a@* all;t@* restricted, true",
     "a@* all;t@* restricted, '', false",
-    "unlisted refuse, '', false",
-    "a@* all, '', true"
+    "a@* all;unlisted refuse, '', false",
+    "a@* all, '', false"
   })
-  void guardsOnlyWhatRestrictsOrRefusesAndNoStart(
+  void admitsUnlistedNamesOnlyIfTheFileSaysSo(
       String before, String after, boolean isUsed, @TempDir Path folder) throws Exception {
     Path file = Files.writeString(folder.resolve("rights"), before.replace(';', '\n'));
     RightsInFile rights = new RightsInFile(file);
@@ -213,7 +214,30 @@ class RightsInFileTest {
     List<Rights> changes = new ArrayList<>();
     rights.refresh(changes::add);
     assertEquals(isUsed ? 1 : 0, changes.size());
-    assertFalse(RightsAccess.of(new RightsInFile(file).rights()).refuses("b@h"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "\uFEFF\r\n", "# exported at noon\n", "unlisted allow\n"})
+  void aFileWithoutRulesRefusesTheStart(String text, @TempDir Path folder) throws Exception {
+    Path file = Files.writeString(folder.resolve("rights"), text);
+    String error =
+        assertThrows(IllegalArgumentException.class, () -> Swarm.builder().rightsFile(file))
+            .getMessage();
+    assertTrue(error.startsWith(file + " has no rule") && error.contains("*@* all"), error);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a@* all;t@* restricted, a@h, true",
+    "a@* all;t@* restricted;unlisted allow, a@h, false",
+    "a@* all;t@* restricted, t@h, false",
+    "a@* all;t@* restricted;unlisted refuse, t@h, true",
+    "a@* all, a@h, false"
+  })
+  void aRestrictedLineRefusesUnlistedNamesOnAllButSuchLeaves(
+      String lines, String self, boolean refuses) {
+    Rights applied = RightsAccess.of(Rights.parse(lines.replace(';', '\n'))).appliedBy(self);
+    assertEquals(refuses, RightsAccess.of(applied).refuses("van@h"));
   }
 
   @ParameterizedTest
