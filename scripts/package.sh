@@ -80,7 +80,6 @@ write_debian_files() {
   ln -s ../lib/starling/bin/starling "$1/usr/bin/starling"
   install -m 644 "$source/starling.service" "$1/usr/lib/systemd/system/"
   install -m 644 "$source/starling.env" "$1/etc/starling/"
-  install -D -m 644 -t "$doc/examples" "$source/production.env"
   install -m 644 "$source/copyright" "$root/CHANGELOG.md" "$doc/"
   printf 'starling (%s) unstable; urgency=medium\n\n  * See CHANGELOG.md.gz.\n\n -- %s  %s\n' \
     "$2" "$maintainer" "$(date -uRd "@$SOURCE_DATE_EPOCH")" >"$doc/changelog"

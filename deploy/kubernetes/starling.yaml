@@ -112,6 +112,10 @@ spec:
           labelSelector:
             matchLabels:
               app: starling
+            # Once all pods are ready, enable these lines, and apply the file again. Pods that are cut off then cannot
+            # start a second swarm.
+            # - name: STARLING_JOIN_ONLY
+            #   value: "true"
       # Longer than STARLING_LEAVE_TIMEOUT.
       terminationGracePeriodSeconds: 35
       securityContext:

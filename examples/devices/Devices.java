@@ -30,7 +30,6 @@ public class Devices {
   public static void main(String[] args) throws InterruptedException {
     Swarm swarm =
         Swarm.builder()
-            .strict()
             .name(args[0] + "@127.0.0.1")
             .cookie(System.getenv("DEVICES_COOKIE"))
             .discovery(Epmd.hosts("a@127.0.0.1", "b@127.0.0.1", "c@127.0.0.1"))

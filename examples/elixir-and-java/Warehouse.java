@@ -56,7 +56,6 @@ public class Warehouse {
   public static void main(String[] args) throws InterruptedException {
     Swarm swarm =
         Swarm.builder()
-            .strict()
             .name("warehouse@127.0.0.1")
             .cookie(System.getenv("SHOP_COOKIE"))
             .start();

@@ -146,7 +146,7 @@ public class Fleet {
       world.configure(
           name,
           node ->
-              node.strict().rights(RIGHTS).dataDirectory(Path.of("simulated")).durableAcks(true));
+              node.rights(RIGHTS).dataDirectory(Path.of("simulated")));
     }
     world.start(world.nodes().toArray(String[]::new));
     VEHICLES.forEach(name -> world.node(name).awaitData(Duration.ofMinutes(1)));

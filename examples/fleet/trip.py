@@ -44,10 +44,8 @@ def node(name: str, disk: str, *options: str) -> Iterator[Node]:
     with running(
         *STARLING,
         "node",
-        "--strict",
         f"--name={name}",
         f"--data-dir={disk}/{name}",
-        "--durable-acks",
         f"--rights-file={HERE}/rights",
         "--strategy=epmd",
         f"--hosts={BASE}",

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A vehicle that takes orders and reports its position through its node.
 
-The node runs on the same computer, with --strict, --leaf and --data-dir.
+The node runs on the same computer, with --leaf and --data-dir.
 An order looks like {"id": "17", "place": "bridge", "km": 0.6}.
 """
 

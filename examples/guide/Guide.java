@@ -20,7 +20,7 @@ public class Guide {
 
   // Discovery
   static Swarm start(String name) {
-    return Swarm.builder().strict().name(name).cookie(COOKIE).discovery(Epmd.hosts(BASE)).start();
+    return Swarm.builder().name(name).cookie(COOKIE).discovery(Epmd.hosts(BASE)).start();
   }
 
   public static void main(String[] args) throws InterruptedException {

@@ -46,7 +46,6 @@ public class Renewal {
     Renewal vehicle = new Renewal(NodeName.parse(arguments[0]), folder);
     try (Swarm swarm =
         Swarm.builder()
-            .strict()
             .name(arguments[0])
             .leaf(true)
             .bases(arguments[1])

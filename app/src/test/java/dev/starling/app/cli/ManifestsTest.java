@@ -91,23 +91,21 @@ class ManifestsTest {
   }
 
   @Test
-  void theProductionManifestOnlyAddsTheChecklistInTwoSteps(@TempDir Path folder)
-      throws IOException {
-    Path first = KUBERNETES.resolveSibling("production.yaml");
-    String enabled = Files.readString(first).replaceAll("# (- name: STARLING_JOIN|  value:)", "$1");
+  void theCommentOfTheManifestAddsOnlyJoinOnly(@TempDir Path folder) throws IOException {
+    String enabled =
+        Files.readString(KUBERNETES).replaceAll("# (- name: STARLING_JOIN|  value: \"true)", "$1");
     Path second = Files.writeString(folder.resolve("second.yaml"), enabled);
-    String added = "{name=STARLING_STRICT, value=true}, {name=STARLING_DURABLE_ACKS, value=true}, ";
     String joinOnly = "{name=STARLING_JOIN_ONLY, value=true}, ";
-    String usual = documents(KUBERNETES).toString();
     String next = "{name=STARLING_LEAVE_TIMEOUT";
-    assertEquals(usual.replace(next, added + next), documents(first).toString());
-    assertEquals(usual.replace(next, added + joinOnly + next), documents(second).toString());
+    assertEquals(
+        documents(KUBERNETES).toString().replace(next, joinOnly + next),
+        documents(second).toString());
     Map<?, ?> pod = map(object(second, "StatefulSet"), "spec", "template", "spec");
     assertTaken(environmentInPod((Map<?, ?>) list(pod, "containers").get(0)));
   }
 
   @Test
-  void systemdLetsAStrictNodeLoadItsData() throws IOException {
+  void systemdLetsANodeLoadItsData() throws IOException {
     List<String> unit = Files.readAllLines(DEPLOY.resolve("debian/starling.service"));
     assertTrue(unit.contains("TimeoutStartSec=infinity"));
   }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.starling.core.api.Quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +20,7 @@ class ClosedSwarmTest {
   private static final String NAME = "a@127.0.0.1";
 
   private final Swarm swarm =
-      Swarm.builder()
+      Swarm.builder().quorum(Quorum.ONE)
           .name(NAME)
           .cookie("closed")
           .epmd(EpmdMode.NONE)

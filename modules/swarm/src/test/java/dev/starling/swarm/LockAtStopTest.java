@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.swarm.internal.host.Guard;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +18,7 @@ class LockAtStopTest {
   @Test
   void aThreadFinishesAndUnlocksWhileItsNodeLeaves() throws Exception {
     try (Swarm swarm =
-        Swarm.builder()
+        Swarm.builder().quorum(Quorum.ONE)
             .name("stopping-holder@127.0.0.1")
             .cookie("x")
             .epmd(EpmdMode.NONE)

@@ -2,6 +2,7 @@ package dev.starling.swarm;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.starling.core.api.Quorum;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,7 @@ class LockCallbacksTest {
   void stagesCompleteWhileAllThreadsForCallbacksAreOccupied() throws Exception {
     CompletableFuture<Boolean> end = new CompletableFuture<>();
     try (Swarm swarm =
-        Swarm.builder().name("callbacks@127.0.0.1").cookie("x").epmd(EpmdMode.NONE).start()) {
+        Swarm.builder().quorum(Quorum.ONE).name("callbacks@127.0.0.1").cookie("x").epmd(EpmdMode.NONE).start()) {
       Lease lease = swarm.lock("job").acquire(PATIENCE);
       CountDownLatch running = new CountDownLatch(THREADS);
       CompletableFuture<Lease> gate = swarm.lock("job").acquireAsync(PATIENCE);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
@@ -44,7 +45,7 @@ class StoppingTest {
   }
 
   private SwarmBuilder builder(String name) {
-    return Swarm.builder()
+    return Swarm.builder().quorum(Quorum.ONE)
         .name(name)
         .cookie("stopping")
         .epmdPort(epmdPort)

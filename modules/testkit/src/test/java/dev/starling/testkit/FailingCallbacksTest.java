@@ -3,6 +3,7 @@ package dev.starling.testkit;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.Swarm;
@@ -24,7 +25,7 @@ class FailingCallbacksTest {
 
   @Test
   void anAssertionErrorEndsNeitherTheSimulationNorTheSubscription() {
-    VirtualSwarm swarm = new VirtualSwarm(1, true);
+    VirtualSwarm swarm = new VirtualSwarm(1, true, Quorum.ONE);
     swarm.add("a");
     swarm.start("a");
     Swarm a = swarm.node("a");

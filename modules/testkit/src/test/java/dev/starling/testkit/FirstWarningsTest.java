@@ -84,9 +84,10 @@ class FirstWarningsTest {
     swarm.node(node).map("m", String.class, Integer.class).put("k", 1).toCompletableFuture().join();
   }
 
+  /** Returns before the data are there, as the start of a leaf does. */
   private VirtualNode restart() {
     swarm.leave("b");
-    swarm.start("b");
+    swarm.world().start("b");
     return swarm.node("b");
   }
 
@@ -100,7 +101,7 @@ class FirstWarningsTest {
         .toCompletableFuture()
         .join();
     assertTrue(restart().map("m", String.class, Integer.class).get("k").isEmpty());
-    assertOne(EARLY, "map m .*strict");
+    assertOne(EARLY, "map m .*awaitData");
     assertTrue(restart().overlay().snapshot().entities().isEmpty());
     assertOne(EARLY, "overlay \\(entity\\)");
 
@@ -123,7 +124,7 @@ class FirstWarningsTest {
         .loaded()
         .toCompletableFuture()
         .join();
-    assertOne(EARLY, "map m .*strict");
+    assertOne(EARLY, "map m .*awaitData");
   }
 
   @Test
@@ -244,18 +245,25 @@ class FirstWarningsTest {
   }
 
   @Test
-  void onlyAStrictNodeWithoutADiskWarnsAtItsFirstWrite() throws Exception {
-    String noDisk = "no data directory";
+  void strictListsTheUnmetItemsOfTheChecklistInOneWarning() throws Exception {
+    String audit = "checklist for production";
+    restart();
+    put("b");
+    assertEquals(List.of(), take(audit));
+
     swarm.configure("b", SwarmBuilder::strict);
     restart();
-    put("a");
-    assertEquals(List.of(), take(noDisk));
-    put("b");
-    put("b");
-    assertOne(noDisk, "dataDirectory");
-    swarm.configure("b", node -> node.dataDirectory(Path.of("data")));
+    assertOne(audit, "--voters.*--data-dir.*--swarm.*TLS");
+
+    swarm.configure(
+        "b", node -> node.quorum(Quorum.majorityOf(3)).dataDirectory(Path.of("d")).swarmName("s"));
     restart();
-    put("b");
-    assertEquals(List.of(), take(noDisk));
+    assertOne(audit, "production: it accepts connections without TLS");
+
+    swarm.add("c@127.0.0.1");
+    swarm.configure(
+        "c@127.0.0.1", node -> node.strict().leaf(true).dataDirectory(Path.of("d")).swarmName("s"));
+    swarm.start("c@127.0.0.1");
+    assertEquals(List.of(), take(audit));
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.Subscription;
 import java.time.Duration;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class TaskThreadTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private final VirtualSwarm swarm = new VirtualSwarm(1);
+  private final VirtualSwarm swarm = new VirtualSwarm(1, false, Quorum.ONE);
   private final List<String> log = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
 

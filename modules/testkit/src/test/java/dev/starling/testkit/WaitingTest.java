@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Ack;
 import dev.starling.swarm.SharedCounter;
 import java.util.ArrayList;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Code under test that waits for a stage, as it would on a real node. */
 class WaitingTest {
-  private final VirtualSwarm swarm = new VirtualSwarm(1);
+  private final VirtualSwarm swarm = new VirtualSwarm(1, false, Quorum.ONE);
 
   private SharedCounter start() {
     swarm.add("a", "b");

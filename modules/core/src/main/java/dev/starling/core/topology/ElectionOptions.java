@@ -22,6 +22,7 @@ public record ElectionOptions(
     @Nullable LeasePort leases,
     boolean choseQuorum,
     boolean demandsDisks) {
+  /** Takes the quorum of the configuration as chosen. */
   public static final ElectionOptions DEFAULT =
-      new ElectionOptions(null, false, true, null, false, false);
+      new ElectionOptions(null, false, true, null, true, false);
 }

@@ -263,10 +263,7 @@ final class NodeParts {
   }
 
   private SwarmCore core(long incarnation, ErlTransport transport, EventSink events) {
-    boolean discovers =
-        !settings.discovery().strategies().isEmpty()
-            || !settings.discovery().namedStrategies().isEmpty()
-            || !settings.discovery().bases().isEmpty();
+    boolean discovers = settings.discovery().findsNodes();
     CoreConfig config =
         settings.coreConfig(
             node.name(), Incarnations.creation(incarnation), Build.OWN.text(), discovers, leases);

@@ -44,9 +44,12 @@ public record SwarmSettings(
     Deployment deployment,
     boolean strict) {
 
-  /** Returns whether the start lasts until the node has the shared data. */
+  /**
+   * Returns whether the start lasts until the node has the shared data. Without discovery, a
+   * join-only node gets them only after its program has connected it.
+   */
   public boolean awaitsData() {
-    return !identity.leaf();
+    return !identity.leaf() && (discovery.findsNodes() || !deployment.joinOnly());
   }
 
   /** Returns which data directories the node may use. */
@@ -129,6 +132,11 @@ public record SwarmSettings(
   /** How the node finds others. */
   public record Discovery(
       List<String> bases, List<DiscoveryStrategy> strategies, List<NamedStrategy> namedStrategies) {
+    /** Returns whether the node looks for others by itself. */
+    public boolean findsNodes() {
+      return !strategies.isEmpty() || !namedStrategies.isEmpty() || !bases.isEmpty();
+    }
+
     /** Omits all values, because the options of a strategy can be secret. */
     @Override
     public String toString() {

@@ -1,5 +1,6 @@
 package dev.starling.testkit.contract;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
@@ -18,7 +19,7 @@ class RealContractTest extends SharedDataContract {
   @TempDir Path directory;
 
   static SwarmBuilder node(String name, int epmdPort) {
-    return Swarm.builder().name(name + "@127.0.0.1").cookie("contract").epmdPort(epmdPort);
+    return Swarm.builder().name(name + "@127.0.0.1").cookie("contract").quorum(Quorum.ONE).epmdPort(epmdPort);
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.swarm.Swarm;
@@ -15,7 +16,7 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 class VirtualContractTest extends SharedDataContract {
-  private final VirtualSwarm swarm = new VirtualSwarm(1);
+  private final VirtualSwarm swarm = new VirtualSwarm(1, false, Quorum.ONE);
 
   @Override
   Swarm start(String name) {

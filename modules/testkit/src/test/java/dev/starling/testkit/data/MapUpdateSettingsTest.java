@@ -46,18 +46,15 @@ class MapUpdateSettingsTest {
   @Test
   void aSwarmWithoutVotersNeedsTheChoiceOfEachNode() {
     VirtualSwarm swarm = new VirtualSwarm(1, true);
-    swarm.add("default", "strict", "one", "leaf");
-    swarm.configure("strict", SwarmBuilder::strict);
+    swarm.add("default", "one", "leaf");
     swarm.configure("one", it -> it.quorum(Quorum.ONE));
     swarm.configure("leaf", it -> it.leaf(true));
 
-    // It does not know yet whether it will find voters.
     swarm.start("default");
     assertRefused(swarm, "default", "Quorum.ONE");
     assertEquals(List.of(), swarm.node("default").locks().toCompletableFuture().join());
 
-    swarm.start("strict", "one", "leaf");
-    assertRefused(swarm, "strict", "without voters");
+    swarm.start("one", "leaf");
     assertRefused(swarm, "leaf", "without voters");
     assertEquals(1, map(swarm, "one").update("refused", MapUpdateSettingsTest::plusOne));
   }
@@ -66,7 +63,7 @@ class MapUpdateSettingsTest {
   void aLeafThatExpectsVotersHasNotChosenToGoWithoutThem() throws InterruptedException {
     VirtualSwarm swarm = new VirtualSwarm(1, true);
     swarm.add("base", "leaf");
-    swarm.configure("leaf", it -> it.strict().leaf(true).quorum(Quorum.majorityOf(3)));
+    swarm.configure("leaf", it -> it.leaf(true).quorum(Quorum.majorityOf(3)));
     swarm.start("base", "leaf");
     swarm.advance(ofSeconds(10));
 

@@ -72,7 +72,7 @@ class DurableObserversTest {
   void theyForgetTheVotersOfASwarmThatNoLongerHasAny() {
     VirtualSwarm swarm = new VirtualSwarm(1);
     swarm.add("a", "b", "c", "d", X);
-    swarm.configure(X, it -> it.role(Role.OBSERVER));
+    swarm.configure(X, it -> it.role(Role.OBSERVER).quorum(Quorum.ONE));
     for (String node : List.of("a", "b", "c")) {
       swarm.configure(
           node,

@@ -217,7 +217,7 @@ class EverydayLocksTest {
 
   @Test
   void theCommanderReportsATableThatIsNearlyFull() {
-    VirtualSwarm withoutVoters = new VirtualSwarm(1);
+    VirtualSwarm withoutVoters = new VirtualSwarm(1, false, Quorum.ONE);
     withoutVoters.add("a");
     withoutVoters.start("a");
     Swarm commander = withoutVoters.node("a");

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.OverlayException;
@@ -274,7 +275,7 @@ class GuardedWritesTest extends ThreeVoters {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void withoutVotersAHolderThatIsCutOffIsTold(boolean leaseStore) {
-    VirtualSwarm pods = new VirtualSwarm(1, true);
+    VirtualSwarm pods = new VirtualSwarm(1, true, Quorum.ONE);
     worldOf(pods).setLeases(leaseStore ? new LeaseServer(worldOf(pods), 1) : null);
     pods.add("a", "b", "c");
     for (String pod : pods.nodes()) {

@@ -224,7 +224,7 @@ class ShardsTest {
 
   @Test
   void withoutVotersEachSideOfAPartitionOwnsAllUntilTheyMeet() {
-    VirtualSwarm plain = new VirtualSwarm(1, true);
+    VirtualSwarm plain = new VirtualSwarm(1, true, Quorum.ONE);
     plain.add("a", "b");
     plain.start("a", "b");
     Shards a = plain.node("a").shards("g", 2);

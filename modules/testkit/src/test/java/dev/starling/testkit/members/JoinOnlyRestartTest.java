@@ -97,12 +97,12 @@ class JoinOnlyRestartTest {
 
   @ParameterizedTest
   @ValueSource(strings = {NAME, ""})
-  void aStrictSingleBaseRestarts(String name) {
-    start("a", name, false, SwarmBuilder::strict);
+  void aSingleBaseRestarts(String name) {
+    start("a", name, false, it -> {});
     limits("a").put("speed", 80).toCompletableFuture().join();
     for (int round = 0; round < 2; round++) {
       cutPower("a");
-      start("a", name, true, SwarmBuilder::strict);
+      start("a", name, true, it -> {});
       assertServe("a");
     }
   }
@@ -218,17 +218,16 @@ class JoinOnlyRestartTest {
   }
 
   @Test
-  void aStrictNodeWhosePartnersAreGoneSaysHowToGoOn() {
+  void aNodeWhosePartnersAreGoneSaysHowToGoOn() {
     found("a", "b");
     cutPower("a", "b");
-    String error =
-        assertThrows(SwarmException.class, () -> start("a", NAME, true, SwarmBuilder::strict))
-            .getMessage();
-    assertTrue(error.contains("start this node once without that option"), error);
-    start("a", NAME, false, SwarmBuilder::strict);
+    join(NAME, "a");
+    assertWait("start this node once without that option", "a");
+    swarm.leave("a");
+    start("a", NAME, false, it -> {});
     assertServe("a");
     cutPower("a");
-    start("a", NAME, true, SwarmBuilder::strict);
+    start("a", NAME, true, it -> {});
     assertServe("a");
   }
 

@@ -110,39 +110,8 @@ class OutboxSpaceTest {
   }
 
   @Test
-  void theSettingKeepsOutcomesOnASmallDisk() {
-    fleet.swarm.configure(BASE, node -> node.outboxLimit(1 << 20));
-    start();
-    fleet.listen(TRUCK);
-    String id = fleet.send("early");
-    assertEquals(3_500, offer(3_500, 10));
-    fleet.drain();
-    assertTrue(fleet.outbox().outcome(id).isPresent());
-  }
-
-  @Test
-  void aSettingThatLetsTheDiskFillIsAProblemBeforeItIsFull() {
-    fleet.swarm.configure(BASE, node -> node.outboxLimit(1 << 30));
-    start();
-    for (int round = 0; round < 2; round++) {
-      assertEquals(100, offer(100, 10_000));
-      assertFalse(fleet.hasProblem("outbox-fills-disk"));
-      assertEquals(150, offer(150, 10_000));
-      assertTrue(fleet.hasProblem("outbox-fills-disk"));
-      if (round == 1) {
-        fleet.restartBase();
-        fleet.await(() -> fleet.hasProblem("outbox-fills-disk"));
-      }
-      fleet.listen(TRUCK);
-      fleet.drain();
-      fleet.await(() -> !fleet.hasProblem("outbox-fills-disk"));
-      fleet.swarm.leave(TRUCK);
-    }
-  }
-
-  @Test
-  void onAStrictNodeTheLowerOfSettingAndDiskWins() {
-    fleet.swarm.configure(BASE, node -> node.strict().outboxLimit(100_000));
+  void theLowerOfSettingAndDiskWins() {
+    fleet.swarm.configure(BASE, node -> node.outboxLimit(100_000));
     start();
     assertEquals(9, offer(50, 10_000));
 

@@ -91,7 +91,7 @@ public final class DurableFleet {
     swarm.add(node);
     swarm.configure(node, settings);
     swarm.configure(
-        node, it -> it.strict().role(Role.OBSERVER).rights(RIGHTS).discovery("epmd", HOSTS));
+        node, it -> it.role(Role.OBSERVER).rights(RIGHTS).discovery("epmd", HOSTS));
     start(node);
   }
 

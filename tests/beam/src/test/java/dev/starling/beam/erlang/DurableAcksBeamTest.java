@@ -140,7 +140,6 @@ class DurableAcksBeamTest {
                 .epmdPort(epmd.port())
                 .discovery("epmd", Map.of("hosts", HOSTS))
                 .role(Role.OBSERVER)
-                .strict()
                 .start();
         Elixir elixir = Elixir.start("elixir" + HOST, COOKIE, epmd.port())) {
       SharedMap<String, Integer> map = java.map("m", String.class, Integer.class);

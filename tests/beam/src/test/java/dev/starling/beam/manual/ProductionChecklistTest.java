@@ -36,12 +36,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Follows {@code docs/operations/production.md} with the options of {@code
- * deploy/debian/production.env}, and kills all nodes.
+ * Follows {@code docs/operations/production.md} with the commented options of {@code
+ * deploy/debian/starling.env}, and kills all nodes.
  */
 @Tag("full")
 class ProductionChecklistTest {
-  private static final Path OPTIONS = Path.of("..", "..", "deploy", "debian", "production.env");
+  private static final Path OPTIONS = Path.of("..", "..", "deploy", "debian", "starling.env");
   private static final String HOST = "127.0.0.1";
   private static final String TRUCK = "truck1@fleet";
   private static final String LIMIT = "/api/v1/maps/limits/speed";
@@ -110,6 +110,7 @@ class ProductionChecklistTest {
             .replace("/etc/starling", folder.toString())
             .replace("10.0.0.5", HOST)
             .replace("#STARLING_JOIN_ONLY", secondStep ? "STARLING_JOIN_ONLY" : "#")
+            .replace("#STARLING_", "STARLING_")
             .replace(
                 "STARLING_VOTERS=3",
                 ports.size() == 1 ? "STARLING_QUORUM_SIZE=1" : "STARLING_VOTERS=3");
@@ -166,7 +167,6 @@ class ProductionChecklistTest {
     List<Value> orders = new CopyOnWriteArrayList<>();
     try (Swarm truck =
         Swarm.builder()
-            .strict()
             .name(TRUCK)
             .leaf(true)
             .bases(HOST + ":" + ports.get(bases.get(0).name()))

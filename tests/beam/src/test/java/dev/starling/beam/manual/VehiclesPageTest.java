@@ -306,7 +306,6 @@ class VehiclesPageTest {
     command.addAll(
         List.of(
             "node",
-            "--strict",
             "--name=" + name,
             "--cookie=fleet",
             "--epmd=none",

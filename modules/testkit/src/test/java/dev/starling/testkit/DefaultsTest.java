@@ -3,9 +3,13 @@ package dev.starling.testkit;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.testkit.world.SimulatedProcess;
+import dev.starling.swarm.internal.StartWatch;
+import dev.starling.core.message.Feature;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.Priority;
@@ -35,10 +39,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
-class StrictTest {
+class DefaultsTest {
   private static final String A = "a@one";
   private static final String B = "b@two";
   private static final String C = "c@three";
+  private static final Path DATA = Path.of("data");
 
   private final VirtualSwarm swarm = new VirtualSwarm(1);
   private final AtomicInteger runs = new AtomicInteger();
@@ -47,7 +52,7 @@ class StrictTest {
     swarm.add(name);
     swarm.configure(
         name,
-        settings.andThen(node -> node.strict().discovery("epmd", Map.of("hosts", A + "," + B))));
+        settings.andThen(node -> node.discovery("epmd", Map.of("hosts", A + "," + B))));
     return swarm.node(name);
   }
 
@@ -118,18 +123,38 @@ class StrictTest {
   }
 
   @Test
-  void aStartGivesUpAMinuteAfterItsSearchAndCanBeRepeated() {
-    add(A, node -> {});
-    VirtualNode b = add(B, node -> node.joinOnly(true).discoveryGrace(ofSeconds(100)));
-    for (int round = 0; round < 2; round++) {
-      Duration before = swarm.elapsed();
-      assertFails(SwarmException.class, "join-only", () -> swarm.start(B));
-      long seconds = swarm.elapsed().minus(before).toSeconds();
-      assertTrue(seconds >= 159 && seconds <= 175, seconds + " s");
-      assertFalse(b.isAlive());
+  void aJoinOnlyNodeKeepsWaitingAndAnnouncesItsTagsWithTheData() {
+    VirtualNode a = add(A, node -> {});
+    VirtualNode b = start(B, node -> node.joinOnly(true).tag("role", "worker"));
+    StartWatch watch = new StartWatch();
+    SimulatedProcess process = swarm.world().requireProcess(B);
+    for (int second = 0; second < 300; second++) {
+      swarm.advance(StartWatch.INTERVAL);
+      assertNull(watch.failure(process.core(), process.now(), 0));
     }
-    swarm.start(B, A);
-    assertTrue(b.isAlive());
+    assertTrue(b.readiness().toString().contains("join-only"), b.readiness().toString());
+
+    swarm.start(A);
+    swarm.advance(ofSeconds(30));
+    assertTrue(b.readiness().isReady());
+    assertEquals(1, a.monitor().withTag("role", "worker").size());
+  }
+
+  @Test
+  void aJoinOnlyNodeStillGivesUpOnDataThatDoNotFit() {
+    fill(start(A, node -> {}), 300);
+    add(B, node -> node.joinOnly(true).storeMemory(1 << 20));
+    assertFails(SwarmException.class, "memory", () -> swarm.start(B));
+  }
+
+  @Test
+  void nodesWithoutAnySettingWaitForTheDataAndRefuseLocks() {
+    swarm.add(A, B);
+    swarm.start(A);
+    map(swarm.node(A)).put("next", "500").toCompletableFuture().join();
+    swarm.start(B);
+    assertEquals(Optional.of("500"), map(swarm.node(B)).get("next"));
+    assertFails(LockException.class, "quorum(Quorum.majorityOf(3))", () -> lock(swarm.node(B)));
   }
 
   @Test
@@ -204,15 +229,109 @@ class StrictTest {
     start(B, node -> {});
     swarm.advance(ofSeconds(30));
     swarm.world().addTwin("twin", B);
-    swarm.configure("twin", node -> node.strict().discovery("epmd", Map.of("hosts", A)));
+    swarm.configure("twin", node -> node.discovery("epmd", Map.of("hosts", A)));
     swarm.link(A, "twin").rate(16_000);
     assertFails(SwarmException.class, A, () -> swarm.start("twin"));
   }
 
   @Test
-  void aNodeOfAnotherSwarmIsNotAwaited() {
+  void anEmptyNodeThatAListedOneRefusesIsNotTheFirst() {
     fill(start(A, node -> node.swarmName("one")), 1);
-    assertEquals(0, map(start(B, node -> node.swarmName("two"))).size());
+    VirtualNode b = add(B, node -> node.swarmName("two").discoveryGrace(ofSeconds(100)));
+    for (int round = 0; round < 2; round++) {
+      Duration before = swarm.elapsed();
+      assertFails(SwarmException.class, A + " refuses this node", () -> swarm.start(B));
+      long seconds = swarm.elapsed().minus(before).toSeconds();
+      assertTrue(seconds >= 159 && seconds <= 175, seconds + " s");
+      assertFalse(b.isAlive());
+    }
+    swarm.configure(B, node -> node.swarmName("one"));
+    swarm.start(B);
+    assertEquals(1, map(b).size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void twoNewNodesWithTheSameMistakeDoNotReplaceTheirSwarm(boolean voters) {
+    String d = "d@four";
+    for (String name : List.of(A, B, C, d)) {
+      add(name, node -> node.discovery("epmd", Map.of("hosts", C + "," + d)));
+      swarm.configure(name, node -> node.swarmName(name.compareTo(C) < 0 ? "shop" : "shpo"));
+      if (voters) {
+        swarm.configure(name, node -> node.quorum(Quorum.majorityOf(3)).dataDirectory(DATA));
+      }
+    }
+    swarm.start(A, B);
+    for (int round = 0; round < 2; round++) {
+      assertFails(SwarmException.class, "refuses this node", () -> swarm.start(C, d));
+      assertFalse(swarm.node(C).isAlive() || swarm.node(d).isAlive());
+    }
+  }
+
+  @Test
+  void oneWrongNodeDoesNotKeepTwoFromFoundingTheirSwarm() {
+    add(A, node -> node.swarmName("shpo"));
+    add(B, node -> node.swarmName("shop").discovery("epmd", Map.of("hosts", C)));
+    add(C, node -> node.swarmName("shop"));
+    assertFails(SwarmException.class, "cannot start " + A, () -> swarm.start(A, B, C));
+    assertTrue(swarm.node(B).readiness().isReady() && swarm.node(C).readiness().isReady());
+  }
+
+  @Test
+  void aRefusedNodeWithStoredDataResumesItsOwnSwarm() {
+    VirtualNode b = start(B, node -> node.swarmName("two").dataDirectory(DATA));
+    fill(b, 1);
+    b.close();
+    start(A, node -> node.swarmName("one"));
+    swarm.start(B);
+    assertEquals(1, map(b).size());
+  }
+
+  @Test
+  void aNodeOfAnotherSwarmThatOnlyGossipNamesIsNotAwaited() {
+    swarm.add(A, B);
+    swarm.configure(A, node -> node.swarmName("one"));
+    swarm.configure(B, node -> node.swarmName("two"));
+    swarm.start(A);
+    swarm.start(B);
+    assertTrue(swarm.node(B).readiness().isReady());
+  }
+
+  @Test
+  void aRefusalEndsWithTheNodeThatRefuses() {
+    start(A, node -> node.swarmName("one"));
+    swarm.world().eventQueue().after(ofSeconds(15).toNanos(), () -> swarm.world().kill(A));
+    assertTrue(start(B, node -> node.swarmName("two")).readiness().isReady());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMemberWithoutADiskIsReportedOnlyWhereDisksWereDemanded(boolean demanded) {
+    Consumer<SwarmBuilder> voter = node -> node.quorum(Quorum.majorityOf(2));
+    add(A, voter.andThen(node -> node.dataDirectory(DATA)));
+    if (demanded) {
+      swarm.configure(A, node -> node.durableAcks(true));
+    }
+    add(B, voter);
+    swarm.start(A, B);
+    swarm.advance(ofSeconds(60));
+    assertEquals(
+        demanded ? List.of("acks-not-durable") : List.of(),
+        swarm.node(A).problems().stream().map(Problem::code).toList());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"default, true", "off, false", "leaf, false"})
+  void aNodeWithADiskAnnouncesThatItConfirmsFromIt(String kind, boolean durable) {
+    start(A, node -> {});
+    add(B, node -> node.dataDirectory(DATA).leaf(kind.equals("leaf")));
+    if (kind.equals("off")) {
+      swarm.configure(B, node -> node.durableAcks(false));
+    }
+    swarm.start(B);
+    swarm.advance(ofSeconds(10));
+    assertEquals(
+        durable, swarm.world().requireProcess(A).core().peers().supports(B, Feature.DURABLE_ACKS));
   }
 
   @ParameterizedTest
@@ -243,10 +362,9 @@ class StrictTest {
 
   @Test
   void aFailedStartLetsTheOthersFinishTheirs() {
-    VirtualNode a = start(A, node -> {});
+    VirtualNode a = start(A, node -> node.swarmName("one"));
     add(B, node -> node.tag("role", "worker"));
-    add(C, node -> node.joinOnly(true));
-    swarm.cut(A, C);
+    add(C, node -> node.swarmName("two"));
     swarm.cut(B, C);
     assertFails(SwarmException.class, C, () -> swarm.start(C, B));
     swarm.advance(ofSeconds(5));
@@ -263,7 +381,6 @@ class StrictTest {
   void theQuorumOfTheVirtualSwarmIsAChoice() throws InterruptedException {
     VirtualSwarm chosen = new VirtualSwarm(1, false, Quorum.ONE);
     chosen.add(A);
-    chosen.configure(A, SwarmBuilder::strict);
     chosen.start(A);
     lock(chosen.node(A));
   }

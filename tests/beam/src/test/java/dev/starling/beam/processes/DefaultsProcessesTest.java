@@ -28,8 +28,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
-class StrictProcessesTest {
-  private static final String COOKIE = "strict";
+class DefaultsProcessesTest {
+  private static final String COOKIE = "defaults";
   private static final String NAME = "base@127.0.0.1";
 
   private static int status(String url) throws Exception {
@@ -45,7 +45,7 @@ class StrictProcessesTest {
   @CsvSource({"--quorum-size=1, 200, false", "--inbox=false, 409, true"})
   void explicitOptionsWin(String option, int inbox, boolean refuses) throws Exception {
     try (StarlingProcess node =
-        StarlingProcess.start(NAME, COOKIE, Ports.free(), option, "--strict", "--strategy=none")) {
+        StarlingProcess.start(NAME, COOKIE, Ports.free(), option, "--strategy=none")) {
       assertEquals(inbox, status(node.url() + "/api/v1/inbox"));
       var answer = node.put("/api/v1/maps/m/k?ack=majority", "1");
       assertEquals(refuses ? 403 : 204, answer.statusCode(), answer.body());
@@ -61,7 +61,6 @@ class StrictProcessesTest {
         List.of(
             "dev.starling.app.Main",
             "node",
-            "--strict",
             "--join-only",
             "--name=" + NAME,
             "--cookie=" + COOKIE,
@@ -120,7 +119,6 @@ class StrictProcessesTest {
     try (Epmd epmd = Epmd.start();
         Swarm base =
             Swarm.builder()
-                .strict()
                 .tag("role", "base")
                 .name(NAME)
                 .cookie(COOKIE)
