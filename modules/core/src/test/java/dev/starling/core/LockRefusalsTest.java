@@ -1,8 +1,6 @@
 package dev.starling.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Commander;
@@ -115,12 +113,5 @@ class LockRefusalsTest implements Claim.Holder, Claim.Caller {
     assertEquals(
         "UNSUPPORTED: the commander " + B + " runs a release without locks; upgrade it",
         acquire(bench));
-  }
-
-  @Test
-  void warnsOnceWithoutVoters() {
-    CoreBench bench = new CoreBench();
-    assertNotNull(bench.core.locks().takeWarning(bench.now()));
-    assertNull(bench.core.locks().takeWarning(bench.now()));
   }
 }

@@ -20,7 +20,8 @@ class ClosedSwarmTest {
   private static final String NAME = "a@127.0.0.1";
 
   private final Swarm swarm =
-      Swarm.builder().quorum(Quorum.ONE)
+      Swarm.builder()
+          .quorum(Quorum.ONE)
           .name(NAME)
           .cookie("closed")
           .epmd(EpmdMode.NONE)

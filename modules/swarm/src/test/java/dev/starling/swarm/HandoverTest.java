@@ -60,7 +60,11 @@ class HandoverTest {
   }
 
   private static SwarmBuilder node(String name, int epmdPort) {
-    return Swarm.builder().name(name + "@127.0.0.1").cookie("handover").quorum(Quorum.ONE).epmdPort(epmdPort);
+    return Swarm.builder()
+        .name(name + "@127.0.0.1")
+        .cookie("handover")
+        .quorum(Quorum.ONE)
+        .epmdPort(epmdPort);
   }
 
   private Swarm start(String name, UnaryOperator<SwarmBuilder> settings) {

@@ -3,8 +3,8 @@ package dev.starling.swarm;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Commander;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.erldist.connection.Await;
 import dev.starling.erldist.support.Ports;
@@ -27,7 +27,8 @@ class LeadershipTest {
   }
 
   private Swarm start(String alive) {
-    return Swarm.builder().quorum(Quorum.ONE)
+    return Swarm.builder()
+        .quorum(Quorum.ONE)
         .name(alive + "@127.0.0.1")
         .cookie("leadership-test")
         .epmdPort(epmdPort)

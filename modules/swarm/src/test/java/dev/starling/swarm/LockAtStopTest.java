@@ -18,7 +18,8 @@ class LockAtStopTest {
   @Test
   void aThreadFinishesAndUnlocksWhileItsNodeLeaves() throws Exception {
     try (Swarm swarm =
-        Swarm.builder().quorum(Quorum.ONE)
+        Swarm.builder()
+            .quorum(Quorum.ONE)
             .name("stopping-holder@127.0.0.1")
             .cookie("x")
             .epmd(EpmdMode.NONE)

@@ -27,7 +27,12 @@ class LockCallbacksTest {
   void stagesCompleteWhileAllThreadsForCallbacksAreOccupied() throws Exception {
     CompletableFuture<Boolean> end = new CompletableFuture<>();
     try (Swarm swarm =
-        Swarm.builder().quorum(Quorum.ONE).name("callbacks@127.0.0.1").cookie("x").epmd(EpmdMode.NONE).start()) {
+        Swarm.builder()
+            .quorum(Quorum.ONE)
+            .name("callbacks@127.0.0.1")
+            .cookie("x")
+            .epmd(EpmdMode.NONE)
+            .start()) {
       Lease lease = swarm.lock("job").acquire(PATIENCE);
       CountDownLatch running = new CountDownLatch(THREADS);
       CompletableFuture<Lease> gate = swarm.lock("job").acquireAsync(PATIENCE);

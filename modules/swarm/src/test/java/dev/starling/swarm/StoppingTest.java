@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.Quorum;
 import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.Priority;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
@@ -45,7 +45,8 @@ class StoppingTest {
   }
 
   private SwarmBuilder builder(String name) {
-    return Swarm.builder().quorum(Quorum.ONE)
+    return Swarm.builder()
+        .quorum(Quorum.ONE)
         .name(name)
         .cookie("stopping")
         .epmdPort(epmdPort)

@@ -2,6 +2,7 @@ package dev.starling.testkit;
 
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.comms.CommsManager;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.StoredMessage;
 import dev.starling.core.outbox.Handlers;
@@ -29,6 +30,7 @@ import dev.starling.testkit.world.World;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,10 +39,10 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 
 /** The listeners of each simulated process. */
 final class EventHubs {
-  private static final System.Logger LOG = System.getLogger("dev.starling.testkit");
 
   private final Map<Long, Listeners> all = new HashMap<>();
 
@@ -69,7 +71,9 @@ final class EventHubs {
     final OutboxView outbox;
     private final SimulatedProcess process;
     private final Runnable forget;
-    private boolean hasWarned;
+
+    /** The numbers of the critical messages that wait for a handler. */
+    private final Set<Long> unconfirmed = new HashSet<>();
 
     /** Whether the start of a real node would still be waiting for the shared data. */
     private boolean starts;
@@ -82,7 +86,12 @@ final class EventHubs {
               access::after, new InboxProblems(access::input), process.redeliversOnFailure());
       this.inbox =
           new MessageInbox(
-              Runnable::run, Long.MAX_VALUE, new Ignored(), Duration.ofDays(1), () -> 0, host);
+              Runnable::run,
+              Long.MAX_VALUE,
+              new LateOutcomes(),
+              process.config().comms().criticalDeadline(),
+              () -> process.now().nanos(),
+              host);
       this.waits = new VirtualWaits(process);
       this.calls = new VirtualCalls(process, hubs, waits);
       this.writes =
@@ -172,22 +181,40 @@ final class EventHubs {
     }
 
     @Override
-    public void messageHandled(SwarmEvent.MessageReceived message) {
-      if (message.priority() == Priority.CRITICAL && inbox.subscriptions.isEmpty()) {
-        warnOfMissingHandler(message.from());
+    public boolean keeps(SwarmEvent.MessageReceived message) {
+      if (message.priority() != Priority.CRITICAL || !inbox.subscriptions.isEmpty()) {
+        return false;
       }
+      unconfirmed.add(message.number());
+      messageHandled(message);
+      return true;
+    }
+
+    @Override
+    public void messageHandled(SwarmEvent.MessageReceived message) {
       due.add(() -> inbox.add(message));
     }
 
-    private void warnOfMissingHandler(String sender) {
-      if (!hasWarned) {
-        hasWarned = true;
-        LOG.log(
-            System.Logger.Level.WARNING,
-            process.node()
-                + " has no handler for a critical message from "
-                + sender
-                + ". The test kit reports it as DELIVERED, but a real node lets it expire; call comms().onMessage first");
+    /** The process confirms the other messages by itself. */
+    private final class LateOutcomes implements MessageInbox.Outcomes {
+      @Override
+      public void handled(List<Long> numbers) {
+        report(numbers, CommsManager::handleHandled);
+      }
+
+      @Override
+      public void expired(List<Long> numbers) {
+        report(numbers, CommsManager::handleUnhandled);
+      }
+
+      private void report(List<Long> numbers, BiConsumer<CommsManager, List<Long>> outcome) {
+        List<Long> kept = numbers.stream().filter(unconfirmed::contains).toList();
+        if (!kept.isEmpty()) {
+          kept.forEach(unconfirmed::remove);
+          process.input(
+              CoreInput.of(CoreInput.Kind.HANDLED, process.node()),
+              (core, now) -> outcome.accept(core.comms(), kept));
+        }
       }
     }
 
@@ -226,14 +253,6 @@ final class EventHubs {
       events.watches.closeAll();
       shared.close();
     }
-  }
-
-  private static final class Ignored implements MessageInbox.Outcomes {
-    @Override
-    public void handled(List<Long> numbers) {}
-
-    @Override
-    public void expired(List<Long> numbers) {}
   }
 
   private Map<String, String> startTagsOf(SimulatedProcess process) {

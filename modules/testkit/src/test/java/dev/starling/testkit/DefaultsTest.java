@@ -7,19 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.testkit.world.SimulatedProcess;
-import dev.starling.swarm.internal.StartWatch;
-import dev.starling.core.message.Feature;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
+import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.Feature;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.internal.StartWatch;
+import dev.starling.testkit.world.SimulatedProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,8 +52,7 @@ class DefaultsTest {
   private VirtualNode add(String name, Consumer<SwarmBuilder> settings) {
     swarm.add(name);
     swarm.configure(
-        name,
-        settings.andThen(node -> node.discovery("epmd", Map.of("hosts", A + "," + B))));
+        name, settings.andThen(node -> node.discovery("epmd", Map.of("hosts", A + "," + B))));
     return swarm.node(name);
   }
 
@@ -358,6 +358,21 @@ class DefaultsTest {
     b.comms().onMessage(message -> got.add(message.body().as(String.class)));
     swarm.advance(ofSeconds(1));
     assertEquals(List.of("early"), got);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, DELIVERED, 1", "70, EXPIRED, 0"})
+  void aCriticalMessageIsDeliveredOnlyByAHandler(
+      int seconds, SendOutcome.Kind outcome, int handled) {
+    VirtualNode a = start(A, node -> {});
+    VirtualNode b = start(B, node -> {});
+    var sent = a.comms().send(B, "go", Priority.CRITICAL).completion().toCompletableFuture();
+    swarm.advance(ofSeconds(10));
+    assertFalse(sent.isDone());
+    swarm.advance(ofSeconds(seconds));
+    b.comms().onMessage(message -> runs.incrementAndGet());
+    assertEquals(outcome, sent.join().kind());
+    assertEquals(handled, runs.get());
   }
 
   @Test

@@ -3,8 +3,8 @@ package dev.starling.testkit;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Priority;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.Swarm;
 import java.util.Set;

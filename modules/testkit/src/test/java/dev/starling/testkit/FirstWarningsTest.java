@@ -128,28 +128,10 @@ class FirstWarningsTest {
   }
 
   @Test
-  void locksWithoutVotersWarnUnlessTheProgramHasChosenThat() throws Exception {
-    swarm.node("a").lock("n").acquire(ofSeconds(10)).close();
-    assertOne("no voters", "each side of a partition");
-
+  void aChosenQuorumOfOneIsNoReasonToWarn() throws Exception {
     swarm.configure("b", node -> node.quorum(Quorum.ONE));
     restart().lock("n").acquire(ofSeconds(10)).close();
     swarm.node("b").map("m", String.class, Integer.class).update("k", old -> 1);
-    assertEquals(List.of(), take("voters"));
-  }
-
-  @Test
-  void aLeafThatExpectsVotersWarnsIfItsBasesHaveNone() throws Exception {
-    swarm.configure("b", node -> node.leaf(true).quorum(Quorum.majorityOf(3)));
-    restart();
-    swarm.advance(ofSeconds(10));
-    swarm.node("b").lock("n").acquire(ofSeconds(10)).close();
-    assertOne("no voters", "the bases have no voters");
-
-    swarm.configure("b", node -> node.leaf(true).quorum(Quorum.ONE));
-    restart();
-    swarm.advance(ofSeconds(10));
-    swarm.node("b").lock("n").acquire(ofSeconds(10)).close();
     assertEquals(List.of(), take("voters"));
   }
 

@@ -48,7 +48,10 @@ class LateWarningsTest {
 
   private void start(boolean withVoters) {
     logger.addHandler(handler);
-    swarm = withVoters ? new VirtualSwarm(1, true, Quorum.majorityOf(3)) : new VirtualSwarm(1);
+    swarm =
+        withVoters
+            ? new VirtualSwarm(1, true, Quorum.majorityOf(3))
+            : new VirtualSwarm(1, false, Quorum.ONE);
     swarm.add("a", "b", "c");
     swarm.start("a", "b", "c");
     swarm.advance(ofSeconds(20));

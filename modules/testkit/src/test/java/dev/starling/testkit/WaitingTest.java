@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Ack;
+import dev.starling.core.api.Quorum;
 import dev.starling.swarm.SharedCounter;
 import java.util.ArrayList;
 import java.util.List;

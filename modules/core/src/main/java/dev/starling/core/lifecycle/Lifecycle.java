@@ -308,6 +308,7 @@ public final class Lifecycle implements Protocol {
       }
     }
     refusedBy = mustBeSure && !hasSwarm ? swarmThatRefuses(members) : null;
+    own.setShutOut(now, refusedBy != null);
     if (mustBeSure && !hasSource) {
       hasAll &= unloaded.isEmpty() && !own.isAnyoneAway() && sessions.twinRefusal() == null;
       hasAll &= refusedBy == null;

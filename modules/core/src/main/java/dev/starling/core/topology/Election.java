@@ -156,6 +156,8 @@ interface Election {
   /** {@link LockKeeper} has another answer than before. */
   default void handleLocksChanged(Now now) {}
 
-  /** Returns how two nodes can get the same lock with these settings; null if they cannot. */
-  @Nullable String whyLocksAreUnsafe();
+  /** Returns how two nodes can get the same lock although a quorum is chosen; otherwise null. */
+  default @Nullable String whyLocksAreUnsafe() {
+    return null;
+  }
 }

@@ -164,13 +164,6 @@ final class LeafElection implements Election {
   }
 
   @Override
-  public @Nullable String whyLocksAreUnsafe() {
-    return hasLease() || peers.all().isEmpty() || electorate.acceptsNoVoters()
-        ? null
-        : "the bases have no voters, so each side of a partition grants the same lock";
-  }
-
-  @Override
   public boolean detectPause(Now now) {
     return false;
   }

@@ -355,11 +355,6 @@ final class LeaseElection implements Election {
   }
 
   @Override
-  public @Nullable String whyLocksAreUnsafe() {
-    return null;
-  }
-
-  @Override
   public @Nullable String missingHolder() {
     return contact.missing();
   }

@@ -72,9 +72,7 @@ public final class Mandate {
 
   /** Returns why this node refuses work that relies on one commander; otherwise null. */
   public @Nullable String quorumRefusal() {
-    return electorate.options.choseQuorum()
-        ? null
-        : refusalWithoutQuorum("locks, the commander's jobs, shards and Ack.MAJORITY are refused");
+    return refusalWithoutQuorum("locks, the commander's jobs, shards and Ack.MAJORITY are refused");
   }
 
   /**

@@ -163,6 +163,14 @@ public final class Participation {
         .anyMatch(peer -> !peer.connected && peer.state.profile() != null && !peer.isLeaving());
   }
 
+  /** Sets whether this node has found a swarm that refuses it. It founds no other meanwhile. */
+  public void setShutOut(Now now, boolean shutOut) {
+    if (electorate.search.foundClosedSwarm != shutOut) {
+      electorate.search.foundClosedSwarm = shutOut;
+      changed.accept(now);
+    }
+  }
+
   /** Sets whether the members refuse this process. It is an observer meanwhile. */
   public void setRefused(Now now, boolean refused) {
     if (electorate.refused != refused) {

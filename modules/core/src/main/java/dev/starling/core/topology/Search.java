@@ -26,6 +26,9 @@ final class Search {
   /** Whether the search begins again, once, if its grace ends during a pause. */
   private boolean mayRepeat;
 
+  /** Whether nodes that refuse this one show that a swarm exists. */
+  boolean foundClosedSwarm;
+
   /** From when on this node may help to found a swarm; null while it knows no other node. */
   private @Nullable Long foundingNanos;
 
@@ -71,7 +74,7 @@ final class Search {
     if (foundingNanos == null && knowsMember) {
       foundingNanos = now.nanos() + (over ? graceNanos : 0);
     }
-    return over && foundingNanos != null && now.nanos() - foundingNanos >= 0;
+    return over && !foundClosedSwarm && foundingNanos != null && now.nanos() - foundingNanos >= 0;
   }
 
   long untilNextNanos(Now now) {

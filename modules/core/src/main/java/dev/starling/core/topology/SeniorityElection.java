@@ -69,13 +69,6 @@ final class SeniorityElection implements Election {
   }
 
   @Override
-  public @Nullable String whyLocksAreUnsafe() {
-    return electorate.acceptsNoVoters()
-        ? null
-        : "this swarm has no voters, so each side of a partition grants the same lock";
-  }
-
-  @Override
   public VoteMemory memory() {
     return VoteMemory.KEPT;
   }

@@ -3,8 +3,8 @@ package dev.starling.swarm.internal;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Priority;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Value;
 import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.erldist.connection.Await;
@@ -190,7 +190,8 @@ class OpenLeasesTest {
   }
 
   private static SwarmBuilder settings(String name) {
-    return Swarm.builder().quorum(Quorum.ONE)
+    return Swarm.builder()
+        .quorum(Quorum.ONE)
         .name(name)
         .cookie("leases")
         .epmdPort(Ports.free())

@@ -37,6 +37,11 @@ public interface Observer {
   /** Called when the core emits an event. */
   default void eventEmitted(SwarmEvent event) {}
 
+  /** Returns whether it keeps a message for a later handler, and confirms it then by itself. */
+  default boolean keeps(SwarmEvent.MessageReceived message) {
+    return false;
+  }
+
   /** Called when the application has handled a message. */
   default void messageHandled(SwarmEvent.MessageReceived message) {}
 

@@ -556,6 +556,9 @@ public final class SimulatedProcess implements Transport {
                 input(
                     CoreInput.of(CoreInput.Kind.HANDLED, node),
                     (live, now) -> {
+                      if (observers.stream().anyMatch(observer -> observer.keeps(message))) {
+                        return;
+                      }
                       for (Observer observer : observers) {
                         observer.messageHandled(message);
                       }

@@ -19,7 +19,11 @@ class RealContractTest extends SharedDataContract {
   @TempDir Path directory;
 
   static SwarmBuilder node(String name, int epmdPort) {
-    return Swarm.builder().name(name + "@127.0.0.1").cookie("contract").quorum(Quorum.ONE).epmdPort(epmdPort);
+    return Swarm.builder()
+        .name(name + "@127.0.0.1")
+        .cookie("contract")
+        .quorum(Quorum.ONE)
+        .epmdPort(epmdPort);
   }
 
   @Override

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OutcomeUnknownException;
+import dev.starling.core.api.Quorum;
 import dev.starling.swarm.Swarm;
 import dev.starling.testkit.VirtualSwarm;
 import java.time.Duration;

@@ -12,7 +12,6 @@ import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.Quorum;
 import dev.starling.swarm.SharedMap;
-import dev.starling.swarm.SwarmBuilder;
 import dev.starling.testkit.VirtualSwarm;
 import dev.starling.testkit.support.DurableFleet;
 import java.time.Duration;
@@ -60,7 +59,7 @@ class MapUpdateSettingsTest {
   }
 
   @Test
-  void aLeafThatExpectsVotersHasNotChosenToGoWithoutThem() throws InterruptedException {
+  void aLeafThatExpectsVotersHasNotChosenToGoWithoutThem() {
     VirtualSwarm swarm = new VirtualSwarm(1, true);
     swarm.add("base", "leaf");
     swarm.configure("leaf", it -> it.leaf(true).quorum(Quorum.majorityOf(3)));
@@ -68,7 +67,9 @@ class MapUpdateSettingsTest {
     swarm.advance(ofSeconds(10));
 
     assertRefused(swarm, "leaf", "without voters");
-    swarm.node("leaf").lock("n").acquire(ofSeconds(10)).close();
+    LockException refused =
+        assertThrows(LockException.class, () -> swarm.node("leaf").lock("n").tryAcquire());
+    assertEquals(LockException.Reason.NOT_ALLOWED, refused.reason());
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.starling.testkit.VirtualSwarm;
 import dev.starling.testkit.support.ClockFleet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +82,9 @@ class FleetClocksTest {
     fleet.start(sender, "base", "b3");
     fleet.pass(20);
     swarm.stepClock(sender, ofDays(corrected ? 3 : 0));
+    // Beside a single peer, neither clock prevails, and pauses can put the dials far apart.
+    fleet.healLinks();
+    Stream.of("base", "b3").map(swarm.node(sender)::connect).toList().forEach(fleet::await);
     assertHandled("long");
   }
 

@@ -97,8 +97,7 @@ final class HealthyFleet {
           .syncInterval(ofSeconds(10))
           .lease(ofSeconds(30));
     }
-    return node
-        .dataDirectory(Path.of("data"))
+    return node.dataDirectory(Path.of("data"))
         .discovery("epmd", Map.of("hosts", String.join(",", BASES)));
   }
 

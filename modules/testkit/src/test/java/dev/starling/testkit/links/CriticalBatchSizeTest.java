@@ -95,7 +95,7 @@ class CriticalBatchSizeTest {
   void aNewMemberCountsWhileItsSubscriptionsAreAwaited() {
     swarm.add("a", "b");
     swarm.link("a", "b").rate(64_000).roundTrip(ofMillis(200));
-    swarm.start("a", "b");
+    worldOf(swarm).start("a", "b");
     assertTrue(swarm.advanceUntil(() -> !swarm.node("a").monitor().all().isEmpty(), ofSeconds(30)));
     assertTrue(publisher().topics().batchBytes("t", Priority.CRITICAL) < 4_096);
 

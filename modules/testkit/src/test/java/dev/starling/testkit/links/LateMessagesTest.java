@@ -159,7 +159,7 @@ class LateMessagesTest {
               worldOf(swarm).setLeaf(name, HealthConfig.DEFAULT, OverlayConfig.DEFAULT, "base"));
       String[] all = swarm.nodes().toArray(String[]::new);
       swarm.channel(all).rate(64_000).roundTrip(ofMillis(200));
-      swarm.start(all);
+      worldOf(swarm).start(all);
       swarm.nodes().forEach(name -> swarm.node(name).comms().onMessage(message -> noteArrival()));
       swarm.advance(ofSeconds(idleSeconds));
     }

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.Quorum;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SharedSet;

@@ -4,14 +4,12 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Role;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SwarmBuilder;
-import dev.starling.swarm.SwarmException;
 import dev.starling.testkit.VirtualNode;
 import dev.starling.testkit.VirtualSwarm;
 import java.nio.file.Path;

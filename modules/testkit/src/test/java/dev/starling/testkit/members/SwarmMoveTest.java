@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.Problem;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A truck that was in the swarm "bench" gets another swarm name. */
 class SwarmMoveTest {
-  private VirtualSwarm swarm = new VirtualSwarm(1);
+  private VirtualSwarm swarm = new VirtualSwarm(1, false, Quorum.ONE);
   private Duration retention = ofDays(1);
   private final List<Value> received = new ArrayList<>();
 

@@ -211,7 +211,7 @@ class TagsTest {
     start("a", "b", "c");
     swarm.add("d");
     swarm.cut("c", "d");
-    swarm.start("d");
+    worldOf(swarm).start("d");
     swarm.advance(ofSeconds(2));
     assertEquals(
         List.of("this node does not know the tags and topics of all members yet"),

@@ -1,5 +1,6 @@
 package dev.starling.testkit.messages;
 
+import static dev.starling.testkit.Internals.worldOf;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -100,7 +101,7 @@ class TopicGapsTest {
 
   @Test
   void publisherHasNotJoinedYet() {
-    swarm.start("d");
+    worldOf(swarm).start("d");
     publish("d", "early");
 
     swarm.advance(ofSeconds(20));

@@ -108,7 +108,7 @@ class TopicsTest {
     List.of("1", "2", "3", "4").forEach(key -> swarm.tag("b", key, "v".repeat(1_024)));
     swarm.add("a");
     worldOf(swarm).setLatency("a", "b", ofMillis(100));
-    swarm.start("a");
+    worldOf(swarm).start("a");
     swarm
         .node("a")
         .subscribe(

@@ -5,7 +5,6 @@ import static dev.starling.testkit.support.OutboxFleet.BASE;
 import static dev.starling.testkit.support.OutboxFleet.DAY;
 import static dev.starling.testkit.support.OutboxFleet.TRUCK;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -122,17 +121,17 @@ class OutboxSpaceTest {
   }
 
   @Test
-  void theSettingReplacesTheLimitAndALowerOneKeepsWhatWasAccepted() {
-    fleet.swarm.configure(BASE, node -> node.outboxLimit(3_010_000));
+  void aLowerSettingKeepsWhatWasAccepted() {
+    fleet.swarm.configure(BASE, node -> node.outboxLimit(1_010_000));
     start();
-    assertEquals(270, offer(400, 10_000));
+    assertEquals(90, offer(400, 10_000));
 
     fleet.swarm.kill(BASE);
     fleet.swarm.configure(BASE, node -> node.outboxLimit(1_000));
     fleet.swarm.start(BASE);
     assertEquals(0, offer(50, 10));
     fleet.listen(TRUCK);
-    assertEquals(270, fleet.drain().size());
+    assertEquals(90, fleet.drain().size());
     assertThrows(IllegalArgumentException.class, () -> Swarm.builder().outboxLimit(0));
   }
 

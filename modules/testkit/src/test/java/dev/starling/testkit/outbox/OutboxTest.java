@@ -236,7 +236,7 @@ class OutboxTest {
 
   @Test
   void aReceiverWhoseClockHasLaggedKeepsToTheNextLifetime() {
-    swarm.start(TRUCK);
+    fleet.world.start(TRUCK);
     fleet.world.requireProcess(TRUCK).setClockRate(0.8);
     fleet.send("first");
     fleet.pass(300);

@@ -342,7 +342,7 @@ class DoorTest {
         .toCompletableFuture()
         .join();
     fleet.start("truck2@fleet", node -> node.leaf(true));
-    fleet.start("guest@home", node -> {});
+    fleet.start("guest@home", node -> node.joinOnly(true));
     fleet.start("van@hq", node -> node.leaf(true).rights(Rights.parse("van@hq restricted")));
     Map.of(
             "truck2@fleet",
@@ -474,6 +474,7 @@ class DoorTest {
     swarm.link(BASE, OFFICE).rate(64_000).roundTrip(Duration.ofMillis(200));
     byte[] photo = new byte[100_000];
     new SplittableRandom(1).nextBytes(photo);
+    List.of(TRUCK, OFFICE).forEach(node -> swarm.node(node).comms().onMessage(message -> {}));
     for (String sender : List.of(TRUCK, OTHER)) {
       swarm.node(sender).comms().send(OFFICE, Value.from(photo), Priority.CRITICAL);
       swarm.advance(ofSeconds(2));

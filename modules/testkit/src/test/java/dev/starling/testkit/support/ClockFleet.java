@@ -3,6 +3,7 @@ package dev.starling.testkit.support;
 import static dev.starling.testkit.Internals.worldOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.SharedMap;
 import dev.starling.testkit.VirtualSwarm;
@@ -27,7 +28,7 @@ public final class ClockFleet {
   private long skippedMillis;
 
   public ClockFleet(long seed, List<String> bases, List<String> vehicles) {
-    this.swarm = new VirtualSwarm(seed);
+    this.swarm = new VirtualSwarm(seed, false, Quorum.ONE);
     this.world = worldOf(swarm);
     this.bases = bases;
     bases.forEach(node -> add(node, false));

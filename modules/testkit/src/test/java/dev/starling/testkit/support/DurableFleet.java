@@ -90,8 +90,7 @@ public final class DurableFleet {
   public void startObserver(String node, Consumer<SwarmBuilder> settings) {
     swarm.add(node);
     swarm.configure(node, settings);
-    swarm.configure(
-        node, it -> it.role(Role.OBSERVER).rights(RIGHTS).discovery("epmd", HOSTS));
+    swarm.configure(node, it -> it.role(Role.OBSERVER).rights(RIGHTS).discovery("epmd", HOSTS));
     start(node);
   }
 

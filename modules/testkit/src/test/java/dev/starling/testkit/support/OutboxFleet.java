@@ -41,9 +41,9 @@ public final class OutboxFleet {
     return swarm.node(BASE).outbox();
   }
 
-  /** Starts a node if it does not run, and gives it a handler. */
+  /** Starts a node if it does not run, and gives it a handler before any time passes. */
   public void listen(String node) {
-    swarm.start(node);
+    world.start(node);
     swarm.node(node).comms().onMessage(handled::add);
   }
 

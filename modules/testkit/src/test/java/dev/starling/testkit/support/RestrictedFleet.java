@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.Value;
@@ -45,7 +46,7 @@ public abstract class RestrictedFleet {
   }
 
   public RestrictedFleet(long seed) {
-    swarm = new VirtualSwarm(seed);
+    swarm = new VirtualSwarm(seed, false, Quorum.ONE);
   }
 
   public static Rights restricted(String grants) {

@@ -28,7 +28,7 @@ public final class Star {
   public final VirtualSwarm swarm;
 
   public Star(long seed) {
-    swarm = new VirtualSwarm(seed);
+    swarm = new VirtualSwarm(seed, false, Quorum.ONE);
   }
 
   /** Starts nodes that know each other, and waits until they have elected. */
