@@ -1,4 +1,5 @@
 # Any number of Starling nodes without disks, also one or none. The lease of their leader is in the Kubernetes API.
+# Conditional writes and writes under a lock are refused; they need the voters of starling.yaml.
 # README.md shows how to create the secret.
 apiVersion: v1
 kind: ServiceAccount

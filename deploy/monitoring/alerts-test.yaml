@@ -180,7 +180,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: fleet}
             exp_annotations:
-              summary: No node of fleet reaches a majority of the 3 voters. Start the missing ones, which "starling voters" names; if they are gone for good, run "starling voters reset".
+              summary: No node of fleet reaches a majority of the 3 voters. Start the missing ones, which "starling voters" names; if they are gone for good, run "starling voters reset", which can undo confirmed writes and removals.
               runbook: docs/operations/alerts.md#starlingmajoritylost
 
   - name: an overloaded link has its own alert, and hides no other problem of its kind

@@ -63,7 +63,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "No node of {{ $labels.job }} reaches a majority of the {{ $value }} voters. Start the missing ones, which \"starling voters\" names; if they are gone for good, run \"starling voters reset\"."
+          summary: "No node of {{ $labels.job }} reaches a majority of the {{ $value }} voters. Start the missing ones, which \"starling voters\" names; if they are gone for good, run \"starling voters reset\", which can undo confirmed writes and removals."
           runbook: docs/operations/alerts.md#starlingmajoritylost
 
       # The left side is the number of scraped nodes that a node sees, itself included. Vehicles must not make up for a base.

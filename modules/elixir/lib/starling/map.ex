@@ -32,7 +32,7 @@ defmodule Starling.Map do
       {:ok, 1} = Starling.Map.update(MyApp.Swarm, "visits", "eve", 1, &(&1 + 1), ttl: 60_000)
 
   The updates of one key run one at a time, in Elixir and in Java. `put/5` does not wait for them.
-  The swarm needs voters, a lease store, or the explicit choice `--quorum-size 1`.
+  The swarm needs voters, or the explicit choice `--quorum-size 1`. A lease store refuses updates.
 
   **After `{:error, {:outcome_unknown, text}}`, the update may or may not count**, and can still
   appear. After each other error, and if `fun` raises, the call has written nothing.

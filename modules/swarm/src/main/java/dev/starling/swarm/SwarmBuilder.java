@@ -550,7 +550,8 @@ public final class SwarmBuilder {
    * lease store}.
    *
    * <p>Above 1, the size must be the same on all nodes and more than half of their number;
-   * otherwise two partitions can each have a commander.
+   * otherwise two partitions can each have a commander. Locks and updates are refused while more
+   * than {@code 2 * size - 1} nodes that could vote are known.
    */
   public SwarmBuilder quorumSize(int size) {
     return quorum(Quorum.ofSize(size));
@@ -583,6 +584,10 @@ public final class SwarmBuilder {
   /**
    * Keeps the commander's lease in a store, such as the Kubernetes API, instead of electing by
    * vote. That works with any number of nodes, also one or two. Default: none.
+   *
+   * <p>A node that is cut off from the others can then command alone. So {@link SharedMap#update}
+   * is refused, and so is each change of shared data under a lock, unless that was taken {@link
+   * NamedLock#withoutSharedData}.
    */
   public SwarmBuilder leases(LeaseStore store) {
     this.leases = Objects.requireNonNull(store);

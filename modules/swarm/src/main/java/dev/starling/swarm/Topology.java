@@ -82,6 +82,9 @@ public interface Topology {
    * gives seats to the others. <b>Call it on one node, and only if the missing voters have
    * ended.</b> If they are merely cut off, both sides have a commander until they meet again.
    *
+   * <p>A reset loses what only the missing voters have: confirmed writes can vanish, removed keys
+   * can return, and their locks can be granted again.
+   *
    * @return completes when this node has reset the voters; fails with an {@link
    *     IllegalStateException} if it knows a commander, or can reach a majority
    */

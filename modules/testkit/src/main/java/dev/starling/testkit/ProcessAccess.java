@@ -66,6 +66,11 @@ record ProcessAccess(SimulatedProcess process, EventHubs hubs, SharedIndex share
   }
 
   @Override
+  public boolean followsStore() {
+    return process.core().topology().mandate(process.now()).followsStore();
+  }
+
+  @Override
   public boolean canWait() {
     return !process.isHandling() && !process.world().eventQueue().isRunning();
   }

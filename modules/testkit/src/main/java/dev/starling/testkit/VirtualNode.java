@@ -121,7 +121,10 @@ public final class VirtualNode implements Swarm {
   public Overlay overlay() {
     SimulatedProcess process = process();
     return new OverlayView(
-        new ProcessAccess(process, hubs), hubs.of(process), hubs.writesOf(process));
+        new ProcessAccess(process, hubs),
+        hubs.of(process),
+        hubs.writesOf(process),
+        hubs.locksOf(process));
   }
 
   @Override

@@ -30,8 +30,9 @@ public final class VotersCommand extends AppCommand {
   private static final int NOT_FOUND = 404;
   private static final String WARNING =
       "Reset the voters only if the missing ones have ended for good, and only on one node. If they"
-          + " are merely cut off, there will be two commanders, and writes that a majority has"
-          + " acknowledged may be missing on this side.";
+          + " are merely cut off, there will be two commanders. A reset loses what only the missing"
+          + " voters have: confirmed writes can vanish, removed keys can return, and their locks can"
+          + " be granted again.";
 
   @Mixin private final ClientOptions client = new ClientOptions();
   @Mixin private final JsonOption json = new JsonOption();

@@ -67,6 +67,9 @@ public final class Lifecycle implements Protocol {
   private static final Problems.Cause COMMANDER_RELAYED =
       new Problems.Cause(Problem.Kind.QUORUM, "commander-relayed");
 
+  private static final Problems.Cause FEW_VOTERS =
+      new Problems.Cause(Problem.Kind.QUORUM, "too-few-voters");
+
   private static final Problems.Cause JOB_LACKED =
       new Problems.Cause(Problem.Kind.QUORUM, "commander-lacks-job");
 
@@ -123,6 +126,7 @@ public final class Lifecycle implements Protocol {
   private @Nullable String reportedHolder;
   private @Nullable String dialedHolder;
   private @Nullable String reportedJobs;
+  private @Nullable String reportedShortage;
   private @Nullable String reportedReach;
 
   public Lifecycle(
@@ -241,6 +245,7 @@ public final class Lifecycle implements Protocol {
     }
     dialedHolder = holder;
     reportedHolder = report(now, HOLDER_UNREACHABLE, subject, reportedHolder, own.holderProblem());
+    reportedShortage = report(now, FEW_VOTERS, "voters", reportedShortage, own.shortage());
     reportedJobs = report(now, JOB_LACKED, "jobs", reportedJobs, topology.jobProblem(now));
     Commander commander = topology.commander();
     // In a large swarm or a chain of relays, nodes are meant to have no connection to it.

@@ -279,9 +279,7 @@ public final class LockManager implements Protocol, LockKeeper {
   public @Nullable String takeWarning(Now now) {
     String why = warned ? null : mandates.apply(now).whyLocksAreUnsafe();
     warned = true;
-    return why == null
-        ? null
-        : why + "; set Quorum.majorityOf (--voters) or a lease store (--leases)";
+    return why == null ? null : why + "; set Quorum.majorityOf (--voters)";
   }
 
   @Override
@@ -479,7 +477,8 @@ public final class LockManager implements Protocol, LockKeeper {
               replication,
               table,
               new LeaseStamps(now, copies, mandate.leaseNanos()),
-              lock -> limit.fits(mandate, lock),
+              // A leaf, or a node of an earlier release, may not know of the further candidates.
+              lock -> limit.fits(mandate, lock) && mandate.crowdRefusal() == null,
               node -> peers.supports(node, Feature.EARLY_RELEASE),
               this::send);
       for (var next = premature.poll(); next != null; next = premature.poll()) {

@@ -11,6 +11,7 @@ import dev.starling.core.message.Vote;
 import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -294,6 +295,15 @@ final class Electorate {
 
   boolean isVoter(PeerState peer) {
     return role(peer) != Role.OBSERVER;
+  }
+
+  /** Counts this node and those of some members that can vote in a fixed quorum. */
+  int openVoters(Collection<PeerState> members) {
+    int count = selfVotes() ? 1 : 0;
+    for (PeerState peer : members) {
+      count += isVoter(peer) && peer.votes() ? 1 : 0;
+    }
+    return count;
   }
 
   /** Returns whether a member could command, and is not known to leave. */

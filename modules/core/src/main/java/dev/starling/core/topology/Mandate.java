@@ -1,6 +1,7 @@
 package dev.starling.core.topology;
 
 import dev.starling.core.api.Commander;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Token;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.VoterSet;
@@ -89,6 +90,48 @@ public final class Mandate {
             + " two of them to run, or accept that risk on this node with quorum(Quorum.ONE)"
             + " (--quorum-size=1)"
         : null;
+  }
+
+  /** Returns why this node takes no locks; otherwise null. */
+  public @Nullable String lockRefusal() {
+    String refusal = quorumRefusal();
+    return refusal == null ? crowdRefusal() : refusal;
+  }
+
+  /**
+   * Returns a refusal if two groups of the known candidates could each be a fixed quorum; otherwise
+   * null. Those that this node cannot reach count, since they may be the other group.
+   */
+  public @Nullable String crowdRefusal() {
+    // An observer needs no quorum of its own. A node with seats is part of the move to them.
+    Profile deciding = electorate.swarmMode() == Profile.Mode.SENIORITY ? ofCommander() : null;
+    if ((deciding == null ? electorate.swarmMode() : deciding.mode()) != Profile.Mode.OPEN) {
+      return null;
+    }
+    Quorum quorum = deciding == null ? electorate.quorum() : Quorum.ofSize(deciding.number());
+    int known = electorate.openVoters(electorate.peers.all());
+    return quorum.isSafe(known)
+        ? null
+        : ("locks and updates are refused, because %s nodes could vote, and with a quorum of %s, more"
+                + " than %s can have two commanders in a partition. Use voters instead: set"
+                + " Quorum.majorityOf (--voters) on all nodes but leaves. Or stop the further nodes,"
+                + " and run \"starling forget\" for those that are down")
+            .formatted(known, quorum.size(), quorum.maxVoters());
+  }
+
+  /** Returns whether a lease store chooses the commander, also on a leaf or an observer. */
+  public boolean followsStore() {
+    Profile commander = ofCommander();
+    return (commander == null ? electorate.swarmMode() : commander.mode()) == Profile.Mode.STORE;
+  }
+
+  /**
+   * Returns the settings of the commander; null unless that is another node, which has told them.
+   */
+  private @Nullable Profile ofCommander() {
+    Commander commander = shown.commander();
+    PeerState peer = commander == null ? null : electorate.peers.get(commander.node());
+    return peer == null ? null : peer.state.profile();
   }
 
   /** Leaves and observers need no quorum of their own, so their setting proves nothing. */

@@ -18,6 +18,7 @@ public final class Participation {
   private final Election election;
   private final Consumer<Now> changed;
   private final CommanderReach reach;
+  private final VoterShortage shortage;
   private ElectionStatus status;
   private @Nullable String difference;
 
@@ -31,6 +32,7 @@ public final class Participation {
     this.election = election;
     this.changed = changed;
     this.reach = new CommanderReach(electorate);
+    this.shortage = new VoterShortage(electorate);
     this.status = election.status(now, false);
   }
 
@@ -38,6 +40,7 @@ public final class Participation {
   void update(Now now, @Nullable Commander commander) {
     status = election.status(now, commander != null);
     reach.update(now, commander);
+    shortage.update(now, commander != null);
     Profile own = electorate.profile();
     difference = null;
     for (PeerState peer : electorate.peers.all()) {
@@ -64,6 +67,11 @@ public final class Participation {
   /** Returns why nobody commands, once that lasts; otherwise null. */
   public @Nullable String problem() {
     return status.problem();
+  }
+
+  /** Returns that there are fewer voters than wanted, once that lasts; otherwise null. */
+  public @Nullable String shortage() {
+    return shortage.problem();
   }
 
   /** Returns the holder of a stored lease that is no member or is down; otherwise null. */

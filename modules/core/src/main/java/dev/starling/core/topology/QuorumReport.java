@@ -8,7 +8,6 @@ import dev.starling.core.message.VoteRule;
 import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -66,7 +65,8 @@ final class QuorumReport {
     Quorum quorum =
         set == null ? electorate.config.quorum() : new Quorum(set.majority(), set.seats().size());
     List<Voters.Voter> seats = set == null ? List.of() : seats(set);
-    int present = set == null ? openVoters(electorate.peers.reachable()) : present(seats);
+    int present =
+        set == null ? electorate.openVoters(electorate.peers.reachable()) : present(seats);
     boolean met = present >= quorum.size();
     hadMajority |= commanded && met;
     boolean longVacant =
@@ -158,14 +158,9 @@ final class QuorumReport {
     return (int) seats.stream().filter(seat -> seat.state() == Voters.Voter.State.PRESENT).count();
   }
 
-  private int openVoters(Collection<PeerState> peers) {
-    long others = peers.stream().filter(peer -> electorate.isVoter(peer) && peer.votes()).count();
-    return (int) others + (electorate.selfVotes() ? 1 : 0);
-  }
-
   private boolean isSafe(@Nullable VoterSet set) {
     if (set == null) {
-      return electorate.config.quorum().isSafe(openVoters(electorate.peers.all()));
+      return electorate.config.quorum().isSafe(electorate.openVoters(electorate.peers.all()));
     }
     return electorate.peers.reachable().stream()
         .filter(peer -> peer.ownCommand() != null)
@@ -188,7 +183,8 @@ final class QuorumReport {
           + String.join(", ", new Voters(0, seats, 0, "").missing())
           + (mayBeGone
               ? ". Restore the network, or start them with their data directories. If they are"
-                  + " gone for good, run \"starling voters reset\" on one node"
+                  + " gone for good, run \"starling voters reset\" on one node. "
+                  + VoterAdmin.RESET_LOSES
               : ". This node is still trying to reach them");
     }
     if (electorate.options.joinOnly() && !hasKnownCommander && isFounding(seats)) {

@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks and performs the requests of an operator, as of the last decision. */
 public final class VoterAdmin {
+  /** Accompanies a reset, and each advice to make one. */
+  public static final String RESET_LOSES =
+      "A reset loses what only the missing voters have: confirmed writes can vanish, removed keys can"
+          + " return, and their locks can be granted again";
+
   private static final long MIN_PATIENCE_NANOS = 5_000_000_000L;
 
   /** A request for another number of voters whose effect this node has not seen yet. */

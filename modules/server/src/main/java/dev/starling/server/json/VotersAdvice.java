@@ -7,12 +7,14 @@ import java.util.List;
 public final class VotersAdvice {
   private VotersAdvice() {}
 
-  /** Returns one line; an empty one if there is a commander and all voters are present. */
+  /** Returns one line; an empty one if there is a commander and all wanted voters are present. */
   public static String of(Voters voters) {
     List<String> missing = voters.missing();
     int spare = (voters.seats().size() - 1) / 2 - missing.size();
     if (!voters.whyNoCommander().isEmpty()) {
       return "no commander: " + voters.whyNoCommander();
+    } else if (missing.isEmpty() && voters.seats().size() < voters.wanted()) {
+      return "there are fewer voters than wanted, so confirmed writes are kept on fewer nodes; start more nodes";
     } else if (missing.isEmpty()) {
       return "";
     }

@@ -68,7 +68,8 @@ class OperatorsTest {
       Await.until("the last is logged", () -> lines.toString().contains(second));
       assertEquals(
           List.of(
-              "has reset the voters from [] to itself alone" + CLIENT,
+              "has reset the voters from [] to itself alone. A reset loses what only the missing voters have: confirmed writes can vanish, removed keys can return, and their locks can be granted again"
+                  + CLIENT,
               "has released the lock \"a\" by force, token " + first + CLIENT,
               "begins to overwrite shared data with a backup" + CLIENT,
               "begins to overwrite maps/m/*, sets/s/? with a backup" + CLIENT,

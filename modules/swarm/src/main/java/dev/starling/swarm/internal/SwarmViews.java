@@ -66,9 +66,9 @@ final class SwarmViews {
             new Tags(labels, events, onTagQuery),
             new CoreChanges(loop, calls));
     this.topology = new TopologyView(self, loop, System::nanoTime, events, calls, tasks);
-    this.overlay = new OverlayView(loop, events, calls);
     this.comms = new CommsView(loop, self, inbox, calls);
     this.locks = new Locks(self, loop, CoreLoop::now, calls, Locks.Waiting.REAL);
+    this.overlay = new OverlayView(loop, events, calls, locks);
     this.shared = new SharedData(loop, events, calls, locks);
     this.shards = new ShardGroups(locks, tasks, line -> ChangeLog.write(self, line));
   }

@@ -1,6 +1,5 @@
 package dev.starling.testkit.locks;
 
-import static dev.starling.testkit.Internals.worldOf;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -17,7 +16,6 @@ import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SharedSet;
 import dev.starling.testkit.VirtualSwarm;
 import dev.starling.testkit.support.ThreeVoters;
-import dev.starling.testkit.world.LeaseServer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -272,11 +270,9 @@ class GuardedWritesTest extends ThreeVoters {
     assertRefused(map("c").guardedBy(lease).put("n", 3));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void withoutVotersAHolderThatIsCutOffIsTold(boolean leaseStore) {
+  @Test
+  void withoutVotersAHolderThatIsCutOffIsTold() {
     VirtualSwarm pods = new VirtualSwarm(1, true, Quorum.ONE);
-    worldOf(pods).setLeases(leaseStore ? new LeaseServer(worldOf(pods), 1) : null);
     pods.add("a", "b", "c");
     for (String pod : pods.nodes()) {
       pods.start(pod);

@@ -13,6 +13,7 @@ import dev.starling.core.api.Quorum;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
+import dev.starling.testkit.support.MemoryLeases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,6 +119,28 @@ class MixUpdateBeamTest {
             .findAny()
             .orElseThrow();
     assertTrue(jvm.lock(lock.name()).forceRelease(lock.token()).toCompletableFuture().join());
+  }
+
+  @Test
+  void aLeaseStoreRefusesUpdatesAndWritesUnderALock() {
+    try (Swarm store = builder("store").leases(new MemoryLeases()).start()) {
+      elixir.eval("store = :\"store@127.0.0.1\"");
+      elixir.eval("{:ok, held} = Starling.Lock.acquire(store, \"held\", wait: 30_000)");
+      for (String write :
+          List.of(
+              "Starling.Map.put(store, \"m\", \"k\", 1)",
+              "Starling.Set.add(store, \"s\", \"e\")",
+              "Starling.Counter.add(store, \"c\", 1)")) {
+        checkError("\"cannot change shared data under a lock", write);
+      }
+      check(":ok", "Starling.Lock.release(held)");
+      assertTrue(elixir.eval("T.add(store, \"k\")").contains("Use voters"));
+
+      elixir.eval("{:ok, held} = Starling.Lock.acquire(store, \"apart\", data: :none)");
+      check(":ok", "Starling.Map.put(store, \"m\", \"k\", 2)");
+      check(":ok", "Starling.Lock.release(held)");
+      assertEquals(2, store.map("m", String.class, Integer.class).get("k").orElseThrow());
+    }
   }
 
   @Test

@@ -7,7 +7,6 @@ import dev.starling.core.api.Token;
 import dev.starling.discovery.kubernetes.Kubernetes;
 import dev.starling.discovery.kubernetes.KubernetesLeases;
 import dev.starling.swarm.Lease;
-import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.TaskTerm;
 import java.time.Duration;
@@ -17,7 +16,7 @@ import java.util.stream.Collectors;
 /**
  * An application in a pod, whose commander holds a Kubernetes lease. It has no shutdown hook of its
  * own. The first argument is the length of the lease. With a second one, it also owns shards, and
- * counts under a lock. It prints what {@link LeasePod} reads; times are those of {@link
+ * keeps taking a lock. It prints what {@link LeasePod} reads; times are those of {@link
  * System#nanoTime}, which all processes of a Linux machine share.
  */
 final class LeaseHolder {
@@ -43,9 +42,9 @@ final class LeaseHolder {
     swarm.topology().whileCommander(term -> work(COMMAND, term));
     if (args.length > 1) {
       swarm.shards("work", SHARDS).whileOwner((shard, term) -> work(shard(shard), term));
-      Thread counter = new Thread(() -> count(swarm), "counter");
-      counter.setDaemon(true);
-      counter.start();
+      Thread holder = new Thread(() -> takeTurns(swarm), "holder");
+      holder.setDaemon(true);
+      holder.start();
     }
     long end = System.nanoTime() + Duration.ofMinutes(30).toNanos();
     while (System.nanoTime() < end) {
@@ -72,17 +71,13 @@ final class LeaseHolder {
     }
   }
 
-  private static void count(Swarm swarm) {
-    SharedMap<String, Long> counts = swarm.map("counts", String.class, Long.class);
+  private static void takeTurns(Swarm swarm) {
     try {
       for (int round = 0; round < 100_000; round++) {
         try (Lease lease = swarm.lock(LOCK).acquire(Duration.ofSeconds(5))) {
           print(LOCK, lease.token(), lease::remaining);
-          long next = counts.get("n").orElse(0L) + 1;
-          counts.put("n", next);
           Thread.sleep(50);
           print(LOCK, lease.token(), lease::remaining);
-          System.out.println("counted " + next);
         } catch (LockException e) {
           System.out.println("no lock: " + e.getMessage());
         }

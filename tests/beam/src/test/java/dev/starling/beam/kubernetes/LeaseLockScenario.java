@@ -3,7 +3,6 @@ package dev.starling.beam.kubernetes;
 import static dev.starling.beam.kubernetes.LeaseHolder.LOCK;
 import static dev.starling.beam.kubernetes.LeaseHolder.SHARDS;
 import static dev.starling.beam.kubernetes.LeaseStoreScenario.DEPLOYMENT;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.beam.support.Await;
@@ -17,7 +16,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 
 /**
  * Pods whose table of locks lies in a real API server take turns with a lock, and divide shards.
@@ -68,7 +66,6 @@ final class LeaseLockScenario {
       running.remove(old);
       settle("a pod of the rollout has ended");
     }
-    checkCounter();
 
     LeasePod commander = commander();
     commander.signal("STOP");
@@ -151,17 +148,5 @@ final class LeaseLockScenario {
       assertTrue(earlier.token().compareTo(later.token()) < 0, "tokens of " + pair);
       assertTrue(earlier.until() <= later.from(), "two holders of " + pair);
     }
-  }
-
-  /** No holder has failed so far, so each has read the number of the one before it. */
-  private void checkCounter() {
-    long last = all.stream().flatMap(pod -> pod.counted().stream()).count();
-    Await.until("the output of all pods is read", BOUND, () -> numbers().size() > last + 4);
-    assertEquals(
-        LongStream.rangeClosed(1, last).boxed().toList(), numbers().subList(0, (int) last));
-  }
-
-  private List<Long> numbers() {
-    return all.stream().flatMap(pod -> pod.counted().stream()).sorted().toList();
   }
 }

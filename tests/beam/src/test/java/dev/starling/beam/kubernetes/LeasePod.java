@@ -40,7 +40,6 @@ final class LeasePod implements AutoCloseable {
   private final Process process;
   private final ProcessOutput output;
   private final Map<String, Map<Token, Term>> termsByRole = new TreeMap<>();
-  private final List<Long> counted = new ArrayList<>();
   private volatile List<String> status = List.of("status", "false", "", "");
   private boolean left;
 
@@ -103,9 +102,6 @@ final class LeasePod implements AutoCloseable {
               seen.token(), seen, (a, b) -> new Term(a.token(), a.from(), b.until(), b.promised()));
       return true;
     }
-    if (words[0].equals("counted") && words.length == 2) {
-      return counted.add(Long.parseLong(words[1]));
-    }
     List<String> fields = List.of(line.split("\t", -1));
     if (fields.get(0).equals("status") && fields.size() == 4) {
       status = fields;
@@ -143,11 +139,6 @@ final class LeasePod implements AutoCloseable {
   /** Returns the times in which it has held the command, the lock or a shard. */
   synchronized List<Term> terms(String role) {
     return List.copyOf(termsByRole.getOrDefault(role, Map.of()).values());
-  }
-
-  /** Returns the numbers that it has written under the lock. */
-  synchronized List<Long> counted() {
-    return List.copyOf(counted);
   }
 
   /** Returns whether the job has found a term current after this time. */

@@ -19,6 +19,7 @@ public final class PropertyAdvice implements UnaryOperator<String> {
           Map.entry("swarmName (--swarm)", "--swarm"),
           Map.entry("dataDirectory (--data-dir)", "starling.data-directory"),
           Map.entry("formerSwarmName (--former-swarm)", "--former-swarm"),
+          Map.entry("grantsCarryData(false)", "--grants-carry-data=false"),
           Map.entry("waitForAbsent (--wait-for-absent)", "--wait-for-absent=true"),
           Map.entry("--voters, or Quorum.majorityOf,", "--voters"),
           Map.entry("with quorumSize and", "with --quorum-size and"),

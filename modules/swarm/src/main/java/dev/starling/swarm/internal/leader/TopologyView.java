@@ -10,6 +10,7 @@ import dev.starling.core.lock.data.JobData;
 import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.topology.KnownJobs;
+import dev.starling.core.topology.VoterAdmin;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Topology;
@@ -107,7 +108,12 @@ public final class TopologyView implements Topology, JobBoard {
           List<String> before =
               core.topology().voters().seats().stream().map(Voters.Voter::node).toList();
           core.topology().voterAdmin(now).reset(now);
-          requester.warn(self, "has reset the voters from " + before + " to itself alone");
+          requester.warn(
+              self,
+              "has reset the voters from "
+                  + before
+                  + " to itself alone. "
+                  + VoterAdmin.RESET_LOSES);
           outcome.accept(null);
         });
   }

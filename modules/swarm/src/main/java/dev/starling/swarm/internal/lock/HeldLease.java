@@ -304,6 +304,10 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     return Thread.currentThread().equals(thread);
   }
 
+  boolean carriesDataForThisThread() {
+    return guard != null && isAcquiredByThisThread();
+  }
+
   LeaseAtStop beginStop() {
     LeaseAtStop begun = new LeaseAtStop(this);
     atStop = begun;

@@ -43,6 +43,11 @@ public interface CoreAccess {
     return null;
   }
 
+  /** Returns whether a lease store chooses the commander. */
+  default boolean followsStore() {
+    return false;
+  }
+
   /** Throws an {@link IllegalStateException} with the {@link #quorumRefusal}, if there is one. */
   default void requireQuorum() {
     String refusal = quorumRefusal();

@@ -201,6 +201,11 @@ public final class CoreLoop implements CoreAccess {
     return snapshots.quorumRefusal;
   }
 
+  @Override
+  public boolean followsStore() {
+    return snapshots.followsStore;
+  }
+
   /** Returns whether this node had the data and labels of the swarm after the latest input. */
   public boolean knowsSwarm() {
     return snapshots.knowsSwarm;

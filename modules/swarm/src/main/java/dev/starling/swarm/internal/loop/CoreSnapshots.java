@@ -49,6 +49,7 @@ final class CoreSnapshots {
   private boolean wasReady;
   volatile boolean knowsSwarm;
   volatile @Nullable String quorumRefusal;
+  volatile boolean followsStore;
   volatile List<NodeHealth> nodes = List.of();
   volatile Set<String> leaves;
   volatile List<Link> links = List.of();
@@ -100,6 +101,7 @@ final class CoreSnapshots {
     wasReady |= latest.isReady();
     keepsServing = latest.isReady() || (wasReady && core.lifecycle().lacksAtMostVote());
     quorumRefusal = core.topology().mandate(now).quorumRefusal();
+    followsStore = core.topology().mandate(now).followsStore();
     readiness = latest;
     unsentWrites = core.unsentWrites();
     knowsSwarm = core.lifecycle().knowsSwarm();

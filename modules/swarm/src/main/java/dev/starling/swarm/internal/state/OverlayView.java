@@ -17,6 +17,7 @@ import dev.starling.swarm.RawStore;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.TaskTerm;
 import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.loop.SharedIndex;
@@ -47,8 +48,8 @@ public final class OverlayView implements Overlay {
    *
    * @param calls tracks writes until they are complete
    */
-  public OverlayView(CoreAccess loop, EventHub events, PendingCalls calls) {
-    this(loop, loop.shared(), events, new OverlayWrites(loop, calls, "the overlay"));
+  public OverlayView(CoreAccess loop, EventHub events, PendingCalls calls, Locks locks) {
+    this(loop, loop.shared(), events, new OverlayWrites(loop, calls, locks, "the overlay"));
   }
 
   private OverlayView(CoreAccess loop, SharedIndex index, EventHub events, OverlayWrites writes) {

@@ -13,6 +13,9 @@ import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.port.Now;
 import dev.starling.erldist.callback.Advice;
+import dev.starling.swarm.Lease;
+import dev.starling.swarm.internal.lock.Locks;
+import dev.starling.swarm.internal.lock.StoreRefusals;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.InputQueue;
 import dev.starling.swarm.internal.loop.PendingCalls;
@@ -45,6 +48,7 @@ final class OverlayWrites {
   private final CoreAccess loop;
   private final SharedIndex index;
   private final PendingCalls calls;
+  private final StoreRefusals refusals;
   private final String target;
   private final Ack ack;
   private final Duration timeout;
@@ -56,14 +60,23 @@ final class OverlayWrites {
    * @param calls tracks writes until they are complete
    * @param target what is written, for the log
    */
-  OverlayWrites(CoreAccess loop, PendingCalls calls, String target) {
-    this(loop, loop.shared(), calls, target, Ack.LOCAL, Duration.ZERO, Guards.OF_THREAD);
+  OverlayWrites(CoreAccess loop, PendingCalls calls, Locks locks, String target) {
+    this(
+        loop,
+        loop.shared(),
+        calls,
+        new StoreRefusals(locks),
+        target,
+        Ack.LOCAL,
+        Duration.ZERO,
+        Guards.OF_THREAD);
   }
 
   private OverlayWrites(
       CoreAccess loop,
       SharedIndex index,
       PendingCalls calls,
+      StoreRefusals refusals,
       String target,
       Ack ack,
       Duration timeout,
@@ -71,6 +84,7 @@ final class OverlayWrites {
     this.loop = loop;
     this.index = index;
     this.calls = calls;
+    this.refusals = refusals;
     this.target = target;
     this.ack = ack;
     this.timeout = timeout;
@@ -79,7 +93,7 @@ final class OverlayWrites {
 
   /** Returns an instance for writes to something else. */
   OverlayWrites to(String other) {
-    return new OverlayWrites(loop, index, calls, other, ack, timeout, guards);
+    return new OverlayWrites(loop, index, calls, refusals, other, ack, timeout, guards);
   }
 
   /** Returns an instance whose writes wait for other nodes. */
@@ -89,12 +103,16 @@ final class OverlayWrites {
           "timeout: " + atMost + " is not usable; accepted: at least 1 ms");
     }
     return new OverlayWrites(
-        loop, index, calls, target, Objects.requireNonNull(wanted), atMost, guards);
+        loop, index, calls, refusals, target, Objects.requireNonNull(wanted), atMost, guards);
   }
 
   /** Returns an instance whose writes are also under a lease or a term. */
   OverlayWrites guardedBy(Object lease) {
-    return under(guards.and(lease, index));
+    Guards all = guards.and(lease, index);
+    if (lease instanceof Lease ofLock) {
+      refusals.checkGuard(ofLock);
+    }
+    return under(all);
   }
 
   /** Returns an instance whose writes are under no lease. */
@@ -103,7 +121,7 @@ final class OverlayWrites {
   }
 
   OverlayWrites under(Guards other) {
-    return new OverlayWrites(loop, index, calls, target, ack, timeout, other);
+    return new OverlayWrites(loop, index, calls, refusals, target, ack, timeout, other);
   }
 
   Guards guards() {
@@ -135,7 +153,13 @@ final class OverlayWrites {
    * @param drafts what readers see until the write is stored or refused
    */
   <T> CompletionStage<T> write(long bytes, List<Draft> drafts, Action<T> action) {
+    refusals.checkThread();
     return new AnyWrite<>(bytes, drafts, action).submit();
+  }
+
+  /** Same as {@link #write(long, Action)} for an action that only looks at the staged writes. */
+  <T> CompletionStage<T> read(Action<T> action) {
+    return new AnyWrite<>(0, List.of(), action).submit();
   }
 
   /** Same as {@link #write(long, Action)} for a caller that waits, and itself throws a failure. */
@@ -153,6 +177,7 @@ final class OverlayWrites {
 
   /** Same as {@link #write} for one value. The write may become part of a group. */
   CompletionStage<Void> put(OverlayKey key, Value.Dictionary value, List<Draft> drafts) {
+    refusals.checkThread();
     return new Put(key, value, drafts).submit();
   }
 

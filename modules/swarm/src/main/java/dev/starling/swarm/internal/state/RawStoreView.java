@@ -52,8 +52,7 @@ record RawStoreView(OverlayWrites writes, CoreAccess loop) implements RestoredSt
   }
 
   private CompletionStage<Boolean> ask(Question question) {
-    return writes.write(
-        0,
+    return writes.read(
         (overlay, now, outcome) -> {
           var stamped = overlay.stamped();
           outcome.done();

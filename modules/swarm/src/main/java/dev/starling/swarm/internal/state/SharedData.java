@@ -45,7 +45,7 @@ public final class SharedData {
     this.index = loop.shared();
     this.events = events;
     this.locks = locks;
-    this.writes = new OverlayWrites(loop, calls, "a collection");
+    this.writes = new OverlayWrites(loop, calls, locks, "a collection");
   }
 
   @SuppressWarnings("unchecked") // V is Value.

@@ -38,7 +38,11 @@ class CollectionWatchTest {
           loop.shared(),
           events,
           new Locks("a@host", loop, CoreLoop::now, calls, Locks.Waiting.REAL),
-          new OverlayWrites(loop, calls, "m"));
+          new OverlayWrites(
+              loop,
+              calls,
+              new Locks("a@host", loop, CoreLoop::now, calls, Locks.Waiting.REAL),
+              "m"));
   private final List<String> changes = new ArrayList<>();
 
   @AfterEach

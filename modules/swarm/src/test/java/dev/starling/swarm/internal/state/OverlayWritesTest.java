@@ -15,6 +15,7 @@ import dev.starling.core.port.StateJournal;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import dev.starling.swarm.internal.loop.LoneCore;
 import dev.starling.swarm.internal.loop.PendingCalls;
@@ -81,7 +82,11 @@ class OverlayWritesTest {
               }
             });
     executor.execute(busy::join);
-    return new OverlayView(loop, new EventHub(Runnable::run, 1), calls);
+    return new OverlayView(
+        loop,
+        new EventHub(Runnable::run, 1),
+        calls,
+        new Locks("a@host", loop, CoreLoop::now, calls, Locks.Waiting.REAL));
   }
 
   /** Returns when the loop has handled all waiting inputs. */
