@@ -194,6 +194,7 @@ class LockRulesTest {
     assertEquals(TAKEN, confirmed("y", Action.TRY));
 
     bench.advance(Duration.ofMillis(1));
+    assertHolderIsTold();
     assertEquals(GONE, confirmed("x", Action.RENEW));
     assertEquals(DONE, confirmed("y", Action.TRY));
     assertTrue(bench.locks.image().entries().get(0).token().compareTo(first) > 0);
@@ -228,8 +229,14 @@ class LockRulesTest {
     grantToX();
     assertEquals(DONE, confirmed("x", Action.EXTEND));
     bench.advance(Duration.ofMillis(LEASE_MILLIS));
+    assertHolderIsTold();
 
     assertEquals(GONE, confirmed("x", Action.EXTEND));
+  }
+
+  private void assertHolderIsTold() {
+    bench.confirm("a");
+    assertEquals(GONE, results("x"));
   }
 
   @Test
