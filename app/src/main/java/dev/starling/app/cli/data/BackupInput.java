@@ -34,7 +34,7 @@ final class BackupInput extends FilterInputStream {
       byte[] start = source.readNBytes(GZIP_MAGIC.length);
       source.unread(start);
       if (Arrays.equals(start, GZIP_MAGIC)) {
-        input.in = new GZIPInputStream(source, BUFFER_BYTES);
+        input.in = new Members(source);
       } else if (!isStandardInput(file)) {
         input.size = Files.size(file);
       }
@@ -86,6 +86,30 @@ final class BackupInput extends FilterInputStream {
     String what =
         failure instanceof ZipException ? " has damaged gzip data: " : " cannot be read: ";
     return new IOException(name + what + Causes.describe(failure), failure);
+  }
+
+  /** {@link GZIPInputStream} calls itself for each empty member, until the stack overflows. */
+  private static final class Members extends GZIPInputStream {
+    private static final int MAX_EMPTY_IN_A_ROW = 100;
+
+    private int depth;
+
+    Members(InputStream in) throws IOException {
+      super(in, BUFFER_BYTES);
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      if (depth > MAX_EMPTY_IN_A_ROW) {
+        throw new ZipException("more than " + MAX_EMPTY_IN_A_ROW + " members in a row are empty");
+      }
+      depth++;
+      try {
+        return super.read(into, offset, length);
+      } finally {
+        depth--;
+      }
+    }
   }
 
   private static final class Source extends PushbackInputStream {

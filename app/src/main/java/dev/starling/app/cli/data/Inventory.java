@@ -6,6 +6,7 @@ import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.server.internal.JsonNames;
+import dev.starling.swarm.SwarmException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +15,8 @@ import java.util.Map;
 /** Adds up the entries and the memory of each collection, as a node counts it for its limit. */
 final class Inventory {
   private static final String COUNTER = JsonNames.of(SharedKind.COUNTER);
+  private static final int BYTES_OF_A_PART = 128;
+  private static final long MAX_OWN_BYTES = Runtime.getRuntime().maxMemory() / 5 * 3;
 
   /** A map or set, or all entries of another kind. These have an empty name. */
   static final class Part {
@@ -33,6 +36,9 @@ final class Inventory {
 
   private long entries;
   private long bytes;
+
+  /** The heap that the parts take. */
+  private long ownBytes;
 
   /**
    * Adds a stored value.
@@ -78,7 +84,16 @@ final class Inventory {
   private Part part(String kind, String name) {
     return parts
         .computeIfAbsent(kind, any -> new HashMap<>())
-        .computeIfAbsent(name, any -> new Part(kind, name));
+        .computeIfAbsent(name, any -> newPart(kind, name));
+  }
+
+  private Part newPart(String kind, String name) {
+    ownBytes += BYTES_OF_A_PART + name.length();
+    if (ownBytes > MAX_OWN_BYTES) {
+      throw new SwarmException(
+          "the data have more maps and sets than fit the heap of this command; give it more, as with JAVA_OPTS=-Xmx1g");
+    }
+    return new Part(kind, name);
   }
 
   long entries() {

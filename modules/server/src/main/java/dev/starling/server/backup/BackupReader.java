@@ -15,8 +15,11 @@ import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.server.internal.SavedValues;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -43,11 +46,17 @@ public final class BackupReader {
   /** Ends an endless input. A store has a million ids, and few concurrent writes. */
   private static final int MAX_RECORDS = 8 * OverlayLimits.DEFAULT.maxKeys();
 
-  /** An old fleet has a writer for each start. One takes about 200 bytes while it is read. */
+  /** While it is read, and without its name. */
+  private static final int BYTES_OF_A_WRITER = 200;
+
+  /** An old fleet has a writer for each start. */
   private static final long MAX_WRITERS = Math.max(100_000, Runtime.getRuntime().maxMemory() / 512);
 
-  /** Ends an endless history. Its lines do not count as records. */
-  private static final int MAX_HISTORY_LINES = 1 << 28;
+  /** Ends an endless history within seconds. A node warns of a tenth as many writers. */
+  private static final long MAX_HISTORY_LINES = Math.max(2_500_000, MAX_WRITERS);
+
+  /** A parser keeps each name of a field that it has seen, so it is replaced after this much. */
+  private static final int BYTES_OF_A_PARSER = 2 << 20;
 
   // Nodes refuse higher numbers from their peers, so a restore must not bring them into a swarm.
   private static final long MAX_CHANGES = 1L << 53;
@@ -55,12 +64,14 @@ public final class BackupReader {
   private static final long MAX_INCARNATION_AHEAD_MICROS = TimeUnit.DAYS.toMicros(99 * 365);
 
   private final CheckedLines lines;
-  private final JsonParser json;
+  private JsonParser json;
+  private long parserStart;
   private final Map<Replica, Long> changes = new HashMap<>();
   private final Map<String, Long> retired = new HashMap<>();
   private final List<Replica> writers = new ArrayList<>();
   private @Nullable VersionVector history;
   private final long maxWriters;
+  private long nameBytes;
 
   /** Whether the history is too long for the heap, so that only values are passed on. */
   private boolean skipsHistory;
@@ -106,18 +117,7 @@ public final class BackupReader {
   BackupReader(InputStream in, long maxWriters) throws IOException {
     this.maxWriters = maxWriters;
     lines = new CheckedLines(in);
-    JsonFactory factory =
-        JsonFactory.builder()
-            .streamReadConstraints(
-                StreamReadConstraints.builder()
-                    .maxNumberLength(3 * OverlayLimits.DEFAULT.maxValueBytes())
-                    .maxNameLength(CheckedLines.MAX_RECORD_BYTES)
-                    .build())
-            .enable(StreamReadFeature.USE_FAST_BIG_NUMBER_PARSER)
-            .disable(TokenStreamFactory.Feature.CHARSET_DETECTION)
-            .disable(TokenStreamFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
-            .build();
-    json = factory.createParser(ObjectReadContext.empty(), lines);
+    json = parser(lines);
     long version;
     try {
       Line heading = required(next(), "backup");
@@ -134,6 +134,21 @@ public final class BackupReader {
           "is a backup in format " + version + ", but this release reads only formats 1 and 2");
     }
     format = (int) version;
+  }
+
+  private static JsonParser parser(InputStream in) {
+    JsonFactory factory =
+        JsonFactory.builder()
+            .streamReadConstraints(
+                StreamReadConstraints.builder()
+                    .maxNumberLength(3 * OverlayLimits.DEFAULT.maxValueBytes())
+                    .maxNameLength(CheckedLines.MAX_RECORD_BYTES)
+                    .build())
+            .enable(StreamReadFeature.USE_FAST_BIG_NUMBER_PARSER)
+            .disable(TokenStreamFactory.Feature.CHARSET_DETECTION)
+            .disable(TokenStreamFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
+            .build();
+    return factory.createParser(ObjectReadContext.empty(), in);
   }
 
   private static BackupException noBackup() {
@@ -157,8 +172,8 @@ public final class BackupReader {
   }
 
   /**
-   * Reads the rest of the input. The history may have any length, unless the content overrides
-   * {@link Content#history} or {@link Content#write}: then it must fit the heap.
+   * Reads the rest of the input. The history need not fit the heap, unless the content overrides
+   * {@link Content#history} or {@link Content#write}.
    *
    * @return the number of visible values and counters
    * @throws BackupException if the backup is damaged or incomplete
@@ -188,8 +203,8 @@ public final class BackupReader {
       values.madeAt(atMillis);
     }
     try {
-      int ofHistory = 0;
-      for (int records = 0; records < MAX_RECORDS + ofHistory; records++) {
+      long ofHistory = 0;
+      for (long records = 0; records < MAX_RECORDS + ofHistory; records++) {
         Line line = next();
         if (line == null) {
           throw incomplete();
@@ -202,7 +217,11 @@ public final class BackupReader {
           if (skipsHistory && needsHistory) {
             throw new BackupException(String.valueOf(whyHistoryIsSkipped()));
           }
-          ofHistory = Math.min(ofHistory + 1, MAX_HISTORY_LINES);
+          if (++ofHistory > MAX_HISTORY_LINES) {
+            throw new BackupException(
+                "has more than %s lines of history; if it is not damaged, it needs a larger heap (-Xmx)"
+                    .formatted(MAX_HISTORY_LINES));
+          }
         } else {
           readEntry(line, content);
         }
@@ -254,15 +273,17 @@ public final class BackupReader {
     }
     if (line.retired != null) {
       retired.put(nodeName(line.retired), incarnation);
+      nameBytes += line.retired.length();
     } else {
       String name = nodeName(required(line.writer, "writer"));
       String previous = writers.isEmpty() ? "" : writers.get(writers.size() - 1).node();
       // The starts of a node share one copy of its name.
       Replica writer = Replica.of(name.equals(previous) ? previous : name, incarnation);
+      nameBytes += name.equals(previous) ? 0 : name.length();
       writers.add(writer);
       changes.put(writer, inRange(line.changes, MAX_CHANGES, "changes"));
     }
-    if (writers.size() + retired.size() > maxWriters) {
+    if (writers.size() + retired.size() + nameBytes / BYTES_OF_A_WRITER > maxWriters) {
       skipsHistory = true;
       history = null;
       writers.clear();
@@ -288,6 +309,7 @@ public final class BackupReader {
     Value value = required(line.value, "value");
     if (kind.equals("counter")) {
       String name = required(line.name, "name");
+      OverlayLimits.checkId(name);
       if (!(value instanceof Value.Int count) || count.value().bitLength() >= Long.SIZE) {
         throw new IllegalArgumentException("the value of a counter is a 64-bit integer");
       }
@@ -296,6 +318,7 @@ public final class BackupReader {
       return;
     }
     OverlayKey key = key(kind, line);
+    OverlayLimits.checkId(key.id());
     Value stored = line.id == null ? new SharedEntry(value, line.ttlMillis).toStored() : value;
     if (!(stored instanceof Value.Dictionary map)) {
       throw new IllegalArgumentException("the value is not an object");
@@ -305,7 +328,6 @@ public final class BackupReader {
         content.value(key, map);
       }
     } else {
-      OverlayLimits.checkId(key.id());
       OverlayLimits.DEFAULT.checkValue(map);
       long[] by = required(line.by, "by");
       Replica writer = writers.get((int) inRange(by[0], writers.size() - 1L, "the writer"));
@@ -376,6 +398,13 @@ public final class BackupReader {
 
   /** Returns the next line; null at the end of the input. */
   private @Nullable Line next() {
+    if (lines.bytes() - parserStart > BYTES_OF_A_PARSER) {
+      ByteArrayOutputStream unparsed = new ByteArrayOutputStream();
+      json.releaseBuffered(unparsed);
+      json =
+          parser(new SequenceInputStream(new ByteArrayInputStream(unparsed.toByteArray()), lines));
+      parserStart = lines.bytes();
+    }
     lines.beginRecord();
     JsonToken first = json.nextToken();
     if (first == null) {

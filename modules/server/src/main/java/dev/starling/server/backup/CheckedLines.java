@@ -24,6 +24,7 @@ final class CheckedLines extends InputStream {
   private boolean atLineStart = true;
   private long checksumBeforeLine;
   private int recordBytes;
+  private long bytes;
 
   CheckedLines(InputStream in) throws IOException {
     try {
@@ -40,6 +41,11 @@ final class CheckedLines extends InputStream {
   /** Returns the number of the current line, counted from 1. */
   long line() {
     return line;
+  }
+
+  /** Returns how many bytes were passed on. */
+  long bytes() {
+    return bytes;
   }
 
   /** Returns the CRC-32C of the lines before the current one. */
@@ -90,6 +96,7 @@ final class CheckedLines extends InputStream {
     int count = next - position;
     System.arraycopy(buffer, position, into, offset, count);
     position = next;
+    bytes += count;
     recordBytes += count;
     if (recordBytes > MAX_RECORD_BYTES) {
       throw new BackupException("is damaged: line " + line + " has more than 1 MiB");

@@ -1,5 +1,6 @@
 package dev.starling.server.backup;
 
+import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
 import dev.starling.server.json.JsonValueWriter;
 import java.util.ArrayList;
@@ -24,7 +25,17 @@ final class ExactJson {
   private static final Set<String> TAGS_OF_FORMAT_1 = Set.of(BYTES, MAP);
   private static final Set<String> TAGS = Set.of(BYTES, MAP, ATOM, TUPLE);
 
-  private ExactJson() {}
+  /** No stored value has as many, and a line of 1 MiB could fill a small heap with them. */
+  private static final int MAX_PARTS = 2 * OverlayLimits.DEFAULT.maxValueBytes();
+
+  private final JsonParser in;
+  private final int format;
+  private int parts;
+
+  private ExactJson(JsonParser in, int format) {
+    this.in = in;
+    this.format = format;
+  }
 
   static void write(Value value, JsonGenerator out) {
     if (value instanceof Value.Dictionary map) {
@@ -76,9 +87,16 @@ final class ExactJson {
    * @throws IllegalArgumentException if a tag has the wrong content, or a key occurs twice
    */
   static Value read(JsonParser in, int format) {
+    return new ExactJson(in, format).read();
+  }
+
+  private Value read() {
+    if (++parts > MAX_PARTS) {
+      throw new IllegalArgumentException("the value has more than " + MAX_PARTS + " parts");
+    }
     return switch (in.currentToken()) {
-      case START_OBJECT -> readObject(in, format);
-      case START_ARRAY -> readArray(in, format);
+      case START_OBJECT -> readObject();
+      case START_ARRAY -> readArray();
       case VALUE_STRING -> Value.of(in.getString());
       case VALUE_NUMBER_INT -> new Value.Int(in.getBigIntegerValue());
       case VALUE_NUMBER_FLOAT -> Value.of(in.getDoubleValue());
@@ -89,15 +107,15 @@ final class ExactJson {
     };
   }
 
-  private static Value readArray(JsonParser in, int format) {
+  private Value readArray() {
     List<Value> elements = new ArrayList<>();
     while (in.nextToken() != JsonToken.END_ARRAY) {
-      elements.add(read(in, format));
+      elements.add(read());
     }
     return new Value.Sequence(elements);
   }
 
-  private static Value readObject(JsonParser in, int format) {
+  private Value readObject() {
     List<Value> keys = new ArrayList<>();
     List<Value> values = new ArrayList<>();
     String last = "";
@@ -105,7 +123,7 @@ final class ExactJson {
       last = in.currentName();
       keys.add(Value.of(last));
       in.nextToken();
-      values.add(read(in, format));
+      values.add(read());
     }
     boolean isTag = keys.size() == 1 && (format == 1 ? TAGS_OF_FORMAT_1 : TAGS).contains(last);
     return isTag ? tagged(last, values.get(0), format) : Value.map(keys, values);
