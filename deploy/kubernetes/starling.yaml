@@ -57,7 +57,8 @@ spec:
     matchLabels:
       app: starling
 ---
-# Only nodes of the swarm reach the ports between nodes. The HTTP API requires a token.
+# Only nodes of the swarm reach the ports between nodes. HTTP is not encrypted, so only its clients reach that port.
+# The probes of the kubelet pass any policy.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -78,7 +79,20 @@ spec:
       ports:
         - port: epmd
         - port: dist
-    - ports:
+    - from:
+        - podSelector:
+            matchLabels:
+              starling: client
+        - podSelector:
+            matchLabels:
+              starling: member
+        - namespaceSelector:
+            matchLabels:
+              kubernetes.io/metadata.name: monitoring
+          podSelector:
+            matchLabels:
+              app.kubernetes.io/name: prometheus
+      ports:
         - port: http
 ---
 apiVersion: apps/v1

@@ -135,6 +135,18 @@ class ManifestsTest {
   }
 
   @Test
+  void noPortIsOpenToAllPods() throws IOException {
+    for (Map<?, ?> policy : List.of(object("NetworkPolicy"), object(DEPLOYMENT, "NetworkPolicy"))) {
+      for (Object rule : list(map(policy, "spec"), "ingress")) {
+        List<?> peers = list((Map<?, ?>) rule, "from");
+        assertTrue(!peers.isEmpty(), rule.toString());
+        peers.forEach(
+            peer -> assertTrue(!map((Map<?, ?>) peer, "podSelector", "matchLabels").isEmpty()));
+      }
+    }
+  }
+
+  @Test
   void podsHaveTimeToHandOver() throws IOException {
     for (Map<?, ?> workload : List.of(object("StatefulSet"), object(DEPLOYMENT, "Deployment"))) {
       Map<?, ?> pod = map(workload, "spec", "template", "spec");
