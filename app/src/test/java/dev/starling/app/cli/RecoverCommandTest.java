@@ -228,6 +228,8 @@ class RecoverCommandTest {
 
   @Test
   void aNodeReportsWhatWasSetAsideUntilItIsRestored() throws Exception {
+    Path parent = directory;
+    directory = parent.resolve("Ann's $data");
     write("x");
     Path file = files("log-").get(0);
     Files.copy(file, Path.of(file + ".superseded-1"));
@@ -235,7 +237,7 @@ class RecoverCommandTest {
       Await.until("the problem is shown", () -> !a.problems().isEmpty());
       String text = a.problems().get(0).text();
       assertTrue(text.contains(file.getFileName() + ".superseded-1"), text);
-      assertTrue(text.contains("./starling recover --data-dir " + directory), text);
+      assertTrue(text.contains("./starling recover --data-dir '" + parent + "/Ann'\\''s $data'"), text);
 
       assertTrue(text.contains("If none is missing") && text.contains("removed since"), text);
       assertTrue(recover().err().matches(".* only if .* removed .*\\R"), recover().err());

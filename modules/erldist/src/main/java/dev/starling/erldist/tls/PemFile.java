@@ -1,5 +1,6 @@
 package dev.starling.erldist.tls;
 
+import dev.starling.erldist.input.ShellWord;
 import dev.starling.erldist.input.TextFile;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.Revocations;
@@ -54,8 +55,13 @@ final class PemFile {
 
   /** Reads a file or a pipe. */
   PemFile(Path file) throws IOException {
+    this(file, TextFile.bytes(file, TextFile.MAX_BYTES));
+  }
+
+  /** Takes content from elsewhere, which messages call {@code file}. */
+  PemFile(Path file, byte[] content) throws IOException {
     this.file = file;
-    this.content = TextFile.bytes(file, TextFile.MAX_BYTES);
+    this.content = content;
     this.text = decodeText();
     Matcher begin = BEGIN.matcher(text);
     for (int at = 0; begin.find(at); ) {
@@ -206,7 +212,7 @@ final class PemFile {
             + " holds a key that is damaged or of another type; accepted: RSA, Ed25519, Ed448, and"
             + " EC with the named curve P-256, P-384 or P-521. To see what it is: openssl pkey"
             + " -noout -text_pub -in "
-            + quoted(file),
+            + ShellWord.of(file),
         cause);
   }
 
@@ -230,7 +236,11 @@ final class PemFile {
     if (startsLike(JKS)) {
       return new IOException(
           "%s is a Java key store, not PEM; convert it: keytool -importkeystore -srckeystore %s -destkeystore %3$s && openssl pkcs12 -nodes -in %3$s -out %4$s"
-              .formatted(file, quoted(file), quoted(file + ".p12"), quoted(file + ".pem")));
+              .formatted(
+                  file,
+                  ShellWord.of(file),
+                  ShellWord.of(file + ".p12"),
+                  ShellWord.of(file + ".pem")));
     }
     String others =
         blocks.stream().map(Block::label).distinct().limit(4).collect(Collectors.joining(", "));
@@ -241,13 +251,7 @@ final class PemFile {
   private IOException convertible(String problem, String command) {
     return new IOException(
         "%s %s; convert it: %s -in %s -out %s"
-            .formatted(file, problem, command, quoted(file), quoted(file + ".pem")));
-  }
-
-  /** Quotes the name of a file for a shell. */
-  static String quoted(Object file) {
-    String name = file.toString();
-    return name.matches("[\\w@+./-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
+            .formatted(file, problem, command, ShellWord.of(file), ShellWord.of(file + ".pem")));
   }
 
   Revocations revocations() throws IOException {

@@ -1,5 +1,6 @@
 package dev.starling.erldist.tls;
 
+import dev.starling.erldist.input.ShellWord;
 import dev.starling.erldist.internal.Causes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -74,8 +75,8 @@ public final class PemFiles {
               .formatted(
                   privateKey,
                   certificateChain,
-                  PemFile.quoted(privateKey),
-                  PemFile.quoted(certificateChain)));
+                  ShellWord.of(privateKey),
+                  ShellWord.of(certificateChain)));
     }
     return new KeyPairWithChain(key, chain(own.get(), all));
   }

@@ -14,6 +14,7 @@ import dev.starling.core.problem.Plural;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Write;
 import dev.starling.erldist.callback.BackgroundLogger;
+import dev.starling.erldist.input.ShellWord;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.journal.DirectoryStorage;
 import dev.starling.journal.Finding;
@@ -387,10 +388,11 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
         Level.WARNING,
         "{0}: {1} stored values were removed because the other nodes deleted or never received"
             + " them, or do not allow them; they are saved in {2}, and"
-            + " \"starling recover --data-dir {0}\" shows and restores them",
+            + " \"starling recover --data-dir {3}\" shows and restores them",
         directory,
         superseded.writes().size(),
-        file);
+        file,
+        ShellWord.of(directory));
   }
 
   private void written(long number, boolean checkpointed) {

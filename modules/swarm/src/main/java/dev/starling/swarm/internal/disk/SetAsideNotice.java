@@ -4,6 +4,7 @@ import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Problem.Kind;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.VersionVector;
+import dev.starling.erldist.input.ShellWord;
 import dev.starling.journal.DirectoryStorage;
 import dev.starling.journal.Finding;
 import dev.starling.journal.Journal;
@@ -172,7 +173,7 @@ final class SetAsideNotice {
                 + " stay without \"--restore --overwrite\". Either ends this problem"
             : "The node may need the files until it can write again, so keep them";
     return "this node does not use the values in %s; \"./starling recover --data-dir %s\" shows them. %s"
-        .formatted(listed(files), directory, advice);
+        .formatted(listed(files), ShellWord.of(directory), advice);
   }
 
   private String describeMissing(List<String> standIns) {
@@ -180,7 +181,7 @@ final class SetAsideNotice {
     return ("a start found %1$s missing or empty, so writes are lost unless members have them. If"
             + " you have the content, save it as %2$s, and run \"./starling recover --data-dir %3$s\""
             + " to show its values. Otherwise delete %2$s, which ends this problem. %4$s")
-        .formatted(listed(originals), listed(standIns), directory, FROM_BACKUP);
+        .formatted(listed(originals), listed(standIns), ShellWord.of(directory), FROM_BACKUP);
   }
 
   private void compare(SwarmCore core, String file, VersionVector changes) {

@@ -3,6 +3,7 @@ package dev.starling.swarm.internal.security;
 import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
+import dev.starling.erldist.input.ShellWord;
 import java.util.SortedSet;
 import java.util.stream.Collectors;
 
@@ -23,7 +24,7 @@ final class UnboundLeaves {
   static String refusal(String leaf) {
     return "its certificate is valid for every name on its host, but a restricted leaf needs its"
         + " own; make one with \"starling certs "
-        + leaf
+        + ShellWord.of(leaf)
         + "\" or with CN="
         + leaf
         + ", and revoke the old one. Until then, --tls-mode prefer admits the leaf";
