@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * describes the API.
  *
  * <pre>{@code
- * try (Swarm swarm = Swarm.builder().name("app@10.0.0.5").cookie("our-shared-secret").start();
+ * try (Swarm swarm = Swarm.builder().name("app@10.0.0.5").start();
  *     SwarmServer server = SwarmServer.builder(swarm).http("127.0.0.1:4040").start()) {
  *   System.out.println("dashboard: " + server.url());
  * }

@@ -30,7 +30,6 @@ import java.util.function.Consumer;
  *     Swarm.builder()
  *         .quorum(Quorum.majorityOf(3))
  *         .name("app@10.0.0.5")
- *         .cookie("our-shared-secret")
  *         .discovery(Gossip.defaults())
  *         .start()) {
  *   SharedMap<String, Integer> stock = swarm.map("stock", String.class, Integer.class);

@@ -77,9 +77,11 @@ class MixProjectBeamTest {
   void aReleaseMigratesRunsAndStopsBesideAJvmNode() throws Exception {
     Command.run(shell(project, "MIX_ENV=prod mix release"), BOUND);
     Path folder = project.resolve("_build/prod/rel/my_app");
+    Path cookie = Files.writeString(project.resolve("cookie"), "demo");
+    String script = commands.replace("~/.erlang.cookie", cookie.toString());
     String exports =
-        commands.lines().filter(it -> it.startsWith("export ")).collect(Collectors.joining("\n"));
-    ProcessBuilder start = shell(folder, commands).redirectErrorStream(true);
+        script.lines().filter(it -> it.startsWith("export ")).collect(Collectors.joining("\n"));
+    ProcessBuilder start = shell(folder, script).redirectErrorStream(true);
     start.environment().put("ERL_AFLAGS", "-kernel inet_dist_use_interface {127,0,0,1}");
 
     try (Swarm jvm =

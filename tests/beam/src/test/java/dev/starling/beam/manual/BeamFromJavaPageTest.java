@@ -62,7 +62,7 @@ class BeamFromJavaPageTest {
     List<String> expected = PRINTED.matcher(code).results().map(each -> each.group(1)).toList();
     assertTrue(expected.size() >= 5, "the page shows output");
     try (Epmd epmd = Epmd.start();
-        Elixir elixir = Elixir.start("app@127.0.0.1", "demo", epmd.port())) {
+        Elixir elixir = Elixir.start("app@127.0.0.1", DocumentedProgram.COOKIE, epmd.port())) {
       elixir.eval(blocks.get(0).code());
       Process process = program.start(epmd.port());
       try {

@@ -71,9 +71,9 @@ class ComingFromElixirPageTest {
 
   private void runCommand(List<String> command) throws IOException {
     String name = option(command, "--name");
-    String cookie = option(command, "--cookie");
+    String cookie = DocumentedProgram.COOKIE;
     if (command.get(0).equals("iex")) {
-      assertEquals(List.of("-S", "mix"), command.subList(5, command.size()));
+      assertEquals(List.of("-S", "mix"), command.subList(3, command.size()));
       elixir = Elixir.start(name, cookie, epmd.port());
       elixir.eval(RAXOL);
     } else {

@@ -57,7 +57,12 @@ class ComingFromRaxolPageTest {
     DocumentedProgram program =
         DocumentedProgram.compile("Example", PROGRAM.formatted(code), folder);
     int epmd = Ports.free();
-    try (Swarm app = Swarm.builder().name("app@127.0.0.1").cookie("demo").epmdPort(epmd).start()) {
+    try (Swarm app =
+        Swarm.builder()
+            .name("app@127.0.0.1")
+            .cookie(DocumentedProgram.COOKIE)
+            .epmdPort(epmd)
+            .start()) {
       List<Value> messages = new CopyOnWriteArrayList<>();
       app.comms().onMessage(message -> messages.add(message.body()));
       Process process = program.start(epmd);

@@ -39,7 +39,7 @@ class ReadmeTest {
 
       public class SixParts {
         public static void main(String[] args) throws InterruptedException {
-          Swarm base = Swarm.builder().name("base@hq").cookie("secret").discovery(Gossip.defaults()).start();
+          Swarm base = Swarm.builder().name("base@hq").discovery(Gossip.defaults()).start();
           base.comms().onMessage(it -> System.out.println("message: " + it.body().as(String.class)));
           await(() -> base.topology().role() == Role.COMMANDER);
           %s

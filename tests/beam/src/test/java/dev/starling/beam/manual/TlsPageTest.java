@@ -43,7 +43,7 @@ class TlsPageTest {
       certs.awaitSuccess();
     }
     try (Shell node =
-        new Shell(next().replace("--cookie", "--http 127.0.0.1:%d --cookie".formatted(httpPort)))) {
+        new Shell(next().replace("--name", "--http 127.0.0.1:%d --name".formatted(httpPort)))) {
       node.awaitOutput("https://127.0.0.1:" + httpPort);
       try (Shell erlang = new Shell(next())) {
         erlang.type(next());
@@ -102,6 +102,7 @@ class TlsPageTest {
               .directory(folder.toFile())
               .redirectErrorStream(true);
       builder.environment().put("ERL_EPMD_PORT", Integer.toString(epmdPort));
+      builder.environment().put("HOME", folder.toString());
       this.process = builder.start();
       this.output = ProcessOutput.of(process);
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import javax.tools.ToolProvider;
 
@@ -12,7 +13,7 @@ import javax.tools.ToolProvider;
  * A Java program of the documentation, compiled as a user would.
  *
  * @param name the name of its class
- * @param folder contains its source and classes, and is its working directory
+ * @param folder contains its source and classes, and is its working and home directory
  */
 public record DocumentedProgram(String name, Path folder) {
   /**
@@ -20,6 +21,9 @@ public record DocumentedProgram(String name, Path folder) {
    * three cannot replace its leader earlier.
    */
   public static final int LINES_UNTIL_ALL_VOTE = 12;
+
+  /** The default cookie of each program. */
+  public static final String COOKIE = "demo";
 
   private static final String LOGGING = "logging.properties";
   private static final String CLASS_PATH = System.getProperty("java.class.path");
@@ -34,6 +38,9 @@ public record DocumentedProgram(String name, Path folder) {
     Files.writeString(
         folder.resolve(LOGGING),
         "handlers=java.util.logging.ConsoleHandler\ndev.starling.changes.level=WARNING\n");
+    Files.setPosixFilePermissions(
+        Files.writeString(folder.resolve(".erlang.cookie"), COOKIE),
+        PosixFilePermissions.fromString("rw-------"));
     return new DocumentedProgram(name, folder);
   }
 
@@ -48,6 +55,7 @@ public record DocumentedProgram(String name, Path folder) {
     ProcessBuilder builder =
         new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
     builder.environment().put("ERL_EPMD_PORT", Integer.toString(epmdPort));
+    builder.environment().put("HOME", folder.toString());
     return builder.start();
   }
 }
