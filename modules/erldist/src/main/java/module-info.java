@@ -35,6 +35,7 @@ module dev.starling.erldist {
   exports dev.starling.erldist.internal to
       dev.starling.discovery,
       dev.starling.server,
+      dev.starling.spring,
       dev.starling.swarm;
   exports dev.starling.erldist.node;
   exports dev.starling.erldist.term;

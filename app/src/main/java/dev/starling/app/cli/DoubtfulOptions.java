@@ -22,7 +22,6 @@ final class DoubtfulOptions {
       Map.of(
           "--lease", List.of("--voters", "--leases", "--quorum-size"),
           "--fsync", List.of("--data-dir"),
-          "--tls-mode", List.of("--tls-cert"),
           "--ack-timeout", List.of("--ack"));
 
   private static final String FILE = "-file";

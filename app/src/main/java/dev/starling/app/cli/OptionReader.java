@@ -4,6 +4,7 @@ import dev.starling.app.cli.admin.DoctorCommand;
 import dev.starling.app.cli.lock.LocksCommand;
 import dev.starling.app.cli.log.JsonLine;
 import dev.starling.app.cli.log.LogOptions;
+import dev.starling.app.cli.node.NodeCommand;
 import dev.starling.app.cli.options.Secret;
 import dev.starling.app.cli.text.Printable;
 import dev.starling.erldist.connection.NodeName;
@@ -101,7 +102,15 @@ final class OptionReader {
     }
     CommandLine reading = command;
     addAbsent(given, fromEnvironment(command, warning -> warn(reading, warning)));
+    boolean isNode = command.getCommand() instanceof NodeCommand;
+    if (isNode) {
+      EmptyGuards.refuse(command, given, environment);
+    }
     for (String file : emptyFiles) {
+      if (isNode) {
+        throw new ParameterException(
+            command, "@" + file + " contains no options; write it again, or leave it out");
+      }
       warn(command, "@" + file + " contains no options; what is not set elsewhere has its default");
     }
     for (String warning : UnknownVariables.warnings(command, environment)) {
@@ -172,7 +181,10 @@ final class OptionReader {
    * Returns whether a value of the option contains a secret, so that no part of it may be shown.
    */
   boolean containsSecret(OptionSpec option) {
-    return Secret.is(option) || withSecret.contains(option.longestName());
+    // A malformed URL does not show where its password or token ends.
+    return Secret.is(option)
+        || option.longestName().equals("--url")
+        || withSecret.contains(option.longestName());
   }
 
   /** Returns the environment variable for an option. */

@@ -2,6 +2,7 @@ package dev.starling.app.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.app.cli.options.Secret;
@@ -184,14 +185,23 @@ class OptionSourcesTest {
 
   @Test
   @Tag("slow")
-  void ignoresEmptyVariablesAndRejectsEmptyOptions() {
+  void ignoresEmptyVariablesButThoseOfGuardsAndRejectsEmptyOptions() {
     OptionReader reader = new OptionReader(environment);
     for (Map.Entry<List<String>, List<OptionSpec>> command : commands(starling).entrySet()) {
       for (OptionSpec option : command.getValue()) {
         String name = option.longestName();
         for (String empty : List.of("", "\n", "\r\n")) {
           environment.put(variable(name), empty);
-          assertEquals(command.getKey(), read(reader, command.getKey()));
+          if (command.getKey().equals(List.of("node"))
+              && name.matches(".*(tls|rights|token|secret).*")) {
+            String error =
+                assertThrows(
+                        CommandLine.ParameterException.class, () -> read(reader, command.getKey()))
+                    .getMessage();
+            assertTrue(error.startsWith(variable(name) + " has no usable value; "), error);
+          } else {
+            assertEquals(command.getKey(), read(reader, command.getKey()));
+          }
           environment.clear();
         }
       }

@@ -67,12 +67,13 @@ class StarlingCommandTest {
   }
 
   @Test
-  void warnsOfAFileWithoutOptions(@TempDir Path directory) throws Exception {
+  void aFileWithoutOptionsRefusesTheStartOfANode(@TempDir Path directory) throws Exception {
     Path file = directory.resolve("options");
     for (String text : List.of("", "\n# --voters=3\n", "--voters=3\n")) {
       Files.writeString(file, text);
       String err = Run.of("node", "@" + file, "--lease=never").err();
       assertEquals(!text.startsWith("--"), err.contains("@" + file + " contains no options"), err);
+      assertEquals(text.startsWith("--"), err.contains("--lease"), err);
     }
   }
 }

@@ -98,7 +98,7 @@ class UsageErrorsTest {
         "starling node: --name: its value (APP@HOST) is missing; see starling node --help",
         Run.of("node", "--name"));
     assertUsageError(
-        "starling nodes: --url: 'ftp://h' is not usable; accepted: a URL such as"
+        "starling nodes: --url: the value is not usable; accepted: a URL such as"
             + " http://127.0.0.1:4040",
         Run.of("nodes", "--url", "ftp://h"));
   }

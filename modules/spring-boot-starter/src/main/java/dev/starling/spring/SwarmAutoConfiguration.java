@@ -14,6 +14,7 @@ import dev.starling.spring.internal.node.TagGate;
 import dev.starling.spring.internal.node.TestNode;
 import dev.starling.spring.internal.settings.AbsentValues;
 import dev.starling.spring.internal.settings.DiscoverySettings;
+import dev.starling.spring.internal.settings.EmptyGuards;
 import dev.starling.spring.internal.settings.NodeEnabled;
 import dev.starling.spring.internal.settings.PodSettings;
 import dev.starling.spring.internal.settings.PropertyAdvice;
@@ -83,11 +84,13 @@ public class SwarmAutoConfiguration {
     try {
       if (isTest) {
         builder.quorum(Quorum.ONE); // In place of the voters that the test has taken away.
+      } else {
+        EmptyGuards.refuse(environment);
       }
       node.applyTo(builder);
       Settings.apply(properties, pod, builder);
       TagSettings.read(environment).forEach(builder::tag);
-      tls.applyTo(builder, bundles::getObject);
+      tls.applyTo(builder, bundles::getObject, environment);
       if (!pod.discoversByLease()) {
         discovery.applyTo(builder);
       }

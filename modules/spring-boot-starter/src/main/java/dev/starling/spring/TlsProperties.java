@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.core.env.Environment;
 
 /**
  * TLS between the nodes, with an SSL bundle or with three files.
@@ -33,12 +34,12 @@ record TlsProperties(
     @Nullable TlsMode mode) {
 
   /** Refuses incomplete settings, with which the node would run in plain text. */
-  void applyTo(SwarmBuilder builder, Supplier<SslBundles> bundles) {
+  void applyTo(SwarmBuilder builder, Supplier<SslBundles> bundles, Environment environment) {
     TlsMode chosen = Objects.requireNonNullElse(mode, TlsMode.REQUIRE);
     long files = Stream.of(cert, key, ca).filter(Settings::isSet).count();
     if (bundle != null && isSet(bundle) && files == 0) {
-      BundleKeys keys = new BundleKeys(bundles.get(), bundle);
-      builder.tls(keys::own, keys::authorities, chosen);
+      BundleKeys keys = new BundleKeys(bundles.get(), bundle, environment);
+      builder.tls(keys::own, keys, chosen);
     } else if (cert != null && key != null && ca != null && files == 3 && !isSet(bundle)) {
       builder.tls(cert, key, ca, chosen);
     } else if (isSet(bundle) || files > 0 || mode != null) {

@@ -2,6 +2,7 @@ package dev.starling.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.spring.internal.settings.TypedProperties;
@@ -14,9 +15,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
@@ -91,6 +94,26 @@ class PlaceholdersTest {
   void aRealSecretGetsNone(String value) {
     assertEquals(List.of(), warnings("starling.http.token", value));
   }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @ValueSource(strings = {"starling.cookie", "starling.http.token", "starling.http.read-token"})
+  void aSecretThatIsOnlyAPlaceholderStopsTheStart(String property) {
+    Throwable error =
+        assertThrows(
+            RuntimeException.class,
+            () ->
+                contexts.start(
+                    "a",
+                    context -> context.register(Http.class),
+                    "starling.http.address=127.0.0.1:0",
+                    property + "=${shop.swarm.absent}"));
+    String cause = String.valueOf(NestedExceptionUtils.getMostSpecificCause(error).getMessage());
+    assertTrue(cause.contains("is a placeholder"), cause);
+  }
+
+  @ImportAutoConfiguration(SwarmHttpAutoConfiguration.class)
+  static class Http {}
 
   @Test
   @Tag("slow")

@@ -118,7 +118,7 @@ class ProductionSettingsTest {
   private static final String LEAF =
       """
       starling.strict=true
-      starling.cookie=of-the-fleet
+      starling.cookie=${FLEET_COOKIE}
       starling.leaf=true
       starling.role=observer
       starling.bases[0]=base.invalid:9100

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.springframework.core.NestedExceptionUtils.getMostSpecificCause;
 
+import dev.starling.core.api.NodeStatus;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.tls.PemFiles;
 import dev.starling.erldist.tls.PrivateAuthority;
@@ -13,6 +14,7 @@ import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.server.SwarmServerBuilder;
 import dev.starling.spring.internal.settings.BundleKeys;
 import dev.starling.spring.internal.settings.DiscoverySettings;
+import dev.starling.spring.internal.settings.EmptyGuards;
 import dev.starling.spring.internal.settings.Settings;
 import dev.starling.spring.internal.settings.TagSettings;
 import dev.starling.spring.internal.settings.TypedProperties;
@@ -23,6 +25,7 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -314,8 +317,8 @@ class PropertiesTest {
   void aReloadedKeyStoreIsUsed(@TempDir Path folder) throws IOException, GeneralSecurityException {
     PrivateAuthority authority = PrivateAuthority.open(folder.resolve("ca"));
     DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("swarm", issue(authority));
-    BundleKeys keys = new BundleKeys(bundles, "swarm");
-    TlsFiles identity = new TlsFiles(NodeName.parse("a@127.0.0.1"), keys::own, keys::authorities);
+    BundleKeys keys = new BundleKeys(bundles, "swarm", new StandardEnvironment());
+    TlsFiles identity = new TlsFiles(NodeName.parse("a@127.0.0.1"), keys::own, keys);
 
     bundles.updateBundle("swarm", issue(authority));
     X509Certificate renewed = PemFiles.certificates(authority.certificate("127.0.0.1")).get(0);
@@ -326,6 +329,72 @@ class PropertiesTest {
     bundles.updateBundle("swarm", SslBundle.of(SslStoreBundle.NONE));
     identity.refresh();
     assertEquals(renewed, identity.certificate(), "an unusable bundle changes nothing");
+  }
+
+  @Test
+  void aBundleRefusesWhatItsTrustStoreRevokes(@TempDir Path folder) throws IOException {
+    PrivateAuthority authority = PrivateAuthority.open(folder.resolve("ca"));
+    List<String> callers = List.of("good@127.0.0.1", "stolen@127.0.0.1", "later@127.0.0.1");
+    authority.issue("127.0.0.1", List.of(), Duration.ofDays(30));
+    for (String name : callers) {
+      authority.issue(name, List.of(), Duration.ofDays(30));
+    }
+    Path unrevoked = Files.copy(authority.certificate(), folder.resolve("old-ca.pem"));
+    authority.revoke(callers.get(1));
+    Swarm bundle =
+        contexts
+            .start(
+                "bundle",
+                "starling.tls.bundle=swarm",
+                "spring.ssl.bundle.pem.swarm.keystore.certificate="
+                    + authority.certificate("127.0.0.1"),
+                "spring.ssl.bundle.pem.swarm.keystore.private-key=" + authority.key("127.0.0.1"),
+                "spring.ssl.bundle.pem.swarm.truststore.certificate=" + authority.certificate())
+            .getBean(Swarm.class);
+    List<Boolean> admitted = new ArrayList<>();
+    for (String name : callers) {
+      contexts.start(
+          name.substring(0, name.indexOf('@')),
+          "starling.mesh=partial",
+          "starling.tls.cert=" + authority.certificate(name),
+          "starling.tls.key=" + authority.key(name),
+          "starling.tls.ca=" + unrevoked);
+      admitted.add(
+          bundle
+              .connect(name)
+              .handle((it, failure) -> failure == null)
+              .toCompletableFuture()
+              .join());
+    }
+    assertEquals(List.of(true, false, true), admitted);
+
+    authority.revoke(callers.get(2));
+    Contexts.await(
+        "the node is disconnected",
+        () ->
+            bundle
+                .monitor()
+                .health(callers.get(2))
+                .filter(it -> it.status() == NodeStatus.HEALTHY)
+                .isEmpty());
+  }
+
+  @Test
+  void anEmptyVariableForAGuardStopsTheStartButAnEmptyValueInAFileDoesNot() throws IOException {
+    String served = "starling.http.address: 127.0.0.1:0";
+    for (String name :
+        List.of("TLS_BUNDLE", "TLS_CA", "RIGHTS_FILE", "HTTP_TOKEN_FILE", "HTTP_TLS_CERT")) {
+      StandardEnvironment empty = environment(Map.of("STARLING_" + name, ""), served);
+      assertThrows(IllegalArgumentException.class, () -> EmptyGuards.refuse(empty), name);
+    }
+    assertTrue(
+        failure("starling.rights-file=${SHOP_RIGHTS:}")
+            .startsWith("starling.rights-file comes from an empty variable"));
+    EmptyGuards.refuse(
+        environment(Map.of(), "starling.rights-file: ''", "starling.rights-file: ${A:}"));
+    EmptyGuards.refuse(environment(Map.of("STARLING_TLS_CA", ""), "starling.tls.bundle: swarm"));
+    EmptyGuards.refuse(
+        environment(Map.of("STARLING_HTTP_READ_TOKEN", ""), served, "starling.http.token: x"));
   }
 
   private static SslBundle issue(PrivateAuthority authority)

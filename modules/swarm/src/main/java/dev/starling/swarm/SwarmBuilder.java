@@ -188,7 +188,10 @@ public final class SwarmBuilder {
     return this;
   }
 
-  /** The secret that all nodes of the swarm share. Default: read from {@link #cookieFile}. */
+  /**
+   * The secret that all nodes of the swarm share. The start refuses one that is blank, or only a
+   * comment or a placeholder such as <code>${NAME}</code>. Default: read from {@link #cookieFile}.
+   */
   public SwarmBuilder cookie(String cookie) {
     this.cookie = Objects.requireNonNull(cookie);
     return this;
@@ -205,8 +208,8 @@ public final class SwarmBuilder {
   }
 
   /**
-   * Another cookie that is valid, too, as long as some nodes of the swarm still use it. Default:
-   * none.
+   * Another cookie that is valid, too, as long as some nodes of the swarm still use it. It may also
+   * be a text that {@link #cookie} refuses. Default: none.
    */
   public SwarmBuilder formerCookie(String cookie) {
     this.formerCookie = Objects.requireNonNull(cookie);

@@ -103,13 +103,9 @@ final class HttpOptions {
   @Nullable SwarmServerBuilder server(Supplier<Swarm> node) {
     SwarmServerBuilder server = SwarmServer.builder(node).handleMessages();
     applyTls(server);
-    applyToken("--http-token-file", token, tokenFile, server::token, server::tokenFile);
+    applyToken("--http-token", token, tokenFile, server::token, server::tokenFile);
     applyToken(
-        "--http-read-token-file",
-        readToken,
-        readTokenFile,
-        server::readToken,
-        server::readTokenFile);
+        "--http-read-token", readToken, readTokenFile, server::readToken, server::readTokenFile);
     if (OFF.equals(address)) {
       if (Boolean.TRUE.equals(inbox)) {
         throw new IllegalArgumentException("--inbox is read over HTTP; remove it or --http off");
@@ -131,14 +127,15 @@ final class HttpOptions {
       @Nullable Path file,
       Consumer<String> one,
       Consumer<Path> several) {
-    if (token != null) {
-      one.accept(token);
-    } else if (file != null) {
-      try {
+    try {
+      if (token != null) {
+        one.accept(token);
+      } else if (file != null) {
         several.accept(file);
-      } catch (IllegalArgumentException e) {
-        throw new IllegalArgumentException(option + ": " + e.getMessage(), e);
       }
+    } catch (IllegalArgumentException e) {
+      String given = token != null ? option : option + "-file";
+      throw new IllegalArgumentException(given + ": " + e.getMessage(), e);
     }
   }
 

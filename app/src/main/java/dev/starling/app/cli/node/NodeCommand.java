@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
           + " variable, such as STARLING_PING_INTERVAL for --ping-interval. @FILE reads options"
           + " from FILE, one --option=VALUE per line. The command line takes precedence over the"
           + " file, and the file over the environment. Variables in values are not expanded. Empty"
-          + " environment variables are ignored."
+          + " environment variables are ignored, but those for TLS, rights, tokens and the gossip secret refuse the start."
     })
 public final class NodeCommand extends AppCommand {
   @Option(

@@ -35,11 +35,10 @@ public final class TlsOptions {
       names = "--tls-mode",
       paramLabel = "MODE",
       converter = ModeConverter.class,
-      defaultValue = "require",
       description =
           "require: connect only over TLS; prefer: connect without if TLS fails, for the time in"
-              + " which a running swarm changes to TLS (default: ${DEFAULT-VALUE}).")
-  private TlsMode mode = TlsMode.REQUIRE;
+              + " which a running swarm changes to TLS (default: require).")
+  private @Nullable TlsMode mode;
 
   static final class ModeConverter extends EnumNames<TlsMode> {
     ModeConverter() {
@@ -50,13 +49,16 @@ public final class TlsOptions {
   /**
    * Gives the builder the files.
    *
-   * @throws IllegalArgumentException if only some of the files are given
+   * @throws IllegalArgumentException if only some of the files are given, or a mode without them
    */
   public void applyTo(SwarmBuilder builder) {
     if (certificate != null && key != null && authorities != null) {
-      builder.tls(certificate, key, authorities, mode);
+      builder.tls(certificate, key, authorities, mode == null ? TlsMode.REQUIRE : mode);
     } else if (certificate != null || key != null || authorities != null) {
       throw new IllegalArgumentException("--tls-cert, --tls-key and --tls-ca belong together");
+    } else if (mode != null) {
+      throw new IllegalArgumentException(
+          "--tls-mode needs --tls-cert, --tls-key and --tls-ca; give them, or leave it out to run without TLS");
     }
   }
 }

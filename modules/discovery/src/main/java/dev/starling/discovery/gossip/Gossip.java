@@ -1,12 +1,14 @@
 package dev.starling.discovery.gossip;
 
 import dev.starling.discovery.StrategyOptions;
+import dev.starling.erldist.input.Doubts;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryException;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -211,6 +213,10 @@ public final class Gossip implements DiscoveryStrategy {
      */
     public Builder secret(String secret) {
       check(!secret.isEmpty(), "gossip-secret", secret, "at least one character");
+      Optional<String> why = Doubts.whyNoSecret(secret);
+      if (why.isPresent()) {
+        throw new IllegalArgumentException("gossip-secret: the value " + why.get());
+      }
       this.secret = secret;
       return this;
     }

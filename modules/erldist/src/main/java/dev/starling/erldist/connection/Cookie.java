@@ -92,6 +92,11 @@ public final class Cookie {
     return Doubts.about(new String(bytes, StandardCharsets.ISO_8859_1));
   }
 
+  /** Returns why others know this cookie, as in "is blank", and the cure. Reveals nothing else. */
+  public Optional<String> whyNoSecret() {
+    return Doubts.whyNoSecret(new String(bytes, StandardCharsets.ISO_8859_1));
+  }
+
   /**
    * Computes the proof that this side knows the cookie: the MD5 digest of the cookie followed by
    * the challenge in decimal.

@@ -24,7 +24,32 @@ public final class Doubts {
           doubt("^[\\h\u200B]", "starts with a blank"),
           doubt("[\\h\u200B]$", "ends with a blank"));
 
+  /** The forms of shells, Spring, Kubernetes, Maven, Windows and templates such as Helm's. */
+  private static final Pattern PLACEHOLDER =
+      Pattern.compile(
+          "(?s)[$#]\\{(.+}|[\\w.-]+)|\\$\\(.+\\)|\\$[A-Z_][A-Z\\d_]*|@[\\w.-]+@|%\\w+%|\\$?\\{\\{.+}}");
+
+  /** A generated secret may start with #, but has no blank. */
+  private static final Pattern COMMENT = Pattern.compile("(?s)#+|#.*\\h.*");
+
   private Doubts() {}
+
+  /**
+   * Returns why a whole text is no secret, and the cure, without quoting it. Everybody who has seen
+   * the manifest or the template knows such a text.
+   */
+  public static Optional<String> whyNoSecret(String text) {
+    String bare = TypedValues.unquote(TypedValues.strip(text));
+    String cure = "; use a random secret, such as the output of \"openssl rand -hex 24\"";
+    if (bare.isBlank()) {
+      return Optional.of("is blank" + cure);
+    } else if (COMMENT.matcher(bare).matches()) {
+      return Optional.of("is only a comment" + cure);
+    } else if (PLACEHOLDER.matcher(bare).matches()) {
+      return Optional.of("is a placeholder that nothing has replaced; define what it names");
+    }
+    return Optional.empty();
+  }
 
   private static Map.Entry<Pattern, String> doubt(String regex, String words) {
     return Map.entry(Pattern.compile(regex), words);

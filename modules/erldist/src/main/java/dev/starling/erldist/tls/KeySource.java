@@ -1,9 +1,11 @@
 package dev.starling.erldist.tls;
 
 import dev.starling.erldist.callback.InputFiles;
+import dev.starling.erldist.internal.AuthoritiesInPem;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.Revocations;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -25,9 +27,7 @@ sealed interface KeySource {
   Keys read() throws IOException;
 
   /** Returns the revocations that can be read, also if {@link #read} fails. */
-  default Revocations revocations() {
-    return Revocations.NONE;
-  }
+  Revocations revocations();
 
   boolean canBeReadAgain();
 
@@ -91,6 +91,27 @@ sealed interface KeySource {
 
     @Override
     public Keys read() throws IOException {
+      return read(revocationsIn(pem()));
+    }
+
+    @Override
+    public Revocations revocations() {
+      try {
+        return revocationsIn(pem());
+      } catch (IOException e) {
+        return Revocations.NONE;
+      }
+    }
+
+    private byte[] pem() throws IOException {
+      return authorities instanceof AuthoritiesInPem source ? source.pem() : new byte[0];
+    }
+
+    private static Revocations revocationsIn(byte[] pem) throws IOException {
+      return new PemFile(Path.of("truststore"), pem).revocations();
+    }
+
+    private Keys read(Revocations revoked) throws IOException {
       try {
         KeyStore.PrivateKeyEntry entry = own.get();
         List<X509Certificate> chain =
@@ -98,7 +119,7 @@ sealed interface KeySource {
         return new Keys(
             new PemFiles.KeyPairWithChain(entry.getPrivateKey(), chain),
             List.copyOf(authorities.get()),
-            Revocations.NONE);
+            revoked);
       } catch (RuntimeException e) {
         throw new IOException(Causes.describe(e), e);
       }
@@ -111,8 +132,8 @@ sealed interface KeySource {
 
     @Override
     public Object version() throws IOException {
-      Keys keys = read();
-      return List.of(keys.own().chain(), keys.authorities());
+      Keys keys = read(Revocations.NONE);
+      return List.of(keys.own().chain(), keys.authorities(), ByteBuffer.wrap(pem()));
     }
   }
 }

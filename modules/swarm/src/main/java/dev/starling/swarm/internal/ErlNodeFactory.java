@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -160,6 +161,14 @@ final class ErlNodeFactory {
   /** Returns the valid cookies, the one of this node first. */
   private static Supplier<List<Cookie>> cookies(
       SwarmSettings settings, @Nullable CookieInFile file) {
+    // The former cookie may have any text, so that a swarm can roll away from it.
+    Optional<String> why =
+        Optional.ofNullable(settings.security().cookie())
+            .map(Cookie::of)
+            .flatMap(Cookie::whyNoSecret);
+    if (why.isPresent()) {
+      throw new IllegalArgumentException("cookie: the value " + why.get() + CookieInFile.ROLLOUT);
+    }
     List<Cookie> fixed =
         Stream.of(settings.security().cookie(), settings.security().formerCookie())
             .filter(Objects::nonNull)

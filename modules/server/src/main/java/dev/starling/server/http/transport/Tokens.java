@@ -2,6 +2,7 @@ package dev.starling.server.http.transport;
 
 import dev.starling.erldist.callback.InputFiles;
 import dev.starling.erldist.callback.RetryLog;
+import dev.starling.erldist.input.Doubts;
 import dev.starling.erldist.input.TokenFile;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -9,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,20 +31,39 @@ public final class Tokens {
     this.valid = valid;
   }
 
-  /** Returns a single token that never changes. */
+  /**
+   * Returns a single token that never changes.
+   *
+   * @throws IllegalArgumentException if it is no secret
+   */
   public static Tokens of(String token) {
+    Optional<String> why = Doubts.whyNoSecret(token);
+    if (why.isPresent()) {
+      throw new IllegalArgumentException("the HTTP token " + why.get());
+    }
     return new Tokens(null, List.of(token));
   }
 
   /**
    * Reads a file with one token per line.
    *
-   * @throws IOException if it contains none; the message names the file and the reason
+   * @throws IOException if it contains none, or one that is no secret; the message names the file
+   *     and the reason
    */
   public static Tokens inFile(Path file) throws IOException {
-    TokenFile content = TokenFile.read(file);
+    TokenFile content = read(file);
     warn(content);
     return new Tokens(file, content.tokens());
+  }
+
+  private static TokenFile read(Path file) throws IOException {
+    TokenFile content = TokenFile.read(file);
+    Optional<String> why =
+        content.tokens().stream().flatMap(token -> Doubts.whyNoSecret(token).stream()).findFirst();
+    if (why.isPresent()) {
+      throw new IOException("a token in " + file + " " + why.get());
+    }
+    return content;
   }
 
   private static void warn(TokenFile file) {
@@ -70,7 +91,7 @@ public final class Tokens {
       return;
     }
     try {
-      TokenFile read = TokenFile.read(file);
+      TokenFile read = read(file);
       problems.succeeded();
       if (!read.tokens().equals(valid)) {
         valid = read.tokens();

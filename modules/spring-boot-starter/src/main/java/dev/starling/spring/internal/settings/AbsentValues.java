@@ -1,5 +1,6 @@
 package dev.starling.spring.internal.settings;
 
+import dev.starling.erldist.input.Doubts;
 import dev.starling.spring.internal.support.BuildPhase;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,8 +18,9 @@ import org.springframework.core.env.Environment;
  * deployment. A value that is wrong everywhere still stops the start.
  */
 public final class AbsentValues extends AbstractBindHandler {
-  /** Elsewhere, an empty one is refused, so that no other secret takes its place. */
-  private static final Set<String> SECRETS = Set.of("starling.cookie", "starling.http.token");
+  /** Elsewhere, an empty one or a placeholder is refused. */
+  private static final Set<String> SECRETS =
+      Set.of("starling.cookie", "starling.http.token", "starling.http.read-token");
 
   private final Environment environment;
 
@@ -41,7 +43,8 @@ public final class AbsentValues extends AbstractBindHandler {
         isForDeployment(name.toString(), environment)
             && (result instanceof Path file
                 ? !Files.isReadable(file)
-                : result.equals("") && SECRETS.contains(name.toString()));
+                : SECRETS.contains(name.toString())
+                    && Doubts.whyNoSecret(result.toString()).isPresent());
     return isMissing ? null : super.onSuccess(name, target, context, result);
   }
 

@@ -15,6 +15,7 @@ import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 public final class CookieInFile implements Supplier<List<Cookie>> {
   public static final Duration CHECK_INTERVAL = Duration.ofSeconds(15);
   static final Duration OVERLAP = Duration.ofHours(1);
+
+  /** Follows the reason for which a cookie is no secret. */
+  public static final String ROLLOUT =
+      ". If other nodes run with it, give it as the former cookie until all have a new one";
 
   private static final Logger LOG = BackgroundLogger.of("dev.starling.swarm");
 
@@ -41,19 +46,28 @@ public final class CookieInFile implements Supplier<List<Cookie>> {
   /**
    * Reads the file. Blocks.
    *
-   * @throws IOException if it contains no cookie, or is an {@code .erlang.cookie} that others than
-   *     its owner can read
+   * @throws IOException if it contains no secret cookie, or is an {@code .erlang.cookie} that
+   *     others than its owner can read
    */
   public CookieInFile(Path file, LongSupplier nanoClock) throws IOException {
     this.file = file;
     this.nanoClock = nanoClock;
-    this.valid = List.of(Cookie.fromFile(file));
+    this.valid = List.of(read(file));
     warnOfDoubt();
     PosixFileAttributeView posix = Files.getFileAttributeView(file, PosixFileAttributeView.class);
     if (posix != null
         && posix.readAttributes().permissions().contains(PosixFilePermission.OTHERS_READ)) {
       LOG.log(Level.WARNING, "all users of this machine can read the cookie in {0}", file);
     }
+  }
+
+  private static Cookie read(Path file) throws IOException {
+    Cookie cookie = Cookie.fromFile(file);
+    Optional<String> why = cookie.whyNoSecret();
+    if (why.isPresent()) {
+      throw new IOException("the cookie in " + file + " " + why.get() + ROLLOUT);
+    }
+    return cookie;
   }
 
   private void warnOfDoubt() {
@@ -81,7 +95,7 @@ public final class CookieInFile implements Supplier<List<Cookie>> {
     }
     Cookie current = valid.get(0);
     try {
-      Cookie read = Cookie.fromFile(file);
+      Cookie read = read(file);
       problems.succeeded();
       if (!read.equals(current)) {
         valid = List.of(read, current);
