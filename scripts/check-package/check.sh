@@ -12,6 +12,11 @@ cp /etc/starling/cookie .
 echo STARLING_NAME=app@127.0.0.1 >>/etc/starling/starling.env
 ok "installs and starts a node"
 
+setpriv --reuid starling --regid starling --clear-groups starling overlay | grep Alpha
+if setpriv --reuid nobody --regid nogroup --clear-groups starling overlay 2>refusal; then exit 1; fi
+grep sudo refusal
+ok "serves only root and its own user"
+
 dpkg -i new.deb
 journalctl -u starling | grep app@127.0.0.1
 has_data

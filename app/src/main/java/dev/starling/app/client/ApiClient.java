@@ -1,5 +1,6 @@
 package dev.starling.app.client;
 
+import dev.starling.server.internal.LocalToken;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,7 +56,7 @@ public final class ApiClient {
   /**
    * Creates a client for the node at {@code url}.
    *
-   * @param token bearer token, null for none
+   * @param token bearer token; null for the one that a node on this host may have made
    * @param tls defines the trusted certificate authorities; null for the defaults of this JVM
    */
   public ApiClient(NodeUrl url, @Nullable String token, @Nullable SSLSocketFactory tls) {
@@ -368,8 +369,11 @@ public final class ApiClient {
       String method, String path, Map<String, String> headers, HttpCall.Content body)
       throws IOException {
     String userInfo = url.userInfo();
-    if (token != null) {
-      headers.put("Authorization", "Bearer " + token);
+    // A node makes its own token anew at each start.
+    String bearer =
+        token == null && userInfo == null ? LocalToken.read(url.host(), url.port()) : token;
+    if (bearer != null) {
+      headers.put("Authorization", "Bearer " + bearer);
     } else if (userInfo != null) {
       byte[] credentials =
           URLDecoder.decode(userInfo.replace("+", "%2B"), StandardCharsets.UTF_8)

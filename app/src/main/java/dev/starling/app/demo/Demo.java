@@ -1,6 +1,7 @@
 package dev.starling.app.demo;
 
 import dev.starling.app.client.NotReachableException;
+import dev.starling.server.internal.LocalToken;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -138,7 +139,7 @@ public final class Demo {
     while (!starting.isEmpty()) {
       for (JvmNode node : jvmNodes) {
         if (node.isReady() && starting.remove(node)) {
-          report.note("%s runs; %s".formatted(node.name(), node.url()));
+          report.note("%s runs; %s".formatted(node.name(), LocalToken.dashboard(node.url())));
           node.follow(event -> report.event(node.name(), event));
         }
       }
@@ -188,7 +189,8 @@ public final class Demo {
           int entities = Agreement.expectedEntities(jvmNodes);
           report.note("every JVM node shows all %d entities".formatted(entities));
           report.note(
-              "open %s for a dashboard; Ctrl-C stops the demo".formatted(jvmNodes.get(0).url()));
+              "open %s for a dashboard; Ctrl-C stops the demo"
+                  .formatted(LocalToken.dashboard(jvmNodes.get(0).url())));
         }
       } while (!isOver(beginNanos, timeLimit()));
     }

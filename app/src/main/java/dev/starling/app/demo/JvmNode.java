@@ -40,7 +40,8 @@ final class JvmNode implements DemoNode {
 
   /** Detects in the output that the node has started, and forwards all other lines. */
   private static final class OutputParser implements Consumer<String> {
-    private static final Pattern FACT = Pattern.compile("(starling|node|port|http) {2,}.*");
+    private static final Pattern FACT =
+        Pattern.compile("(starling|node|port|http|dashboard) {2,}.*");
 
     private final Consumer<String> others;
     private volatile boolean ready;

@@ -5,6 +5,7 @@ import dev.starling.server.http.ApiServer;
 import dev.starling.server.http.endpoint.NodeHandle;
 import dev.starling.server.http.transport.HttpSocket;
 import dev.starling.server.http.transport.HttpsFiles;
+import dev.starling.server.http.transport.Owner;
 import dev.starling.server.http.transport.Tokens;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
@@ -53,7 +54,11 @@ public final class SwarmServerBuilder {
 
   /**
    * A secret that clients must send as {@code Authorization: Bearer TOKEN}, except for health
-   * checks and the files of the dashboard. Default: none.
+   * checks and the files of the dashboard. Default: none, and the API serves only root and the user
+   * of this process. Where the system cannot tell the user of a client, as on macOS and Windows,
+   * each start writes a token to {@code ~/.starling/ADDRESS-PORT.token}.
+   *
+   * @throws IllegalArgumentException if it is blank, or a placeholder that nothing has replaced
    */
   public SwarmServerBuilder token(String token) {
     tokens = Tokens.of(Objects.requireNonNull(token));
@@ -141,9 +146,20 @@ public final class SwarmServerBuilder {
    *     reach the address and there is no token; nothing is left running
    */
   public SwarmServer start() {
+    HttpSocket socket = bind();
     ApiServer.Settings settings =
-        new ApiServer.Settings(tokens, readTokens, tls, ApiServer.Settings.DEFAULT_IDLE_TIMEOUT);
-    return SwarmServer.start(node, ownsNode, bind(), settings, new NodeHandle(receiver));
+        new ApiServer.Settings(
+            tokens, readTokens, owner(socket), tls, ApiServer.Settings.DEFAULT_IDLE_TIMEOUT);
+    return SwarmServer.start(node, ownsNode, socket, settings, new NodeHandle(receiver));
+  }
+
+  private @Nullable Owner owner(HttpSocket socket) {
+    try {
+      return tokens == null && readTokens == null ? Owner.of(socket) : null;
+    } catch (IOException e) {
+      socket.close();
+      throw new HttpAddressException(String.valueOf(e.getMessage()), e);
+    }
   }
 
   private HttpSocket bind() {

@@ -16,6 +16,21 @@ class TokenTest {
   private static final String TOKEN = "token-of-the-tests";
 
   @Test
+  void takesTheTokenFromALinkAndRemovesItFromTheAddress() throws Exception {
+    try (StarlingProcess node =
+            StarlingProcess.start("guarded@127.0.0.1", "c", Ports.free(), "--strategy", "none", "--http-token", TOKEN);
+        Chromium chromium = new Chromium()) {
+      Page page = chromium.open(node.url() + "/#token=of-an-earlier-start");
+      assertThat(page.locator("#token")).isFocused();
+      assertEquals(node.url() + "/", page.url());
+
+      page.navigate(node.url() + "/#token=" + TOKEN);
+      assertThat(page.locator("#self")).hasText("guarded@127.0.0.1");
+      assertEquals(node.url() + "/", page.url());
+    }
+  }
+
+  @Test
   void asksForTheTokenAndStoresItForTheTab() throws Exception {
     try (StarlingProcess node =
             StarlingProcess.start(

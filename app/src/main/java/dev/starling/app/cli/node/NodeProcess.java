@@ -6,6 +6,7 @@ import dev.starling.app.cli.log.SwarmLog;
 import dev.starling.app.cli.options.DurationText;
 import dev.starling.app.cli.options.ExitCode;
 import dev.starling.server.SwarmServer;
+import dev.starling.server.internal.LocalToken;
 import dev.starling.swarm.Handover;
 import dev.starling.swarm.Self;
 import dev.starling.swarm.Subscription;
@@ -70,7 +71,11 @@ public final class NodeProcess implements AutoCloseable {
 
   /** Prints name and addresses of the node, one {@code key value} pair per line. */
   void describe(PrintWriter out) {
-    description().forEach((key, value) -> out.printf("%-10s %s%n", key, value));
+    Map<String, Object> description = description();
+    if (http != null && !LocalToken.dashboard(http.url()).equals(http.url().toString())) {
+      description.put("dashboard", LocalToken.dashboard(http.url()));
+    }
+    description.forEach((key, value) -> out.printf("%-10s %s%n", key, value));
     out.flush();
   }
 

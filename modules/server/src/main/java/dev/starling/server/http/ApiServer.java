@@ -15,6 +15,7 @@ import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.http.transport.HttpsFiles;
 import dev.starling.server.http.transport.LimitCounters;
 import dev.starling.server.http.transport.MediaTypes;
+import dev.starling.server.http.transport.Owner;
 import dev.starling.server.http.transport.RequestWorkers;
 import dev.starling.server.http.transport.Target;
 import dev.starling.server.http.transport.Tokens;
@@ -37,12 +38,15 @@ public final class ApiServer implements AutoCloseable {
    *
    * @param tokens bearer tokens of which clients must send one, null for none
    * @param readTokens bearer tokens that allow only GET requests, null for none
+   * @param owner the only client if there are no tokens, and null if there are; the server closes
+   *     it
    * @param tls key and certificate of the server, null for plain HTTP
    * @param idleTimeout time without traffic after which a connection is closed
    */
   public record Settings(
       @Nullable Tokens tokens,
       @Nullable Tokens readTokens,
+      @Nullable Owner owner,
       @Nullable HttpsFiles tls,
       Duration idleTimeout) {
     private static final Duration REFRESH_INTERVAL = Duration.ofSeconds(15);
@@ -67,6 +71,7 @@ public final class ApiServer implements AutoCloseable {
 
   private final EventsEndpoint events;
   private final Endpoints endpoints;
+  private final @Nullable Owner owner;
   private final Access access;
   private final boolean onlyTls;
   private final RequestWorkers workers;
@@ -78,10 +83,11 @@ public final class ApiServer implements AutoCloseable {
       new LogLimiter(BackgroundLogger.of(LOG.getName()), System::nanoTime);
 
   private ApiServer(HttpSocket socket, Settings settings, NodeHandle node) {
+    this.owner = settings.owner();
     LimitCounters limits = new LimitCounters();
     this.events = new EventsEndpoint(node, settings.idleTimeout().dividedBy(2), limits);
     this.endpoints = new Endpoints(node, events, limits);
-    this.access = new Access(settings.tokens(), settings.readTokens(), socket.port());
+    this.access = new Access(settings.tokens(), settings.readTokens(), owner, socket.port());
     this.onlyTls = settings.tls() != null;
     this.url = (onlyTls ? "https://" : "http://") + socket.authority();
     this.port = socket.port();
@@ -144,7 +150,7 @@ public final class ApiServer implements AutoCloseable {
       throw new ApiError(HttpStatus.BAD_REQUEST, "This port serves HTTPS; use https://….");
     }
     List<Endpoint> there = endpoints.at(exchange.target());
-    access.check(exchange, there.stream().anyMatch(Endpoint::open));
+    access.check(exchange, there);
     if (there.isEmpty()) {
       throw endpoints.unknownPath(exchange.target());
     }
@@ -229,6 +235,9 @@ public final class ApiServer implements AutoCloseable {
   public void close() {
     if (closed.getAndSet(true)) {
       return;
+    }
+    if (owner != null) {
+      owner.close(); // While the port is still taken, its token is not that of another node.
     }
     listener.stopAccepting();
     workers.close();

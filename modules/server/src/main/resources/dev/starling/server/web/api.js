@@ -18,6 +18,30 @@ export class ApiError extends Error {
 let token = readToken();
 let askForToken = null;
 
+takeTokenFromLink();
+// After a restart of the node, its new link may be opened in the same tab, which loads nothing.
+addEventListener("hashchange", () => {
+  if (takeTokenFromLink()) location.reload();
+});
+
+/** Keeps the token that the link of a starting node carries, and removes it from the address. */
+function takeTokenFromLink() {
+  const given = /^#token=([\w-]+)$/.exec(location.hash)?.[1];
+  if (given === undefined) return false;
+  keepToken(given);
+  history.replaceState(null, "", location.pathname + location.search);
+  return true;
+}
+
+function keepToken(given) {
+  token = given;
+  try {
+    sessionStorage.setItem(TOKEN, given);
+  } catch {
+    // The token is kept until the page is closed.
+  }
+}
+
 function readToken() {
   try {
     return sessionStorage.getItem(TOKEN);
@@ -40,13 +64,8 @@ let asking = null;
 function newToken(refused) {
   if (token !== refused) return Promise.resolve();
   asking ??= askForToken(refused !== null).then((given) => {
-    token = given;
+    keepToken(given);
     asking = null;
-    try {
-      sessionStorage.setItem(TOKEN, given);
-    } catch {
-      // The token is kept until the page is closed.
-    }
   });
   return asking;
 }

@@ -83,6 +83,29 @@ class AccessTest {
     assertEquals(403, withToken.statusCode());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"cross-site", "same-site"})
+  void rejectsForeignPagesThatSendNoOrigin(String site) throws Exception {
+    assertEquals(403, api.get("/api/v1/node", "Sec-Fetch-Site", site).statusCode());
+    assertEquals(403, api.get("/api/v1/no/such/path", "Sec-Fetch-Site", site).statusCode());
+    assertEquals(200, api.get("/", "Sec-Fetch-Site", site).statusCode(), "a link to the dashboard");
+    HttpResponse<String> typed = api.get("/api/v1/node", "Sec-Fetch-Site", "none");
+    assertEquals(200, typed.statusCode());
+    assertEquals(List.of("same-origin"), typed.headers().allValues("Cross-Origin-Resource-Policy"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " ", "${shop.admin-token}", "$(HTTP_TOKEN)"})
+  void aTokenMustBeASecret(String text, @TempDir Path directory) throws Exception {
+    assertThrows(IllegalArgumentException.class, () -> Tokens.of(text));
+    Path file = Files.writeString(directory.resolve("tokens"), "old\n");
+    Tokens running = Tokens.inFile(file);
+    Files.writeString(file, text + "\n");
+    running.refresh();
+    assertTrue(running.contain("old") && !running.contain(text));
+    assertThrows(IOException.class, () -> Tokens.inFile(file));
+  }
+
   @Test
   void requiresTheToken() throws Exception {
     HttpResponse<String> without = guarded.get("/api/v1/node");

@@ -5,6 +5,7 @@ import dev.starling.server.http.endpoint.EventsEndpoint;
 import dev.starling.server.http.endpoint.NodeHandle;
 import dev.starling.server.http.transport.HttpSocket;
 import dev.starling.server.http.transport.LimitCounters;
+import dev.starling.server.http.transport.Owner;
 import dev.starling.server.http.transport.Tokens;
 import dev.starling.swarm.Swarm;
 import dev.starling.testkit.support.FakeSwarm;
@@ -44,7 +45,10 @@ public final class Api implements AutoCloseable {
     Tokens readTokens = token == null ? null : Tokens.of(READ_TOKEN);
     server =
         ApiServer.start(
-            socket, new ApiServer.Settings(tokens, readTokens, null, idleTimeout), handle);
+            socket,
+            new ApiServer.Settings(
+                tokens, readTokens, token == null ? Owner.of(socket) : null, null, idleTimeout),
+            handle);
   }
 
   public static Api started() throws IOException {

@@ -8,6 +8,7 @@ import dev.starling.server.SwarmServer;
 import dev.starling.server.http.endpoint.NodeHandle;
 import dev.starling.server.http.transport.HttpSocket;
 import dev.starling.server.http.transport.HttpsFiles;
+import dev.starling.server.http.transport.Owner;
 import dev.starling.testkit.support.FakeSwarm;
 import dev.starling.testkit.support.TestKey;
 import java.io.IOException;
@@ -81,13 +82,12 @@ class TlsTest {
     Path certificate = Files.copy(rsa.certificate, directory.resolve("live.pem"));
     Path key = Files.copy(rsa.privateKey, directory.resolve("live-key.pem"));
     HttpsFiles files = new HttpsFiles(certificate, key);
+    HttpSocket socket = HttpSocket.bind("127.0.0.1", 0);
     ApiServer.Settings settings =
-        new ApiServer.Settings(null, null, files, ApiServer.Settings.DEFAULT_IDLE_TIMEOUT);
+        new ApiServer.Settings(
+            null, null, Owner.of(socket), files, ApiServer.Settings.DEFAULT_IDLE_TIMEOUT);
     try (ApiServer server =
-        ApiServer.start(
-            HttpSocket.bind("127.0.0.1", 0),
-            settings,
-            new NodeHandle(NodeHandle.Receiver.SERVER))) {
+        ApiServer.start(socket, settings, new NodeHandle(NodeHandle.Receiver.SERVER))) {
       URI page = URI.create(server.url() + "/");
       assertEquals(200, status(rsa, page));
 

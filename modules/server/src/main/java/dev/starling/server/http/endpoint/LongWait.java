@@ -26,6 +26,8 @@ record LongWait(Exchange exchange, Duration length) {
    * it.
    */
   boolean completes(CompletableFuture<?> future) throws InterruptedException, ExecutionException {
+    // By now the node holds a message within its own limits. Days of waiting must not block others.
+    exchange.memory().reduceTo(0);
     try {
       exchange.keepOpenFor(future);
       exchange

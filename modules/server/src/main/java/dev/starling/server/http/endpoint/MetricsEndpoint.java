@@ -45,6 +45,11 @@ final class MetricsEndpoint implements Endpoint {
   }
 
   @Override
+  public boolean openToLocalUsers() {
+    return true;
+  }
+
+  @Override
   public String produces() {
     return "text/plain";
   }

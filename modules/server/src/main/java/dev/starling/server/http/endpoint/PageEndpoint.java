@@ -79,7 +79,6 @@ record PageEndpoint(String path) implements Endpoint {
         .header("X-Content-Type-Options", "nosniff")
         .header("Referrer-Policy", "no-referrer")
         .header("Cross-Origin-Opener-Policy", "same-origin")
-        .header("Cross-Origin-Resource-Policy", "same-origin")
         .header("Cache-Control", "no-cache");
     String tag = tag(content);
     exchange.header("ETag", tag);

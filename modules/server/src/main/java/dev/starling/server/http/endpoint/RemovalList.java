@@ -30,15 +30,15 @@ record RemovalList(List<String> keys) {
    * @throws ApiError if the body or a key is not usable
    */
   static RemovalList read(Exchange exchange, SharedKind kind, String collection) {
-    Value given = WriteRequests.fields(exchange, READER, FIELD).entries().get(Value.of(FIELD));
+    Value given =
+        WriteRequests.fields(exchange, READER, RemovalList::checkCount, FIELD)
+            .entries()
+            .get(Value.of(FIELD));
     if (!(given instanceof Value.Sequence list)) {
       throw notAList();
     }
     if (list.elements().size() > MAX_KEYS) {
-      throw new ApiError(
-          HttpStatus.CONTENT_TOO_LARGE,
-          "A request removes at most %s keys; this one has %s. Nothing was removed."
-              .formatted(MAX_KEYS, list.elements().size()));
+      throw tooMany(list.elements().size());
     }
     List<String> keys = new ArrayList<>();
     for (Value element : list.elements()) {
@@ -49,6 +49,20 @@ record RemovalList(List<String> keys) {
       keys.add(key.value());
     }
     return new RemovalList(keys);
+  }
+
+  /** Leaves room for other fields, which only cause a warning. */
+  private static void checkCount(int values) {
+    if (values > 2 * MAX_KEYS) {
+      throw tooMany("more");
+    }
+  }
+
+  private static ApiError tooMany(Object count) {
+    return new ApiError(
+        HttpStatus.CONTENT_TOO_LARGE,
+        "A request removes at most %s keys; this one has %s. Nothing was removed."
+            .formatted(MAX_KEYS, count));
   }
 
   private static ApiError notAList() {

@@ -3,6 +3,7 @@ package dev.starling.server.http.endpoint;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
+import dev.starling.core.api.ValueMemory;
 import dev.starling.core.mapping.RecordForm;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Exchange;
@@ -12,9 +13,6 @@ import dev.starling.server.json.ValueJsonException;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.TopicException;
 import dev.starling.swarm.internal.host.NotGrantedException;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -22,6 +20,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,19 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class WriteRequests {
   private static final JsonValueReader READER = new JsonValueReader(OverlayLimits.DEFAULT);
 
-  /** Bounds the time that a slow client can occupy a thread. */
-  private static final Duration BODY_TIMEOUT = Duration.ofSeconds(30);
-
   /** Writes take milliseconds, unless the disk hangs. */
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
-
-  /**
-   * Maximum number of bytes to read and discard from a body that is too large: clients read the
-   * response only after sending the body.
-   */
-  private static final int MAX_IGNORED_BYTES = 16 * JsonValueReader.MAX_BYTES;
-
-  private static final int PIECE = 1 << 16;
 
   /** From here on, parsing a floating-point number may have rounded it to another integer. */
   private static final double FIRST_INEXACT = 0x1p53;
@@ -54,7 +42,7 @@ final class WriteRequests {
    * @throws ApiError if the body is not a valid object
    */
   static Value.Dictionary body(Exchange exchange) {
-    return read(exchange, READER, READER::readMap);
+    return read(exchange, READER, values -> {}, READER::readMap);
   }
 
   /**
@@ -68,7 +56,13 @@ final class WriteRequests {
 
   /** Same as {@link #fields(Exchange, String...)}, with the limits of {@code reader}. */
   static Value.Dictionary fields(Exchange exchange, JsonValueReader reader, String... names) {
-    Value.Dictionary body = read(exchange, reader, reader::readMap);
+    return fields(exchange, reader, values -> {}, names);
+  }
+
+  /** Same, with a check of the number of values and keys that have arrived. */
+  static Value.Dictionary fields(
+      Exchange exchange, JsonValueReader reader, IntConsumer checkValues, String... names) {
+    Value.Dictionary body = read(exchange, reader, checkValues, reader::readMap);
     List<String> accepted = List.of(names);
     for (Value key : body.entries().keySet()) {
       String name = key instanceof Value.Text text ? text.value() : RecordForm.of(key);
@@ -90,11 +84,14 @@ final class WriteRequests {
 
   /** Same as {@link #value(Exchange)}, with the limits of {@code reader}. */
   static Value value(Exchange exchange, JsonValueReader reader) {
-    return read(exchange, reader, reader::read);
+    return read(exchange, reader, values -> {}, reader::read);
   }
 
   private static <V extends Value> V read(
-      Exchange exchange, JsonValueReader reader, Function<byte[], V> read) {
+      Exchange exchange,
+      JsonValueReader reader,
+      IntConsumer checkValues,
+      Function<byte[], V> read) {
     String encoding = exchange.header("Content-Encoding");
     if (encoding != null && !encoding.equalsIgnoreCase("identity")) {
       throw new ApiError(
@@ -102,7 +99,9 @@ final class WriteRequests {
           "Compressed bodies are not supported; send the body without Content-Encoding.");
     }
     try {
-      return read.apply(bytes(exchange, reader.maxBytes()));
+      V value = read.apply(new JsonBody(exchange).receive(reader.maxBytes(), checkValues));
+      exchange.memory().reduceTo(ValueMemory.bytes(value));
+      return value;
     } catch (ValueJsonException e) {
       throw new ApiError(
           switch (e.kind()) {
@@ -143,33 +142,6 @@ final class WriteRequests {
       return null;
     }
     return number >= min && number <= max ? number : null;
-  }
-
-  private static byte[] bytes(Exchange exchange, int maxBytes) {
-    long end = System.nanoTime() + BODY_TIMEOUT.toNanos();
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    int ignored = 0;
-    byte[] piece = new byte[PIECE];
-    try {
-      InputStream in = exchange.body();
-      for (int read = in.read(piece);
-          read >= 0 && ignored < MAX_IGNORED_BYTES;
-          read = in.read(piece)) {
-        if (System.nanoTime() - end > 0) {
-          throw new ApiError(
-              HttpStatus.REQUEST_TIMEOUT,
-              "The body took longer than %s s.".formatted(BODY_TIMEOUT.toSeconds()));
-        }
-        if (bytes.size() > maxBytes) {
-          ignored += read;
-        } else {
-          bytes.write(piece, 0, read);
-        }
-      }
-      return bytes.toByteArray();
-    } catch (IOException e) {
-      throw new ApiError(HttpStatus.BAD_REQUEST, "The body is incomplete.");
-    }
   }
 
   /**

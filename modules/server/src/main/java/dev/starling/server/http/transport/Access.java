@@ -1,19 +1,19 @@
 package dev.starling.server.http.transport;
 
 import dev.starling.erldist.callback.BackgroundLogger;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Access control for requests. Rejects requests from web pages of other origins, by their {@code
- * Origin} header. Without a token the node serves only the loopback interface, and {@code Host}
- * must be a loopback name, which prevents DNS rebinding. With a token any {@code Host} is accepted,
- * since a foreign page does not know the token. A second token can allow reading only.
+ * Access control for requests. Rejects requests from web pages of other origins. Without a token
+ * the node serves only its {@link Owner} on the loopback interface, and {@code Host} must be a
+ * loopback name, which prevents DNS rebinding. With a token any {@code Host} is accepted, since a
+ * foreign page does not know the token. A second token can allow reading only.
  */
 public final class Access {
-  private static final String SCHEME = "Bearer ";
   private static final Pattern LOOPBACK_HOST =
       Pattern.compile("(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d{1,5})?");
 
@@ -25,45 +25,62 @@ public final class Access {
 
   private final @Nullable Tokens forAll;
   private final @Nullable Tokens forReading;
+  private final @Nullable Owner owner;
   private final int port;
   private final AtomicBoolean warnedOfProxy = new AtomicBoolean();
 
   /**
    * @param tokens allow all requests
    * @param readTokens allow only GET and HEAD requests
+   * @param owner null if there are tokens
    * @param port the port at which the node listens
    */
-  public Access(@Nullable Tokens tokens, @Nullable Tokens readTokens, int port) {
+  public Access(
+      @Nullable Tokens tokens, @Nullable Tokens readTokens, @Nullable Owner owner, int port) {
     this.forAll = tokens;
     this.forReading = readTokens;
+    this.owner = owner;
     this.port = port;
   }
 
   /**
    * Checks a request.
    *
-   * @param open whether the endpoint requires no token
+   * @param endpoints those at the path of the request
    * @throws ApiError if the request is refused
    */
-  public void check(Exchange exchange, boolean open) {
+  public void check(Exchange exchange, List<Endpoint> endpoints) {
+    boolean isGuarded = endpoints.stream().noneMatch(Endpoint::openToLocalUsers);
     String host = String.valueOf(exchange.host()).toLowerCase(Locale.ROOT);
     // The files of the dashboard are no secret, and browsers load them without its header.
     if (!exchange.path().startsWith("/ui/")) {
       checkOrigin(exchange, host);
     }
-    if (!needsToken()) {
+    if (isGuarded) {
+      checkSite(exchange);
+    }
+    if (owner != null) {
       // Load balancers send health checks with any Host header, or without one.
       if (!exchange.isHealthCheck()) {
         checkLoopback(host);
-        noticeProxy(exchange, host);
+        if (isGuarded) {
+          owner.check(exchange);
+          noticeProxy(exchange, host);
+        }
       }
-    } else if (!open) {
+    } else if (endpoints.stream().noneMatch(Endpoint::open)) {
       checkToken(exchange);
     }
   }
 
-  private boolean needsToken() {
-    return forAll != null || forReading != null;
+  /** A page can load an address as a script, an image or a frame, which sends no {@code Origin}. */
+  private static void checkSite(Exchange exchange) {
+    String site = exchange.header("Sec-Fetch-Site");
+    if ("cross-site".equals(site) || "same-site".equals(site)) {
+      throw new ApiError(
+          HttpStatus.FORBIDDEN,
+          "A page of another origin may not ask this node; open the page from this node, or type the address.");
+    }
   }
 
   /**
@@ -89,7 +106,7 @@ public final class Access {
           "A page of another origin (%s) may not ask this node; open the page from this node, or let the proxy forward the Host header."
               .formatted(sent));
     }
-    if (!needsToken() && !FIXED_ORIGIN.matcher(origin).matches()) {
+    if (owner != null && !FIXED_ORIGIN.matcher(origin).matches()) {
       throw new ApiError(
           HttpStatus.FORBIDDEN,
           "A page at %s needs HTTPS or a token; start the node with --http-token.".formatted(sent));
@@ -103,7 +120,9 @@ public final class Access {
   /** Only warns, because the proxy may authenticate its clients itself. */
   private void noticeProxy(Exchange exchange, String host) {
     boolean isOwnPort = host.endsWith(":" + port) || (port == 80 && !host.matches(".*:\\d+"));
-    if ((exchange.looksForwarded() || !isOwnPort) && !warnedOfProxy.getAndSet(true)) {
+    if (owner instanceof Owner.BySocket
+        && (exchange.looksForwarded() || !isOwnPort)
+        && !warnedOfProxy.getAndSet(true)) {
       LOG.log(
           System.Logger.Level.WARNING,
           "an HTTP request seems to come through a proxy or tunnel, and this node has no token:"
@@ -122,17 +141,11 @@ public final class Access {
 
   /** Returns whether a request has the token for writing, on a node that also has readers. */
   public boolean outranksReaders(Exchange exchange) {
-    return forReading != null && isToken(forAll, tokenOf(exchange));
-  }
-
-  private static String tokenOf(Exchange exchange) {
-    String given = String.valueOf(exchange.header("Authorization"));
-    boolean bearer = given.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
-    return bearer ? given.substring(SCHEME.length()).strip() : "";
+    return forReading != null && isToken(forAll, exchange.token());
   }
 
   private void checkToken(Exchange exchange) {
-    String token = tokenOf(exchange);
+    String token = exchange.token();
     if (isToken(forAll, token)) {
       return;
     }

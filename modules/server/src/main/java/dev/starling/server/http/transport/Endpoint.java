@@ -49,6 +49,11 @@ public interface Endpoint {
     return false;
   }
 
+  /** Returns whether all users of this host may ask, unless the node was given a token. */
+  default boolean openToLocalUsers() {
+    return open();
+  }
+
   /** Throws an {@link ApiError} if a request with the method OPTIONS must fail. */
   default void checkOptions() {}
 

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("deprecation") // Json is deprecated only for applications.
 public final class Exchange {
+  private static final String SCHEME = "Bearer ";
   private static final int PIECE_BYTES = 1 << 15;
   private static final int MAX_WARNINGS = 3;
   private static final int MAX_NAME_CHARS = 40;
@@ -54,6 +55,8 @@ public final class Exchange {
   private final HttpRequest request;
   private final InputStream body;
   private final Target target;
+
+  private final BodyBudget.Share memory = BodyBudget.OF_PROCESS.newShare();
 
   private final List<String> warnings = new ArrayList<>();
   private Parameters parameters = Parameters.NONE;
@@ -90,6 +93,17 @@ public final class Exchange {
   /** Returns the percent-encoded path, with the segments that the query adds. */
   public String path() {
     return target.path();
+  }
+
+  boolean isOfOwner(LocalUsers users) {
+    return connection.isOfOwner(users);
+  }
+
+  /** Returns the bearer token of the request; empty if it has none. */
+  String token() {
+    String given = String.valueOf(header("Authorization"));
+    boolean bearer = given.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
+    return bearer ? given.substring(SCHEME.length()).strip() : "";
   }
 
   /** Returns whether the request shows signs of a proxy. The only one of nginx is HTTP/1.0. */
@@ -180,7 +194,11 @@ public final class Exchange {
     parameters = Parameters.of(this, endpoint.parameters());
     ignoresBody =
         HttpUtil.getContentLength(request, 0L) > 0 || HttpUtil.isTransferEncodingChunked(request);
-    endpoint.handle(this);
+    try {
+      endpoint.handle(this);
+    } finally {
+      memory.reduceTo(0);
+    }
     if (ignoresBody && output == null) {
       warn("The body is ignored, because this call takes none.");
     }
@@ -259,6 +277,11 @@ public final class Exchange {
   public InputStream body() {
     ignoresBody = false;
     return body;
+  }
+
+  /** Returns the memory that the body takes. It is given back when the endpoint returns. */
+  public BodyBudget.Share memory() {
+    return memory;
   }
 
   public Exchange status(HttpStatus next) {

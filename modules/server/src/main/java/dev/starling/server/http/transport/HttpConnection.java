@@ -24,6 +24,7 @@ import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.Date;
 import java.util.concurrent.CompletableFuture;
@@ -49,12 +50,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private @Nullable CompletableFuture<?> awaited;
 
   private final SocketChannel channel;
+  private final InetSocketAddress client;
+  private final InetSocketAddress server;
   private final Consumer<Exchange> workers;
 
   /** Whether the connection remains open after this response. */
   private volatile boolean keepAlive;
 
   private volatile boolean busy;
+  private volatile boolean ofOwner;
 
   // Used on the event loop only.
   private @Nullable RequestBody body;
@@ -69,6 +73,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
    */
   HttpConnection(SocketChannel channel, Consumer<Exchange> workers) {
     this.channel = channel;
+    this.client = channel.remoteAddress();
+    this.server = channel.localAddress();
     this.workers = workers;
   }
 
@@ -100,8 +106,16 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     return busy;
   }
 
+  /** Returns whether the client is root or the user of this process. Blocks the first time. */
+  boolean isOfOwner(LocalUsers users) {
+    if (!ofOwner) {
+      ofOwner = users.isOwner(client, server);
+    }
+    return ofOwner;
+  }
+
   InetAddress host() {
-    return channel.remoteAddress().getAddress();
+    return client.getAddress();
   }
 
   /** Runs {@code action} on the event loop when this connection has ended. */
@@ -215,6 +229,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     head.headers().set("Date", DateFormatter.format(Date.from(Instant.now())));
     // Tells clients that the response is not that of a proxy or of another server.
     head.headers().set("Starling-Api", "1");
+    // Browsers send Sec-Fetch-Site only to localhost and over HTTPS, but obey this everywhere.
+    head.headers().set("Cross-Origin-Resource-Policy", "same-origin");
     if (!keepAlive) {
       head.headers().set("Connection", "close");
     }

@@ -79,6 +79,10 @@ public final class HttpSocket implements AutoCloseable {
     return channel;
   }
 
+  InetSocketAddress address() {
+    return address;
+  }
+
   public boolean isLoopback() {
     return address.getAddress().isLoopbackAddress();
   }
