@@ -237,7 +237,8 @@ class RecoverCommandTest {
       Await.until("the problem is shown", () -> !a.problems().isEmpty());
       String text = a.problems().get(0).text();
       assertTrue(text.contains(file.getFileName() + ".superseded-1"), text);
-      assertTrue(text.contains("./starling recover --data-dir '" + parent + "/Ann'\\''s $data'"), text);
+      assertTrue(
+          text.contains("./starling recover --data-dir '" + parent + "/Ann'\\''s $data'"), text);
 
       assertTrue(text.contains("If none is missing") && text.contains("removed since"), text);
       assertTrue(recover().err().matches(".* only if .* removed .*\\R"), recover().err());

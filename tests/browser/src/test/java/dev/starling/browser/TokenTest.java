@@ -18,7 +18,14 @@ class TokenTest {
   @Test
   void takesTheTokenFromALinkAndRemovesItFromTheAddress() throws Exception {
     try (StarlingProcess node =
-            StarlingProcess.start("guarded@127.0.0.1", "c", Ports.free(), "--strategy", "none", "--http-token", TOKEN);
+            StarlingProcess.start(
+                "guarded@127.0.0.1",
+                "c",
+                Ports.free(),
+                "--strategy",
+                "none",
+                "--http-token",
+                TOKEN);
         Chromium chromium = new Chromium()) {
       Page page = chromium.open(node.url() + "/#token=of-an-earlier-start");
       assertThat(page.locator("#token")).isFocused();
