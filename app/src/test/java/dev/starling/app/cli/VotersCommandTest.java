@@ -149,7 +149,7 @@ class VotersCommandTest {
       Run reset = Run.of("voters", url, "reset", "--yes");
 
       assertEquals(ExitCode.DONE, reset.exitCode(), reset.err());
-      assertContains(reset.err(), "warning: ", "two commanders");
+      assertContains(reset.err(), "warning: ", "two commanders", "removed keys can return");
       Await.until("a commands", () -> Run.of("voters", url).out().startsWith("commander  a@"));
       assertEquals(ExitCode.FAILED, Run.of("voters", "reset", "--yes", url).exitCode());
     }

@@ -7,13 +7,16 @@ import java.util.List;
 public final class VotersAdvice {
   private VotersAdvice() {}
 
-  /** Returns one line; an empty one if there is a commander and all wanted voters are present. */
+  /**
+   * Returns one line; an empty one if there is a commander and enough voters, which are all
+   * present.
+   */
   public static String of(Voters voters) {
     List<String> missing = voters.missing();
     int spare = (voters.seats().size() - 1) / 2 - missing.size();
     if (!voters.whyNoCommander().isEmpty()) {
       return "no commander: " + voters.whyNoCommander();
-    } else if (missing.isEmpty() && voters.seats().size() < voters.wanted()) {
+    } else if (missing.isEmpty() && isMinority(voters)) {
       return "there are fewer voters than wanted, so confirmed writes are kept on fewer nodes; start more nodes";
     } else if (missing.isEmpty()) {
       return "";
@@ -24,5 +27,10 @@ public final class VotersAdvice {
             missing.size() == 1 ? "is" : "are",
             spare == 0 ? ", and if one more fails, nobody can command" : "",
             missing.size() == 1 ? "it" : "them");
+  }
+
+  /** A start or a rollout has fewer voters than wanted, too, but always more than half. */
+  private static boolean isMinority(Voters voters) {
+    return !voters.seats().isEmpty() && 2 * voters.seats().size() <= voters.wanted();
   }
 }
