@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads request bodies, and maps errors of overlay writes to HTTP errors. */
+@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 final class WriteRequests {
   private static final JsonValueReader READER = new JsonValueReader(OverlayLimits.DEFAULT);
 
