@@ -25,6 +25,7 @@ module dev.starling.swarm {
   exports dev.starling.swarm.internal.host to
       dev.starling.discovery,
       dev.starling.server,
+      dev.starling.shedlock,
       dev.starling.spring,
       dev.starling.testkit;
   exports dev.starling.swarm.internal.label to

@@ -42,7 +42,7 @@ class BookingsTest {
   private void start(String... names) throws Exception {
     swarm.add(names);
     for (String name : names) {
-      swarm.configure(name, node -> node.strict().quorum(Quorum.majorityOf(3)));
+      swarm.configure(name, node -> node.quorum(Quorum.majorityOf(3)));
     }
     swarm.start(names);
     for (String name : names) {

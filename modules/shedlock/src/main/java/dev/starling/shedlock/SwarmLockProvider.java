@@ -4,6 +4,7 @@ import dev.starling.core.api.LockException;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.JobBoard;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -40,8 +41,16 @@ public final class SwarmLockProvider implements ExtensibleLockProvider, AutoClos
   private final CountDownLatch firstElection = new CountDownLatch(1);
   private final Subscription watch;
 
-  /** Creates a provider on a node that the caller closes. */
+  /**
+   * Creates a provider on a node that the caller closes.
+   *
+   * @throws IllegalStateException if the node refuses locks because no quorum is chosen
+   */
   public SwarmLockProvider(Swarm swarm) {
+    String refusal = swarm.topology() instanceof JobBoard board ? board.quorumRefusal() : null;
+    if (refusal != null) {
+      throw new IllegalStateException("ShedLock needs a quorum: " + refusal);
+    }
     this.swarm = swarm;
     watch =
         swarm.topology().watchCommander(each -> each.ifPresent(any -> firstElection.countDown()));

@@ -25,12 +25,12 @@ import java.lang.annotation.Target;
  * <p>A scheduled run that falls into a change of the commander takes place once, on the next one. A
  * cron time waits for at most two minutes, and not beyond the following time.
  *
- * <p>A runner, or a listener for an event of the start such as {@code ApplicationReadyEvent}, that
- * is called before the election runs after it, on another thread.
+ * <p>A call of the start that comes before the election runs after it, on another thread. That
+ * includes runners, and listeners for events such as {@code ApplicationReadyEvent}.
  *
  * <p>The method must return {@code void}, and neither it nor its class may be final; otherwise the
- * application does not start. It must be called from another bean, as for all annotations that
- * Spring implements with proxies.
+ * application does not start. The same holds if no quorum is chosen, or if a method of its bean
+ * that is no job calls it on {@code this}.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

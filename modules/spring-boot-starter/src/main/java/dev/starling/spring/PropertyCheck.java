@@ -5,6 +5,7 @@ import static dev.starling.spring.internal.settings.Settings.letters;
 import dev.starling.spring.internal.caches.CacheSettings;
 import dev.starling.spring.internal.health.NodeHealth;
 import dev.starling.spring.internal.settings.DiscoverySettings;
+import dev.starling.spring.internal.settings.ForeignNames;
 import dev.starling.spring.internal.settings.TagSettings;
 import dev.starling.spring.internal.settings.TestIsolation;
 import dev.starling.swarm.Swarm;
@@ -99,27 +100,35 @@ final class PropertyCheck {
     }
   }
 
-  /** Returns a warning for each unknown property. None contains a value, which may be a secret. */
+  /** Fails for unknown properties, since the application would run without what they ask for. */
+  void refuseUnknown() {
+    Set<String> unknown = unknown();
+    if (!unknown.isEmpty()) {
+      throw new IllegalStateException(
+          String.join(" ", unknown)
+              + " Correct or remove each of these properties or environment variables, and give"
+              + " those of your own another prefix");
+    }
+  }
+
+  /** Returns a sentence for each unknown property. None contains a value, which may be a secret. */
   Set<String> unknown() {
-    Set<String> warnings = new TreeSet<>();
+    ForeignNames foreign = new ForeignNames(environment);
+    Set<String> sentences = new TreeSet<>();
     for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
       if (source instanceof IterableConfigurationPropertySource names) {
         boolean isVariable =
             source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource;
         names.stream()
             .filter(name -> ROOT.isAncestorOf(name) && !isKnown(name, isVariable))
+            .filter(name -> !foreign.includes(name, isVariable))
             // Spring drops a part without Latin letters or digits, except from the text.
             .filter(name -> !name.toString().startsWith(TagSettings.PROPERTY + "."))
             .forEach(
-                name ->
-                    warnings.add(
-                        name
-                            + " is not known and is ignored; did you mean "
-                            + nearest(name)
-                            + "?"));
+                name -> sentences.add(name + " is not known; did you mean " + nearest(name) + "?"));
       }
     }
-    return warnings;
+    return sentences;
   }
 
   /** In the name of an environment variable, an underscore stands for a dot or a dash. */

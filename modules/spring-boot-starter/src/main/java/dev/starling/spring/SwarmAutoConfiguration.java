@@ -4,6 +4,7 @@ import dev.starling.core.api.Quorum;
 import dev.starling.erldist.callback.Advice;
 import dev.starling.spring.internal.jobs.CommanderJobs;
 import dev.starling.spring.internal.jobs.CommanderOnlyPostProcessor;
+import dev.starling.spring.internal.locks.QuorumCheck;
 import dev.starling.spring.internal.locks.SchedulerCheck;
 import dev.starling.spring.internal.node.BuildNodes;
 import dev.starling.spring.internal.node.MessageLifecycle;
@@ -73,10 +74,11 @@ public class SwarmAutoConfiguration {
     DiscoverySettings discovery = new DiscoverySettings(properties.discovery(), environment);
     PropertyCheck check = new PropertyCheck(environment, discovery);
     PodSettings pod = new PodSettings(environment, discovery);
-    check.unknown().forEach(SwarmAutoConfiguration::warn);
+    check.refuseUnknown();
     // A customizer may supply what a property needs, and a test takes it away on purpose.
     if (customizers.stream().findAny().isEmpty() && !isTest) {
       check.ineffective().forEach(SwarmAutoConfiguration::warn);
+      pod.requireDiscovery();
       pod.warning().ifPresent(SwarmAutoConfiguration::warn);
     }
     PropertyAdvice advice = new PropertyAdvice(check.names());
@@ -182,6 +184,11 @@ public class SwarmAutoConfiguration {
   @Bean
   SchedulerCheck starlingSchedulerCheck(ConfigurableApplicationContext context) {
     return new SchedulerCheck(context.getBeanFactory());
+  }
+
+  @Bean
+  QuorumCheck starlingQuorumCheck(Swarm swarm, ConfigurableApplicationContext context) {
+    return new QuorumCheck(swarm, context.getBeanFactory());
   }
 
   @Bean

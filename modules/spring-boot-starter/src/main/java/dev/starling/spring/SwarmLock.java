@@ -27,8 +27,9 @@ import java.lang.annotation.Target;
  * one, too.
  *
  * <p>The application does not start if the lock could not guard the method, for example because it
- * is final, returns a {@code Mono}, or is called on {@code this}. {@code docs/guides/adapters.md}
- * has the rules.
+ * is final, returns a {@code Mono}, or is called on {@code this}. Nor does it start without a
+ * quorum, or if the method is scheduled without {@link CommanderOnly}, so that each instance would
+ * run it in turn. {@code docs/guides/adapters.md} has the rules.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

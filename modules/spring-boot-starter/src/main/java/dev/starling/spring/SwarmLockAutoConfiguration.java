@@ -50,9 +50,8 @@ class SwarmLockAutoConfiguration {
     @SuppressWarnings("rawtypes") // With Spring Boot 3, the interface has no type parameter.
     LockRegistry swarmLockRegistry(ConfigurableApplicationContext context) {
       SingletonSupplier<Swarm> swarm = SingletonSupplier.<Swarm>of(() -> SoloNode.nodeOf(context));
-      KeyOrder order = new KeyOrder("LockRegistry.obtain");
       return key -> {
-        order.check(key);
+        KeyOrder.check(key);
         return RegistryLock.of(swarm.obtain(), KeyNames.ofLock(key));
       };
     }

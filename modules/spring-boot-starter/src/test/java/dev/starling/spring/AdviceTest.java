@@ -26,7 +26,6 @@ import org.springframework.mock.env.MockEnvironment;
 /** The defaults in a pod, and advice in the words of a Spring application. */
 class AdviceTest {
   @RegisterExtension final Contexts contexts = new Contexts();
-  @RegisterExtension final Warnings warnings = new Warnings();
 
   private static PodSettings pod(String... properties) {
     MockEnvironment environment =
@@ -69,19 +68,22 @@ class AdviceTest {
     PodSettings tls = pod("leases=kubernetes", "tls.bundle=swarm");
     assertEquals("shop", name(tls));
     assertTrue(tls.warning().orElseThrow().contains("starling.name"));
-    assertTrue(pod("voters=3").warning().orElseThrow().contains("starling.leases=kubernetes"));
   }
 
   @Test
-  void theLogAndErrorsNameProperties() {
-    contexts
-        .start("a", "starling.discovery-grace=1ms")
-        .getBean(Swarm.class)
-        .lock("x")
-        .tryAcquire()
-        .orElseThrow()
-        .close();
-    warnings.await("set starling.voters or a lease store (starling.leases)");
+  void aPodThatWouldFindNoOtherInstanceDoesNotStart() {
+    String inPod = "KUBERNETES_SERVICE_HOST=127.0.0.1";
+    Exception e = assertThrows(IllegalStateException.class, pod("voters=3")::requireDiscovery);
+    assertTrue(e.toString().contains("starling.leases=kubernetes"), e::toString);
+    pod("leases=kubernetes").requireDiscovery();
+    assertTrue(contexts.start("single", inPod).isRunning());
+  }
+
+  @Test
+  void errorsNameProperties() {
+    Swarm swarm = contexts.start("a", "starling.quorum-size=").getBean(Swarm.class);
+    Exception refusal = assertThrows(RuntimeException.class, swarm.lock("x")::tryAcquire);
+    assertTrue(refusal.toString().contains("starling.voters"), refusal::toString);
     Exception e =
         assertThrows(RuntimeException.class, () -> contexts.start("b", "starling.voters=99"));
     assertTrue(e.toString().contains("starling.voters: 99 voters are not usable"), e::toString);

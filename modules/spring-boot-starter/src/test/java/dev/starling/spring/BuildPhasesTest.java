@@ -36,7 +36,7 @@ class BuildPhasesTest {
 
   /** Nothing of this is there during a build. */
   private static final String POD =
-      " --starling.strict=true --starling.leases=kubernetes --starling.cookie-file=/absent/cookie"
+      " --starling.leases=kubernetes --starling.cookie-file=/absent/cookie"
           + " --starling.tls.bundle=absent --starling.rights-file=/absent/rights"
           + " --starling.tags.pod=${POD_NAME} --starling.dist-port=${DIST_PORT}"
           + " --starling.http.address=${POD_IP}:4040 --starling.http.token=${shop.token}"

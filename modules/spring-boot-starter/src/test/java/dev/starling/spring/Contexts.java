@@ -3,12 +3,15 @@ package dev.starling.spring;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.support.Ports;
+import dev.starling.swarm.Swarm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -35,14 +38,37 @@ final class Contexts implements AfterEachCallback {
     return start(name, context -> {}, properties);
   }
 
-  /** Starts a node {@code name@127.0.0.1} without discovery, unless the properties differ. */
+  /** Same as {@code start}, but the node joins those that run, and does not lead before it has. */
+  AnnotationConfigApplicationContext join(
+      String name, Consumer<AnnotationConfigApplicationContext> beans, String... properties) {
+    String hosts =
+        started.stream()
+            .filter(AnnotationConfigApplicationContext::isActive)
+            .map(each -> each.getBean(Swarm.class).self().name())
+            .collect(Collectors.joining(","));
+    List<String> all = new ArrayList<>();
+    if (!hosts.isEmpty()) {
+      all.add("starling.discovery.strategies=epmd");
+      all.add("starling.discovery.options.hosts=" + hosts);
+      all.add("starling.discovery-grace=1m");
+    }
+    all.addAll(List.of(properties));
+    return start(name, beans, all.toArray(String[]::new));
+  }
+
+  /**
+   * Starts a node {@code name@127.0.0.1} that leads alone at once, unless the properties differ.
+   */
   AnnotationConfigApplicationContext start(
       String name, Consumer<AnnotationConfigApplicationContext> beans, String... properties) {
     AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+    boolean hasVoters = Stream.of(properties).anyMatch(each -> each.startsWith("starling.voters="));
     TestPropertyValues.of(
+            "starling.quorum-size=" + (hasVoters ? "" : "1"),
             "starling.name=" + name + "@127.0.0.1",
             "starling.cookie=contexts",
             "starling.epmd-port=" + epmdPort,
+            "starling.discovery-grace=1ms",
             "starling.discovery.strategies=none")
         .and(properties)
         .applyTo(context);

@@ -65,14 +65,13 @@ public class CronRecipeTest {
     return new URLClassLoader(new URL[] {folder.toUri().toURL()}, getClass().getClassLoader());
   }
 
-  private ConfigurableApplicationContext start(String name, Class<?> recipe, String grace) {
-    return contexts.start(
+  private ConfigurableApplicationContext start(String name, Class<?> recipe) {
+    return contexts.join(
         name,
         context -> {
           context.register(recipe, ThreadPoolTaskScheduler.class);
           context.registerBean(Reports.class, () -> new Reports(runs));
-        },
-        "starling.discovery-grace=" + grace);
+        });
   }
 
   /** Returns for each scheduled call whether it is due soon. */
@@ -88,13 +87,12 @@ public class CronRecipeTest {
   void oneInstanceRunsTheJobAtTheTimesOfTheMap() throws Exception {
     try (URLClassLoader loader = compileRecipe()) {
       Class<?> recipe = loader.loadClass("ReportSchedules");
-      var a = start("a", recipe, "10ms");
+      var a = start("a", recipe);
       a.getBean(Swarm.class).map("crons", String.class, String.class).put("sales", EACH_SECOND);
       await("a runs it", () -> !runs.isEmpty());
 
-      var b = start("b", recipe, "1m");
+      var b = start("b", recipe);
       Swarm swarm = b.getBean(Swarm.class);
-      swarm.connect("a@127.0.0.1").toCompletableFuture().join();
       await("a later instance schedules it", () -> scheduled(b).equals(List.of(true)));
       runs.clear();
       await("two more times", () -> runs.size() >= 2);

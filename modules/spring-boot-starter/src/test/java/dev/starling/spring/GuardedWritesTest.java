@@ -39,7 +39,7 @@ class GuardedWritesTest {
   }
 
   private AnnotationConfigApplicationContext start(String name, String... properties) {
-    return contexts.start(
+    return contexts.join(
         name, beans -> beans.register(Work.class, SwarmLockAutoConfiguration.class), properties);
   }
 
@@ -68,8 +68,7 @@ class GuardedWritesTest {
   void aJobWritesUnderItsTermOnTheCommanderAndOnADeputy() {
     var commander = start("a", "starling.discovery-grace=1ms");
     assertJobIsGuarded(commander);
-    var deputy = start("b", "starling.discovery-grace=1m", "spring.application.name=store");
-    deputy.getBean(Swarm.class).connect("a@127.0.0.1").toCompletableFuture().join();
+    var deputy = start("b", "spring.application.name=store");
     assertJobIsGuarded(deputy);
   }
 

@@ -41,20 +41,13 @@ class PausedJobsTest {
   }
 
   private ConfigurableApplicationContext start(String name, String... properties) {
-    return contexts.start(
+    return contexts.join(
         name,
         context -> {
           context.register(Scheduling.class, ThreadPoolTaskScheduler.class);
           context.registerBean(Billing.class, () -> new Billing(runs));
         },
         properties);
-  }
-
-  /** Starts an instance that joins a, and never leads before it has. */
-  private ConfigurableApplicationContext join(String name) {
-    var context = start(name, "starling.discovery-grace=1m");
-    swarm(context).connect("a@127.0.0.1").toCompletableFuture().join();
-    return context;
   }
 
   private static Swarm swarm(ConfigurableApplicationContext context) {
@@ -73,7 +66,7 @@ class PausedJobsTest {
     for (String name : List.of("b", "c")) {
       awaitRunOn("a");
       a.stop();
-      var other = join(name);
+      var other = start(name);
       awaitRunOn(name);
       other.close();
       await("a leads again", () -> swarm(a).topology().role() == Role.COMMANDER);
@@ -87,7 +80,7 @@ class PausedJobsTest {
     var a = start("a", "starling.discovery-grace=10ms");
     awaitRunOn("a");
     a.stop();
-    var b = join("b");
+    var b = start("b");
     awaitRunOn("b");
     b.stop();
     b.start();

@@ -51,8 +51,8 @@ class ProductionSettingsTest {
   private static final String SERVICE =
       """
       starling.enabled=true
-      starling.test.isolated=true
       starling.strict=true
+      starling.test.isolated=true
       starling.name=shop@shop-0.invalid
       starling.swarm=production
       starling.former-swarm=pilot
@@ -117,7 +117,6 @@ class ProductionSettingsTest {
 
   private static final String LEAF =
       """
-      starling.strict=true
       starling.cookie=${FLEET_COOKIE}
       starling.leaf=true
       starling.role=observer

@@ -32,6 +32,7 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -147,8 +148,44 @@ class PropertiesTest {
             "starling.tls.bundel starling.tls.bundle",
             "starling.voter starling.voters"),
         check(environment).unknown().stream()
-            .map(line -> line.replaceFirst(" is not known .* mean (.*)\\?", " $1"))
+            .map(line -> line.replaceFirst(" is not known; .* mean (.*)\\?", " $1"))
             .toList());
+  }
+
+  @Test
+  void anUnknownPropertyEndsTheStartWithoutShowingItsValue() {
+    Exception e =
+        assertThrows(
+            RuntimeException.class, () -> contexts.start("a", "starling.data-dir=/hidden"));
+    assertTrue(
+        e.toString()
+            .contains("starling.data-dir is not known; did you mean starling.data-directory?"),
+        e::toString);
+    assertTrue(!e.toString().contains("hidden"), e::toString);
+  }
+
+  @Test
+  void namesForOtherReadersAreNotUnknown() throws IOException {
+    Map<String, Object> variables = new HashMap<>();
+    for (String service : List.of("STARLING", "STARLING_HTTP", "STARLING_NODE_2")) {
+      variables.put(service + "_SERVICE_HOST", "10.0.0.1");
+      variables.put(service + "_SERVICE_PORT", "4040");
+      variables.put(service + "_SERVICE_PORT_HTTP_API", "4040");
+      variables.put(service + "_PORT", "tcp://10.0.0.1:4040");
+      variables.put(service + "_PORT_4040_TCP", "tcp://10.0.0.1:4040");
+      variables.put(service + "_PORT_45892_UDP_ADDR", "10.0.0.1");
+    }
+    variables.put("STARLING_TOKEN", "for the command line");
+    variables.put("STARLING_DATA_DIR", "d");
+    String file =
+        "starling: {data-directory: '${STARLING_DATA_DIR:x}', name: '${starling.own}', own: a}";
+    assertEquals(Set.of(), check(environment(variables, file)).unknown());
+
+    for (String wrong :
+        List.of("starling.service.host: a", "starling.data-dir: ${STARLING_DATA_DIR}")) {
+      assertEquals(1, check(environment(Map.of(), wrong)).unknown().size(), wrong);
+    }
+    assertEquals(1, check(environment(Map.of("STARLING_PORT", "4040"))).unknown().size());
   }
 
   @Test

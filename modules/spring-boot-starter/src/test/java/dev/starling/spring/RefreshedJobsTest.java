@@ -89,7 +89,7 @@ class RefreshedJobsTest {
   private AnnotationConfigApplicationContext start(
       String name, Class<? extends Billing> job, String cron) {
     var context =
-        contexts.start(
+        contexts.join(
             name,
             beans -> {
               addScope(beans);
@@ -97,14 +97,12 @@ class RefreshedJobsTest {
               beans.registerBean(Runs.class, () -> runs);
               beans.registerBean("billing", job);
             },
-            cron,
-            "starling.discovery-grace=" + (name.equals("a") ? "10ms" : "1m"));
+            cron);
     create(context);
     if (name.equals("a")) {
       context.getBean(CommanderJobs.class).awaitOpen(Duration.ofMinutes(1));
     } else {
       Swarm swarm = context.getBean(Swarm.class);
-      swarm.connect("a@127.0.0.1").toCompletableFuture().join();
       await("it follows a", () -> swarm.topology().commander().isPresent());
     }
     return context;

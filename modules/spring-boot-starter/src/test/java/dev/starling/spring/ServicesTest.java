@@ -56,17 +56,13 @@ class ServicesTest {
   private AnnotationConfigApplicationContext start(
       String name, String application, List<Class<?>> beans, String... more) {
     var context =
-        contexts.start(
+        contexts.join(
             name,
             all -> {
               all.registerBean("join", Object.class, () -> join(all.getBean(Swarm.class)));
               beans.forEach(all::register);
             },
-            Stream.concat(
-                    Stream.of(
-                        "spring.application.name=" + application,
-                        "starling.discovery-grace=" + (swarms.isEmpty() ? "1ms" : "1m")),
-                    Stream.of(more))
+            Stream.concat(Stream.of("spring.application.name=" + application), Stream.of(more))
                 .toArray(String[]::new));
     swarms.add(context.getBean(Swarm.class));
     return context;

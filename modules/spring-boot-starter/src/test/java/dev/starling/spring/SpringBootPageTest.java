@@ -22,8 +22,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the application of {@code docs/guides/spring-boot.md} in two processes. */
 @Tag("full")
@@ -43,15 +41,14 @@ class SpringBootPageTest {
     processes.forEach(process -> process.onExit().join());
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void anotherInstanceContinuesAfterAKill(boolean strict) throws Exception {
+  @Test
+  void anotherInstanceContinuesAfterAKill() throws Exception {
     compileApplication();
     int port = Ports.free();
     Path a = start("a", port);
     await(a, ".*a@127.0.0.1 commands and runs the methods with @CommanderOnly.*");
     await(a, "sending invoices");
-    Path b = start("b", port, "--starling.strict=" + strict);
+    Path b = start("b", port);
     await(a, "met b@127.0.0.1");
     await(b, "met a@127.0.0.1");
     assertFalse(Files.readString(b).contains("sending"), "only one instance runs the job");

@@ -24,14 +24,19 @@ class StaleDataTest {
   @RegisterExtension final Warnings warnings = new Warnings();
 
   @Test
-  void aBeanWaitsForTheDataAndAnEarlierReadIsReported() {
+  void aReadOfALeafBeforeItsDataIsReported() {
     Swarm a = contexts.start("a").getBean(Swarm.class).awaitData(MINUTE);
     a.map("early", String.class, String.class).put("k", "v").toCompletableFuture().join();
     a.map("prices", String.class, String.class).put("ACME", "7").toCompletableFuture().join();
 
     Swarm b =
         contexts
-            .start("b", "starling.voters=3", "starling.join-only=true", "starling.leave-timeout=1s")
+            .start(
+                "b",
+                "starling.leaf=true",
+                "starling.discovery.strategies=epmd",
+                "starling.discovery.options.hosts=absent@127.0.0.1",
+                "starling.discovery-grace=1m")
             .getBean(Swarm.class);
     assertEquals(0, b.map("early", String.class, String.class).size());
     assertEquals(0, b.map("unused", String.class, String.class).size());

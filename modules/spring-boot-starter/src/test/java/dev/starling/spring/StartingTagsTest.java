@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.BeansException;
 import org.springframework.context.ApplicationContext;
@@ -53,7 +52,11 @@ class StartingTagsTest {
   }
 
   private SwarmBuilder node(String name) {
-    return Swarm.builder().name(name).cookie("contexts").epmdPort(epmdPort);
+    return Swarm.builder()
+        .name(name)
+        .cookie("contexts")
+        .epmdPort(epmdPort)
+        .discoveryGrace(Duration.ofMillis(1));
   }
 
   private Swarm ownWorker() {
@@ -113,8 +116,8 @@ class StartingTagsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"set", "remove", "find", "read", "handle", "watch"})
-  void aBeanThatUsesTagsOrHandlesMessagesAnnouncesThem(String use) {
+  @ValueSource(strings = {"set", "remove", "find", "read", "watch"})
+  void aBeanThatUsesTagsAnnouncesThem(String use) {
     start(
         false,
         (context, swarm) -> {
@@ -124,7 +127,6 @@ class StartingTagsTest {
             case "remove" -> swarm.removeTag("load");
             case "find" -> assertEquals(1, swarm.monitor().withTag("role", "worker").size());
             case "read" -> swarm.monitor().tags(dispatcher.self().name());
-            case "handle" -> swarm.comms().onMessage(message -> {});
             default -> swarm.monitor().watchTag("role", "store", update -> {});
           }
           assertTrue(isListed(swarm));
@@ -161,78 +163,17 @@ class StartingTagsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "call,true",
-    "send,true",
-    "store,true",
-    "store,false",
-    "pattern,true",
-    "publish,true"
-  })
-  void onlyTheReceiverOfAStartingBeanSeesItsTags(String how, boolean met, @TempDir Path data) {
-    try (Swarm other = node("other@127.0.0.1").start()) {
-      Swarm worker =
-          start(
-              false,
-              (context, swarm) -> {
-                assertFalse(met && isListed(swarm));
-                if (!met) {
-                  swarm.outbox().send(dispatcher.self().name(), Value.NULL, Duration.ofMinutes(1));
-                  swarm.connect(dispatcher.self().name());
-                }
-                assertEquals(TAGS, address(swarm, how));
-                assertTrue(isListed(swarm));
-                assertFalse(isListed(swarm, other));
-              },
-              "starling.data-directory=" + data);
-      assertTrue(isListed(worker, other));
-      worker.removeTag("role");
-      assertFalse(isListed(worker));
-    }
-  }
-
-  @Test
-  void theReceiverOfAnEarlierStoredMessageSeesThem(@TempDir Path data) {
-    try (Swarm earlier = node(WORKER).dataDirectory(data).start()) {
-      var id = earlier.outbox().send("dispatcher@*", Value.NULL, Duration.ofHours(1));
-      id.toCompletableFuture().join();
-    }
-    start(
-        false,
-        (context, swarm) -> {
-          CompletableFuture<Map<String, String>> seen = new CompletableFuture<>();
-          dispatcher.comms().onMessage(any -> seen.complete(dispatcher.monitor().tags(WORKER)));
-          swarm.connect(dispatcher.self().name());
-          await("it arrives", seen::isDone);
-          assertEquals(TAGS, seen.join());
-        },
-        "starling.data-directory=" + data);
-  }
-
-  @Test
-  void aTagThatTheStartRemovesEndsAtItsReceiver() {
-    start(
-        false,
-        (context, swarm) -> {
-          assertFalse(isListed(swarm));
-          assertEquals(TAGS, address(swarm, "call"));
-          swarm.removeTag("role");
-          await("it ends", () -> dispatcher.monitor().tags(WORKER).isEmpty());
-        });
-  }
-
-  @Test
-  void aStrictInstanceShowsNoneBeforeTheRefresh() {
+  @ValueSource(strings = {"call", "send", "store", "pattern", "publish"})
+  void aBeanThatHandlesOrSendsMessagesDoesNotAnnounceThem(String how, @TempDir Path data) {
     Swarm worker =
         start(
             false,
             (context, swarm) -> {
               swarm.comms().onMessage(message -> {});
               assertFalse(isListed(swarm));
-              assertEquals(Map.of(), address(swarm, "call"));
+              assertEquals(Map.of(), address(swarm, how));
             },
-            "starling.strict=true",
-            "starling.discovery-grace=1ms");
+            "starling.data-directory=" + data);
     assertTrue(isListed(worker));
   }
 

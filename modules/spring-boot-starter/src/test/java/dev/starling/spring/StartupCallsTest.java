@@ -84,6 +84,23 @@ class StartupCallsTest {
   }
 
   @Test
+  void aCallByABeanThatIsBeingCreatedWaitsToo() {
+    contexts.start(
+        "a",
+        all -> {
+          all.registerBean(Listeners.class, () -> new Listeners(runs));
+          all.registerBean(
+              "caller",
+              String.class,
+              () -> {
+                all.getBean(Listeners.class).other("early");
+                return "";
+              });
+        });
+    await("it has run", () -> runs.contains("early"));
+  }
+
+  @Test
   void theyRunOnceAfterTheElection() throws Exception {
     var a = start("a");
     start("b");

@@ -17,6 +17,7 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.EnableAsync;
+import org.springframework.scheduling.annotation.Scheduled;
 import reactor.core.publisher.Mono;
 
 /** The uses of {@link SwarmLock} with which an application does not start. */
@@ -112,7 +113,29 @@ class SwarmLockRefusalsTest {
     }
   }
 
+  static class Nightly {
+    @Scheduled(cron = "0 0 3 * * *")
+    @SwarmLock("export")
+    void export() {}
+  }
+
+  static class Hurried {
+    @Scheduled(cron = "-")
+    @Scheduled(fixedRate = 1_000)
+    @SwarmLock(value = "export", waitFor = "0s")
+    void export() {}
+  }
+
   static class Fine extends Base {
+    @Scheduled(cron = "0 0 3 * * *")
+    @CommanderOnly
+    @SwarmLock("export")
+    void once() {}
+
+    @Scheduled(cron = "-")
+    @SwarmLock("export")
+    void never() {}
+
     Base injected = new Base();
     Supplier<Fine> provider = () -> this;
 
@@ -165,6 +188,8 @@ class SwarmLockRefusalsTest {
   void eachRefusalNamesTheMethodAndTheCause() {
     Map.ofEntries(
             Map.entry(Final.class, "run has @SwarmLock, but is final"),
+            Map.entry(Nightly.class, "export has @SwarmLock, but also @Scheduled"),
+            Map.entry(Hurried.class, "use @CommanderOnly"),
             Map.entry(Private.class, "is private"),
             Map.entry(Reactive.class, "after the lock is released"),
             Map.entry(Future.class, "with @Async"),

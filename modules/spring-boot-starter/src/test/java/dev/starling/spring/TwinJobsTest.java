@@ -54,7 +54,7 @@ class TwinJobsTest {
   /** The first instance commands. */
   private ApplicationContext start(String application, Class<?> bean, String deputies) {
     var context =
-        contexts.start(
+        contexts.join(
             "n" + swarms.size(),
             beans -> {
               beans.registerBean(AtomicInteger.class, () -> runs);
@@ -62,10 +62,8 @@ class TwinJobsTest {
             },
             "spring.application.name=" + application,
             "starling.deputies=" + deputies,
-            "starling.discovery-grace=" + (swarms.isEmpty() ? "1ms" : "1m"),
             "cron=%d %d %d * * *".formatted(due.getSecond(), due.getMinute(), due.getHour()));
     Swarm swarm = context.getBean(Swarm.class);
-    swarms.forEach(other -> swarm.connect(other.self().name()).toCompletableFuture().join());
     swarms.add(swarm);
     await("a commander", () -> swarm.topology().commander().isPresent());
     return context;

@@ -14,6 +14,7 @@ import dev.starling.swarm.Swarm;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.io.IOException;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
@@ -97,6 +99,8 @@ class TwoInstancesTest {
     epmdPort = Ports.free();
   }
 
+  @RegisterExtension final Warnings warnings = new Warnings();
+
   @AfterEach
   void close() {
     contexts.forEach(ConfigurableApplicationContext::close);
@@ -158,18 +162,22 @@ class TwoInstancesTest {
   }
 
   @Test
-  void aNodeThatMayNotFoundASwarmIsNotReady() {
-    ConfigurableApplicationContext context =
-        start(
-            "a",
-            "starling.voters=3",
-            "starling.join-only=true",
-            "starling.swarm=shop",
-            "starling.lease=1s",
-            "starling.leave-timeout=5s");
-    assertEquals("OUT_OF_SERVICE", health(context, "readiness"));
-    assertEquals("UP", health(context, "liveness"));
-    await(() -> context.getBean(Swarm.class).readiness().toString().contains("join-only"));
+  void aNodeThatMayNotFoundASwarmStartsOnlyWhenItHasJoinedOne() throws Exception {
+    var joining =
+        CompletableFuture.supplyAsync(
+            () ->
+                start(
+                    "a",
+                    "starling.voters=1",
+                    "starling.join-only=true",
+                    "starling.swarm=shop",
+                    "starling.discovery-grace=100ms"));
+    warnings.await("join-only");
+    assertFalse(joining.isDone());
+
+    start("b", "starling.voters=1", "starling.swarm=shop");
+    ConfigurableApplicationContext joined = joining.get(1, TimeUnit.MINUTES);
+    await(() -> health(joined, "readiness").equals("UP"));
   }
 
   @Test

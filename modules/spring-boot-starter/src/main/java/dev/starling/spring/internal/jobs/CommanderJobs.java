@@ -113,7 +113,7 @@ public final class CommanderJobs
     }
   }
 
-  /** Other callers expect a call to run now or never. They learn of it if it runs nowhere. */
+  /** A call of the start waits for the election. Other callers expect it to run now or never. */
   private void handleRefused(Job job, Call call) throws Exception {
     if (ThreadTerm.isInTerm()) {
       job.gate.awaitOpen(runsElsewhere(job) ? Duration.ZERO : OPENING);
@@ -124,10 +124,11 @@ public final class CommanderJobs
                 + " name in @CommanderOnly");
       }
     } else if (!runsElsewhere(job) && StartingThread.isCurrent()) {
-      warnOnce(
-          job,
-          "it was called during the start, before the election. Put @CommanderOnly on the runner"
-              + " or event listener itself, which then waits");
+      if (!startup.keep(job, call.work(), false)) {
+        warnOnce(
+            job, "too many calls of the start wait for the election. Let one job make them all");
+      }
+      forgetIfOthersRun(job);
     }
   }
 

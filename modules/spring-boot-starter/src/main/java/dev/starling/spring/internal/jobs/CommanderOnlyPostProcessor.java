@@ -8,12 +8,14 @@ import dev.starling.swarm.internal.host.JobBoard;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,7 @@ public final class CommanderOnlyPostProcessor
   private final transient Map<Object, List<ScheduledMethod>> scheduled =
       Collections.synchronizedMap(new IdentityHashMap<>());
 
+  private final transient Set<Class<?>> checked = ConcurrentHashMap.newKeySet();
   private transient @Nullable ConfigurableBeanFactory beans;
 
   /**
@@ -153,15 +156,15 @@ public final class CommanderOnlyPostProcessor
       return bean;
     }
     List<ScheduledMethod> found = new ArrayList<>();
+    Set<Method> jobs = new HashSet<>();
     for (Method method :
         ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
       if (AnnotationUtils.findAnnotation(method, CommanderOnly.class) != null) {
         String fault = fault(type, method);
         if (fault != null) {
-          throw new IllegalStateException(
-              "%s.%s has @CommanderOnly, but %s"
-                  .formatted(type.getName(), method.getName(), fault));
+          throw refusal(type, method, fault);
         }
+        jobs.add(method);
         Set<Scheduled> schedules =
             AnnotatedElementUtils.getMergedRepeatableAnnotations(
                 method, Scheduled.class, Schedules.class);
@@ -170,10 +173,32 @@ public final class CommanderOnlyPostProcessor
         }
       }
     }
+    checkCalls(type, jobs);
     if (!found.isEmpty()) {
       scheduled.put(bean, found); // A refresh may also initialize the same object again.
     }
     return bean;
+  }
+
+  private void checkCalls(Class<?> type, Set<Method> jobs) {
+    if (!checked.contains(type)) {
+      UnguardedCalls.findFirst(type, jobs)
+          .ifPresent(
+              call -> {
+                throw refusal(
+                    type,
+                    call.to(),
+                    call.from()
+                        + " calls it on this, so it would run on every instance; put @CommanderOnly"
+                        + " on the caller, or move the job to another bean");
+              });
+      checked.add(type);
+    }
+  }
+
+  private static IllegalStateException refusal(Class<?> type, Method method, String fault) {
+    return new IllegalStateException(
+        "%s.%s has @CommanderOnly, but %s".formatted(type.getName(), method.getName(), fault));
   }
 
   @Override

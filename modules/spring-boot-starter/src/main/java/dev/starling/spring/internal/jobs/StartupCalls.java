@@ -100,11 +100,14 @@ final class StartupCalls {
     return calls.stream().anyMatch(call -> call.ordered);
   }
 
-  synchronized void keep(Job job, Callable<@Nullable Object> work, boolean ordered) {
-    if (calls.stream().filter(call -> call.job.equals(job)).count() < MAX_CALLS_OF_JOB) {
+  /** Returns false if too many calls of the job wait. */
+  synchronized boolean keep(Job job, Callable<@Nullable Object> work, boolean ordered) {
+    boolean fits = calls.stream().filter(call -> call.job.equals(job)).count() < MAX_CALLS_OF_JOB;
+    if (fits) {
       calls.add(new Call(job, work, ordered));
     }
     advance();
+    return fits;
   }
 
   /** Drops the calls of a job that runs on another instance. */

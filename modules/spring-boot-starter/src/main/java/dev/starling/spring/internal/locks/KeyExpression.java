@@ -2,6 +2,7 @@ package dev.starling.spring.internal.locks;
 
 import dev.starling.spring.SwarmLock;
 import dev.starling.spring.internal.support.KeyNames;
+import dev.starling.spring.internal.support.ThisFlow;
 import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,7 +30,6 @@ import org.springframework.expression.spel.ast.Selection;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
-import org.springframework.util.ClassUtils;
 
 /**
  * The key of a {@link SwarmLock}. Spring would read an unknown variable as null, and join null or
@@ -42,7 +42,6 @@ public final class KeyExpression {
   private final Method method;
   private final BeanFactory beans;
   private final Expression expression;
-  private final KeyOrder order;
 
   /** The index of each parameter that the key uses, by its name in the key. */
   private final Map<String, Integer> parameters = new HashMap<>();
@@ -51,7 +50,6 @@ public final class KeyExpression {
   public KeyExpression(String text, Method method, BeanFactory beans) {
     this.method = method;
     this.beans = beans;
-    this.order = new KeyOrder(ClassUtils.getQualifiedMethodName(method));
     if (text.isBlank()) {
       throw new IllegalArgumentException("its key is empty");
     }
@@ -130,7 +128,7 @@ public final class KeyExpression {
       checkParts(joined, new ExpressionState(context));
     }
     Object key = expression.getValue(context);
-    order.check(key);
+    KeyOrder.check(key);
     return KeyNames.ofLock(key);
   }
 
@@ -141,7 +139,7 @@ public final class KeyExpression {
       }
     } else {
       Object part = node.getValue(state);
-      order.check(part);
+      KeyOrder.check(part);
       var unused = KeyNames.text(part);
     }
   }

@@ -1,6 +1,5 @@
 package dev.starling.spring.internal.locks;
 
-import java.lang.System.Logger.Level;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,33 +11,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Warns once if the keys of locks hold a set or map without a fixed order. Sorting it would rename
- * the lock, so that it would not exclude the instances of an earlier release. Thread-safe.
+ * Refuses keys of locks that hold a set or map without a fixed order. Sorting it would rename the
+ * lock, so that it would not exclude the instances of an earlier release.
  */
 public final class KeyOrder {
-  private static final System.Logger LOG = System.getLogger("dev.starling.spring");
   private static final int MAX_DEPTH = 4;
   private static final int MAX_PARTS = 16;
 
-  private final String user;
-  private final AtomicBoolean warned = new AtomicBoolean();
+  private KeyOrder() {}
 
-  public KeyOrder(String user) {
-    this.user = user;
-  }
-
-  public void check(@Nullable Object key) {
-    if (!warned.get() && isUnordered(key, MAX_DEPTH) && !warned.getAndSet(true)) {
-      LOG.log(
-          Level.WARNING,
-          "a key of {0} has a set or map whose order can differ between instances, which then take"
-              + " different locks. Sort it, as in new java.util.TreeSet(#ids)",
-          user);
+  public static void check(@Nullable Object key) {
+    if (isUnordered(key, MAX_DEPTH)) {
+      throw new IllegalArgumentException(
+          "the key has a set or map whose order can differ between instances, which then take"
+              + " different locks. Sort it, as in new java.util.TreeSet(#ids)");
     }
   }
 

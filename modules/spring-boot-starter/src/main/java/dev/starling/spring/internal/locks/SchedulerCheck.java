@@ -26,7 +26,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 public record SchedulerCheck(ConfigurableListableBeanFactory beans)
     implements SmartInitializingSingleton {
   private static final System.Logger LOG = System.getLogger("dev.starling.spring");
-  private static final String SHEDLOCK = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";
+  static final String SHEDLOCK = "net.javacrumbs.shedlock.spring.annotation.SchedulerLock";
   private static final String SWARM_LOCK = "dev.starling.spring.SwarmLock";
 
   @Override

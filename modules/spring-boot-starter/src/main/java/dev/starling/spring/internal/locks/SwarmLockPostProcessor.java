@@ -1,10 +1,12 @@
 package dev.starling.spring.internal.locks;
 
 import dev.starling.erldist.input.TypedValues;
+import dev.starling.spring.CommanderOnly;
 import dev.starling.spring.SwarmLock;
 import dev.starling.spring.internal.support.Proxies;
+import dev.starling.spring.internal.support.SelfCalls;
+import dev.starling.spring.internal.support.ThisFlow;
 import dev.starling.swarm.Swarm;
-import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.HashMap;
@@ -33,15 +35,17 @@ import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodClassKey;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.AsyncAnnotationBeanPostProcessor;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.Schedules;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** Wraps beans that have {@link SwarmLock} methods, and refuses those that it cannot guard. */
 public final class SwarmLockPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
   private static final long serialVersionUID = 1L;
-  private static final System.Logger LOG = System.getLogger("dev.starling.spring");
   private static final Duration LONGEST_WAIT = Duration.ofDays(366);
 
   /** Results whose work is done later, or by another thread. */
@@ -123,6 +127,13 @@ public final class SwarmLockPostProcessor extends AbstractBeanFactoryAwareAdvisi
         if (fault != null) {
           throw refusal(type, method, fault + ", so it would run without the lock");
         }
+        if (runsOnEachInstance(method)) {
+          throw refusal(
+              type,
+              method,
+              "also @Scheduled, so each instance would run it in turn; to run it once, use"
+                  + " @CommanderOnly in place of the lock, or beside it");
+        }
         var unused = locked(type, method);
         keys.put(method, settings.value());
       }
@@ -132,23 +143,36 @@ public final class SwarmLockPostProcessor extends AbstractBeanFactoryAwareAdvisi
       if (keys.keySet().stream()
           .noneMatch(
               each -> call.isFrom(each) && Objects.equals(keys.get(each), keys.get(call.to())))) {
-        throw refusal(
-            type,
-            call.to(),
-            call.from()
-                + " calls it on this, which takes no lock; move it to another bean, or call it on"
-                + " this bean as Spring injects it");
+        throw calledOnThis(type, call.from(), call.to());
       }
     }
-    ThisFlow.find(type, keys.keySet()).stream()
-        .filter(call -> !holdsLock(type, call))
-        .map(
-            call ->
-                ("%s.%s has @SwarmLock, but %s calls it on this, which does not take its lock; move it"
-                        + " to another bean, or call it on this bean as Spring injects it")
-                    .formatted(type.getName(), call.to().getName(), call.from()))
-        .distinct()
-        .forEach(text -> LOG.log(Level.WARNING, text));
+    for (ThisFlow.Found call : ThisFlow.find(type, keys.keySet())) {
+      if (!holdsLock(type, call)) {
+        throw calledOnThis(type, call.from(), call.to());
+      }
+    }
+  }
+
+  private static IllegalStateException calledOnThis(Class<?> type, String from, Method to) {
+    return refusal(
+        type,
+        to,
+        from
+            + " calls it on this, which takes no lock; move it to another bean, or call it on"
+            + " this bean as Spring injects it");
+  }
+
+  /** A lock only keeps runs from overlapping, and each instance has a scheduler of its own. */
+  private boolean runsOnEachInstance(Method method) {
+    MergedAnnotations all =
+        MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY);
+    return !all.isPresent(CommanderOnly.class)
+        && !all.isPresent(SchedulerCheck.SHEDLOCK)
+        && AnnotatedElementUtils.getMergedRepeatableAnnotations(
+                method, Scheduled.class, Schedules.class)
+            .stream()
+            .anyMatch(
+                each -> !Scheduled.CRON_DISABLED.equals(beans.resolveEmbeddedValue(each.cron())));
   }
 
   private boolean holdsLock(Class<?> type, ThisFlow.Found call) {

@@ -53,15 +53,25 @@ public record PodSettings(Environment environment, DiscoverySettings discovery) 
     }
   }
 
+  /** Refuses a pod that would be a swarm of its own although nobody has chosen that. */
+  public void requireDiscovery() {
+    if (isPod() && !isSet("leases") && !choosesStrategies()) {
+      throw new IllegalStateException(
+          "this is a pod of Kubernetes, where the default discovery by multicast finds no other"
+              + " instance, so each would have its own data and run the jobs; set"
+              + " starling.discovery.strategies to kubernetes or dns, or set"
+              + " starling.leases=kubernetes. For a single instance, set"
+              + " starling.discovery.strategies=none");
+    }
+  }
+
+  private boolean isPod() {
+    return environment.containsProperty("KUBERNETES_SERVICE_HOST");
+  }
+
   /** Returns why the instances will not find each other, if this is a pod. */
   public Optional<String> warning() {
-    if (!environment.containsProperty("KUBERNETES_SERVICE_HOST")) {
-      return Optional.empty();
-    } else if (!isSet("leases") && !choosesStrategies()) {
-      return Optional.of(
-          "this is a pod of Kubernetes, where the default discovery by multicast finds no other"
-              + " instance, so each may run the jobs; set starling.leases=kubernetes");
-    } else if (isSet("leases") && !namesByAddress() && !value("name").contains("@")) {
+    if (isPod() && isSet("leases") && !namesByAddress() && !value("name").contains("@")) {
       return Optional.of(
           "other pods cannot resolve the host name of this one; set starling.name to NAME@HOST,"
               + " with a host that its certificate names");

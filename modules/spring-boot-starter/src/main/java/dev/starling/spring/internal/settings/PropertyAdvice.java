@@ -25,6 +25,8 @@ public final class PropertyAdvice implements UnaryOperator<String> {
           Map.entry("with quorumSize and", "with --quorum-size and"),
           Map.entry("hidden(true) or --hidden", "starling.hidden=true"),
           Map.entry(LockAdvice.FOR_PROGRAM, LockAdvice.FOR_CLIENT),
+          Map.entry("--inbox=false", "starling.http.inbox=false"),
+          Map.entry("--tls-mode prefer", "starling.tls.mode=prefer"),
           Map.entry("(join-only)", "(--join-only)"),
           Map.entry("(store-memory)", "(--store-memory)"),
           Map.entry("more store-memory", "more --store-memory"),

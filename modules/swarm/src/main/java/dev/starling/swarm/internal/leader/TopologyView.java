@@ -11,6 +11,7 @@ import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.topology.KnownJobs;
 import dev.starling.core.topology.VoterAdmin;
+import dev.starling.erldist.callback.Advice;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Topology;
@@ -191,6 +192,12 @@ public final class TopologyView implements Topology, JobBoard {
             core.problems().report(now.epochMillis(), cause, job, text);
           }
         });
+  }
+
+  @Override
+  public @Nullable String quorumRefusal() {
+    String refusal = loop.quorumRefusal();
+    return refusal == null ? null : Advice.of(refusal);
   }
 
   private Subscription add(@Nullable String job, CommanderTask task) {

@@ -1,4 +1,4 @@
-package dev.starling.spring.internal.locks;
+package dev.starling.spring.internal.support;
 
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -16,11 +16,11 @@ import org.springframework.asm.SpringAsmInfo;
 import org.springframework.asm.Type;
 
 /**
- * Follows {@code this} from each method of a bean to the calls of its locked methods: through
- * lambdas, inner classes and static helpers, such as those for Kotlin's default arguments. Unlike
- * {@link SelfCalls} it can err, so its findings are warnings.
+ * Follows {@code this} from each method of a bean to the calls of its annotated methods: through
+ * lambdas, inner classes and static helpers, such as those for Kotlin's default arguments. It finds
+ * calls that {@link SelfCalls} overlooks, and their arguments.
  */
-final class ThisFlow {
+public final class ThisFlow {
   private static final int THIS = 0;
   private static final int MAX_STEPS = 1_024;
   private static final int HELPER = Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
@@ -28,13 +28,13 @@ final class ThisFlow {
   /**
    * A call on {@code this}.
    *
-   * @param locked the calling method, if that is locked, too
+   * @param locked the calling method, if that is annotated, too
    * @param origins of the receiver and the arguments, in the {@linkplain MethodCalls inputs} of the
    *     calling method
    */
-  record Found(String from, @Nullable Method locked, Method to, List<Integer> origins) {
+  public record Found(String from, @Nullable Method locked, Method to, List<Integer> origins) {
     /** Returns whether an argument is a parameter of the caller, unchanged. */
-    boolean passes(int parameter, int argument) {
+    public boolean passes(int parameter, int argument) {
       return argument + 1 < origins.size() && origins.get(argument + 1) == parameter + 1;
     }
   }
@@ -61,7 +61,7 @@ final class ThisFlow {
     this.wanted = BeanCode.bySignature(bean, methods);
   }
 
-  static List<Found> find(Class<?> bean, Set<Method> methods) {
+  public static List<Found> find(Class<?> bean, Set<Method> methods) {
     ThisFlow flow = new ThisFlow(bean, methods);
     for (String type : flow.types) {
       for (MethodCalls root : flow.methodsOf(type)) {

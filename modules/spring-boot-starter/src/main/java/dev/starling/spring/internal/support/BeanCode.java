@@ -1,4 +1,4 @@
-package dev.starling.spring.internal.locks;
+package dev.starling.spring.internal.support;
 
 import java.io.IOException;
 import java.io.InputStream;

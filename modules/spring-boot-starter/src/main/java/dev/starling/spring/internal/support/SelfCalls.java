@@ -1,4 +1,4 @@
-package dev.starling.spring.internal.locks;
+package dev.starling.spring.internal.support;
 
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import org.springframework.asm.Type;
  * of the bean's type: no parameter, field, result, cast or constructor. A method that has one may
  * call the proxy, and is not reported. So calls can be overlooked, but a report is certain.
  */
-final class SelfCalls {
+public final class SelfCalls {
   private static final Pattern CLASS_NAME = Pattern.compile("L([^;\\[]+);");
 
   /**
@@ -31,8 +31,8 @@ final class SelfCalls {
    * @param from the name of the calling method, or of that around a lambda
    * @param descriptor of the calling method; null in a lambda
    */
-  record Call(String from, @Nullable String descriptor, Method to) {
-    boolean isFrom(Method method) {
+  public record Call(String from, @Nullable String descriptor, Method to) {
+    public boolean isFrom(Method method) {
       return from.equals(method.getName())
           && (descriptor == null || descriptor.equals(Type.getMethodDescriptor(method)));
     }
@@ -56,7 +56,7 @@ final class SelfCalls {
   }
 
   /** Returns the calls of these methods in the class, its supertypes and their inner classes. */
-  static List<Call> find(Class<?> bean, Set<Method> methods) {
+  public static List<Call> find(Class<?> bean, Set<Method> methods) {
     SelfCalls calls = new SelfCalls(bean, methods);
     calls.types.keySet().stream().filter(name -> !name.startsWith("java/")).forEach(calls::read);
     return calls.found;

@@ -1,4 +1,4 @@
-package dev.starling.spring.internal.locks;
+package dev.starling.spring.internal.support;
 
 import java.util.ArrayList;
 import java.util.Collections;
