@@ -240,6 +240,12 @@ class PausedMachineTest extends ThreeVoters {
     writeTogether(lease, rounds);
   }
 
+  @Test
+  void aClockThatIsALittleAheadEndsNoShortLease() {
+    swarm.stepClock("b", ofMillis(4_900));
+    writeTogether(await(lock("c").atMost(ofSeconds(3)).acquireAsync(WAIT)), 4);
+  }
+
   private void writeTogether(Lease lease, int rounds) {
     SharedMap<String, Integer> guarded = map("c").guardedBy(lease);
     for (int i = 0; i < rounds; i++) {

@@ -10,16 +10,22 @@ import dev.starling.crdt.HybridClock;
  * @param time the time of the grantor at {@code nanos} of {@link Now#elapsedNanos}, or a little
  *     more
  * @param end the timestamp at which the lease ends without a further renewal
+ * @param lead how far the timestamps of other writers can be ahead of the time
  */
-public record Allowance(long floor, long ceiling, long time, long nanos, long end) {
+public record Allowance(long floor, long ceiling, long time, long nanos, long end, long lead) {
   /** Creates the timestamps of a lease whose end the data need not show. */
   public Allowance(long floor, long ceiling, long time, long nanos) {
-    this(floor, ceiling, time, nanos, Long.MAX_VALUE);
+    this(floor, ceiling, time, nanos, Long.MAX_VALUE, 0);
   }
 
   /** A renewal does not shorten a lease. */
   public Allowance renewing(Allowance before) {
-    return new Allowance(floor, ceiling, time, nanos, Math.max(end, before.end));
+    return new Allowance(floor, ceiling, time, nanos, Math.max(end, before.end), lead);
+  }
+
+  /** Returns whether a write with this timestamp shows that the lease is over. */
+  boolean isOvertakenBy(Now now, long stamp) {
+    return stamp > end && stamp > timeAt(now) + lead;
   }
 
   long timeAt(Now now) {

@@ -254,7 +254,7 @@ public final class WriteGuard {
       Map<OverlayKey, ? extends Value.@Nullable Dictionary> values,
       List<WriteGuard> ofChange) {
     readLease(now);
-    if (values.keySet().stream().anyMatch(this::hasChangedAfterEnd)) {
+    if (values.keySet().stream().anyMatch(key -> hasChangedAfterEnd(now, key))) {
       seen = certain;
       if (!hasEnded()) {
         lose();
@@ -280,9 +280,9 @@ public final class WriteGuard {
   }
 
   /** The ceiling would prove nothing: a writer without a lease passes it if a renewal is late. */
-  private boolean hasChangedAfterEnd(OverlayKey key) {
+  private boolean hasChangedAfterEnd(Now now, OverlayKey key) {
     for (var write : replica.staged().writes(key)) {
-      if (write.stamp() > stamps.end()
+      if (stamps.isOvertakenBy(now, write.stamp())
           && !write.dot().replica().node().equals(replica.node())
           && !certain.changes().contains(write.dot())) {
         return true;
