@@ -1,5 +1,6 @@
 package dev.starling.app;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Value;
 import dev.starling.server.SwarmServer;
 import dev.starling.swarm.Swarm;
@@ -25,6 +26,7 @@ public final class ReloadedApplication {
     return Swarm.builder()
         .name(name)
         .cookie("reloaded")
+        .quorum(Quorum.ONE)
         .epmdPort(epmdPort)
         .discovery("local-epmd", Map.of())
         .discoveryGrace(Duration.ofSeconds(1))

@@ -361,7 +361,7 @@ class DefaultsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"20, DELIVERED, 1", "70, EXPIRED, 0"})
+  @CsvSource({"20, DELIVERED, 1", "70, DROPPED, 0"})
   void aCriticalMessageIsDeliveredOnlyByAHandler(
       int seconds, SendOutcome.Kind outcome, int handled) {
     VirtualNode a = start(A, node -> {});

@@ -1,5 +1,6 @@
 package dev.starling.benchmarks.counter;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Rights;
@@ -158,7 +159,7 @@ public final class Workloads {
   private void startThree() {
     swarm.add(A, B, C);
     for (String name : List.of(A, B, C)) {
-      swarm.configure(name, node -> node.dataDirectory(Path.of("data")));
+      swarm.configure(name, node -> node.quorum(Quorum.ONE).dataDirectory(Path.of("data")).durableAcks(true));
     }
     link(A, B);
     link(B, C);

@@ -2,6 +2,7 @@ package dev.starling.benchmarks.starling;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.benchmarks.workload.Entity;
 import dev.starling.benchmarks.workload.SharedState;
 import dev.starling.benchmarks.workload.StateProcess;
@@ -48,6 +49,7 @@ public final class StarlingState implements SharedState {
             .name(name(settings.node()))
             .cookie("benchmark")
             .epmdPort(settings.epmdPort())
+            .quorum(Quorum.ONE)
             .start();
     long end = System.nanoTime() + JOIN_TIMEOUT.toNanos();
     for (int other = 1; other < settings.node(); other++) {

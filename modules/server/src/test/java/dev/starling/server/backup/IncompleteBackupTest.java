@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Rights;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
@@ -38,7 +39,7 @@ class IncompleteBackupTest {
   private static final Rights FLEET =
       Rights.parse("base@* all\ntruck*@fleet restricted write:maps/jobs/*\nunlisted refuse");
 
-  private final VirtualSwarm swarm = new VirtualSwarm(1);
+  private final VirtualSwarm swarm = new VirtualSwarm(1, false, Quorum.ONE);
 
   private void start(String node, UnaryOperator<SwarmBuilder> settings) {
     swarm.add(node);
@@ -173,7 +174,7 @@ class IncompleteBackupTest {
               default -> it;
             });
     put(A, "order");
-    assertFalse(swarm.node(A).readiness().isReady());
+    assertEquals(!kind.equals("leaf"), swarm.node(A).readiness().isReady());
     assertTrue(backup(A).contains("order"));
   }
 

@@ -109,7 +109,7 @@ class FleetCallsTest {
   @Test
   void theProblemOfALeafIsListedAndCountedButIsNotThatOfTheBase() throws Exception {
     try (ServedNode base = start();
-        Swarm truck = base.startPeer(it -> it.leaf(true))) {
+        Swarm truck = base.startPeer(it -> it.leaf(true).redeliverOnFailure(false))) {
       truck
           .comms()
           .onMessage(

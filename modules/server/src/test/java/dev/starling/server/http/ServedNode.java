@@ -3,6 +3,7 @@ package dev.starling.server.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.erldist.support.Ports;
 import dev.starling.server.SwarmServer;
 import dev.starling.swarm.EpmdMode;
@@ -40,7 +41,7 @@ final class ServedNode implements AutoCloseable {
   }
 
   SwarmBuilder builder(String name) {
-    return Swarm.builder()
+    return Swarm.builder().quorum(Quorum.ONE)
         .name(name)
         .cookie("x")
         .epmd(EpmdMode.NONE)
