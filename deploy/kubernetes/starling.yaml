@@ -126,10 +126,6 @@ spec:
           labelSelector:
             matchLabels:
               app: starling
-            # Once all pods are ready, enable these lines, and apply the file again. Pods that are cut off then cannot
-            # start a second swarm.
-            # - name: STARLING_JOIN_ONLY
-            #   value: "true"
       # Longer than STARLING_LEAVE_TIMEOUT.
       terminationGracePeriodSeconds: 35
       securityContext:
@@ -170,6 +166,10 @@ spec:
               value: starling.$(POD_NAMESPACE)
             - name: STARLING_VOTERS
               value: "3"
+            # Once all pods are ready, enable these lines, and apply the file again. Pods that are cut off then cannot
+            # start a second swarm.
+            # - name: STARLING_JOIN_ONLY
+            #   value: "true"
             - name: STARLING_LEAVE_TIMEOUT
               value: 25s
             - name: STARLING_DATA_DIR

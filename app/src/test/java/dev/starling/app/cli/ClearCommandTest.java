@@ -55,9 +55,11 @@ class ClearCommandTest {
       for (int i = 1_000; i < 1_600; i++) {
         node.put("seen", "\u0001".repeat(184) + i, i);
       }
+      Run run = Run.of("map", "clear", "seen", "--yes", "--url", proxy.url());
+      // A run that takes long shows its progress.
       assertEquals(
           new Run(0, "removed 600 entries of the map seen\n", ""),
-          Run.of("map", "clear", "seen", "--yes", "--url", proxy.url()));
+          new Run(run.exitCode(), run.out(), run.err().replaceAll("removing: .*\n", "")));
       assertEquals(0, node.map("seen").size());
       assertEquals(
           List.of("POST", "POST"), proxy.methods.stream().filter(it -> !it.equals("GET")).toList());

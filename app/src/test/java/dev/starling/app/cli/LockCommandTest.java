@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.app.Main;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Token;
 import dev.starling.server.SwarmServer;
 import dev.starling.swarm.EpmdMode;
@@ -43,7 +44,13 @@ class LockCommandTest {
 
   @BeforeAll
   static void start() throws Exception {
-    swarm = Swarm.builder().name("locks@127.0.0.1").cookie("x").epmd(EpmdMode.NONE).start();
+    swarm =
+        Swarm.builder()
+            .quorum(Quorum.ONE)
+            .name("locks@127.0.0.1")
+            .cookie("x")
+            .epmd(EpmdMode.NONE)
+            .start();
     server = SwarmServer.builder(swarm).http("127.0.0.1:0").start();
     swarm.lock("first").acquire(PATIENCE).close();
   }

@@ -9,6 +9,7 @@ import dev.starling.app.FakeNode;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.EventStream;
 import dev.starling.app.client.NodeUrl;
+import dev.starling.core.api.Quorum;
 import dev.starling.erldist.support.Ports;
 import dev.starling.server.SwarmServer;
 import dev.starling.server.json.PathId;
@@ -75,7 +76,13 @@ class ProxiesTest {
 
   @BeforeAll
   static void start() {
-    swarm = Swarm.builder().name("behind@127.0.0.1").cookie("x").epmd(EpmdMode.NONE).start();
+    swarm =
+        Swarm.builder()
+            .quorum(Quorum.ONE)
+            .name("behind@127.0.0.1")
+            .cookie("x")
+            .epmd(EpmdMode.NONE)
+            .start();
     server = SwarmServer.builder(swarm).http("127.0.0.1:0").token(TOKEN).readToken("r").start();
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.EventStream;
+import dev.starling.core.api.Quorum;
 import dev.starling.erldist.support.Ports;
 import dev.starling.server.SwarmServer;
 import dev.starling.swarm.Shards;
@@ -37,6 +38,7 @@ class TagAndShardCommandsTest {
 
   private SwarmBuilder node(String name) {
     return Swarm.builder()
+        .quorum(Quorum.ONE)
         .name(name)
         .cookie("x")
         .epmdPort(epmdPort)

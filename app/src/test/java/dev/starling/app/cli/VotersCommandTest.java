@@ -184,7 +184,7 @@ class VotersCommandTest {
   void anIncompleteHandoverShowsInTheExitCode() throws Exception {
     CountDownLatch runs = new CountDownLatch(1);
     Semaphore mayEnd = new Semaphore(0);
-    try (SwarmServer a = server(node -> node)) {
+    try (SwarmServer a = server(node -> node.quorum(Quorum.ONE))) {
       a.swarm()
           .topology()
           .whileCommander(

@@ -70,7 +70,7 @@ public final class SwarmServer implements AutoCloseable {
             task -> new Thread(task, "http-start").start());
     Swarm swarm;
     try {
-      swarm = node.get();
+      swarm = ownsNode ? handle.host(node) : node.get();
     } catch (RuntimeException e) {
       http.thenAccept(ApiServer::close).exceptionally(failure -> null).join();
       throw e;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.Quorum;
 import dev.starling.core.api.LockException;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Token;
 import dev.starling.server.json.PathId;
 import dev.starling.server.metrics.PrometheusText;
@@ -38,7 +38,8 @@ class LocksTest {
   @BeforeAll
   static void start() throws Exception {
     swarm =
-        Swarm.builder().quorum(Quorum.ONE)
+        Swarm.builder()
+            .quorum(Quorum.ONE)
             .name("locks@127.0.0.1")
             .cookie("x")
             .epmd(EpmdMode.NONE)

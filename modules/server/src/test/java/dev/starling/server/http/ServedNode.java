@@ -41,7 +41,8 @@ final class ServedNode implements AutoCloseable {
   }
 
   SwarmBuilder builder(String name) {
-    return Swarm.builder().quorum(Quorum.ONE)
+    return Swarm.builder()
+        .quorum(Quorum.ONE)
         .name(name)
         .cookie("x")
         .epmd(EpmdMode.NONE)

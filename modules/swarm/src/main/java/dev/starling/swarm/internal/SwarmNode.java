@@ -267,7 +267,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     AtomicReference<@Nullable String> failure = new AtomicReference<>();
     try {
       while (!hasDataWithin(StartWatch.INTERVAL)) {
-        tags.noteProgress();
+        tags.noteWaiting(readiness().waitingFor());
         String why = failure.get();
         if (why != null) {
           throw new SwarmException("cannot start " + parts.node.name() + ": " + why);

@@ -17,6 +17,9 @@ import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Swarm;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +41,32 @@ class DefaultsProcessesTest {
       return request.getResponseCode();
     } finally {
       request.disconnect();
+    }
+  }
+
+  private static String refusal(String url) throws Exception {
+    return HttpClient.newHttpClient()
+        .send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString())
+        .body();
+  }
+
+  @Test
+  void aNodeWithoutAClientSaysOnceWhyMessagesWait() throws Exception {
+    int epmdPort = Ports.free();
+    String told = "received messages wait in the inbox";
+    try (StarlingProcess node = StarlingProcess.start(NAME, COOKIE, epmdPort, "--strategy=none");
+        Swarm sender =
+            Swarm.builder().name("sender@127.0.0.1").cookie(COOKIE).epmdPort(epmdPort).start()) {
+      sender.connect(NAME).toCompletableFuture().join();
+      var first = sender.comms().send(NAME, "one", Priority.CRITICAL).completion();
+      Await.until("it says why", Duration.ofSeconds(60), () -> node.output().contains(told));
+      sender.comms().send(NAME, "two", Priority.CRITICAL);
+      Await.until(
+          "both are listed",
+          Duration.ofSeconds(60),
+          () -> node.get("/api/v1/messages").size() == 2);
+      assertFalse(first.toCompletableFuture().isDone());
+      assertEquals(1, node.output().lines().filter(line -> line.contains(told)).count());
     }
   }
 
@@ -78,6 +107,10 @@ class DefaultsProcessesTest {
       assertTrue(node.isAlive(), output.text());
       assertEquals(200, status("http://" + http + "/health/live"));
       assertEquals(503, status("http://" + http + "/health/ready"));
+      Await.until(
+          "its readiness names the cause",
+          Duration.ofSeconds(60),
+          () -> refusal("http://" + http + "/health/ready").contains("join-only"));
       node.toHandle().destroy();
       assertTrue(node.waitFor(60, TimeUnit.SECONDS));
       assertEquals(0, node.exitValue(), output.text());

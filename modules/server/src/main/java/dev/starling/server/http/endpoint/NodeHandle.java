@@ -1,6 +1,7 @@
 package dev.starling.server.http.endpoint;
 
 import dev.starling.core.api.Readiness;
+import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.HttpStatus;
@@ -9,6 +10,7 @@ import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.ClientInbox;
 import dev.starling.swarm.internal.host.HostedNode;
+import dev.starling.swarm.internal.host.TagHold;
 import dev.starling.swarm.internal.host.WatchedFile;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +40,10 @@ public final class NodeHandle {
   private final Duration timeout;
   private final CompletableFuture<Running> running = new CompletableFuture<>();
   private final Receiver receiver;
+
+  /** Null unless the server starts the node. */
+  private volatile @Nullable TagHold start;
+
   private volatile boolean draining;
   private volatile boolean leaving;
 
@@ -82,26 +90,49 @@ public final class NodeHandle {
     this.timeout = timeout;
   }
 
+  /**
+   * Starts the node. Until {@link #started}, it keeps the events of its start for this server, and
+   * announces no tags.
+   */
+  public Swarm host(Supplier<? extends Swarm> node) {
+    TagHold hold = new TagHold(System::nanoTime);
+    start = hold;
+    hold.enter();
+    try {
+      return node.get();
+    } finally {
+      hold.exit();
+    }
+  }
+
   /** Called when the node has started. Starts to record events and messages. */
   public void started(Swarm swarm) {
     ClientInbox inbox = receiver == Receiver.CLIENT ? openInbox(swarm) : null;
     EventLog events = new EventLog(swarm.self().incarnation());
     ReceivedMessages messages = new ReceivedMessages(KEPT_MESSAGE_BYTES);
     List<Subscription> subscriptions = new ArrayList<>();
-    subscriptions.add(
-        swarm.subscribe(
-            event -> {
-              events.append(EventsEndpoint.fields(event));
-              if (event instanceof MessageReceived message && receiver != Receiver.SERVER) {
-                messages.add(message);
-              }
-            }));
+    Consumer<SwarmEvent> recorder =
+        event -> {
+          events.append(EventsEndpoint.fields(event));
+          if (event instanceof MessageReceived message && receiver != Receiver.SERVER) {
+            messages.add(message);
+          }
+        };
+    TagHold hold = start;
+    if (hold != null && swarm instanceof HostedNode node) {
+      node.subscribeFromStart(recorder); // Ends with the node.
+    } else {
+      subscriptions.add(swarm.subscribe(recorder));
+    }
     if (receiver == Receiver.SERVER) {
       subscriptions.add(swarm.comms().onMessage(messages::add));
     }
     PeerProcesses processes = new PeerProcesses(swarm);
     subscriptions.add(processes.serve());
     running.complete(new Running(swarm, events, messages, inbox, processes, subscriptions));
+    if (hold != null) {
+      hold.release();
+    }
   }
 
   private static ClientInbox openInbox(Swarm swarm) {
@@ -231,8 +262,13 @@ public final class NodeHandle {
     try {
       return running.get(wait.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
+      TagHold hold = start;
+      List<String> reasons = hold == null ? List.of() : hold.waitingFor();
       throw new ApiError(
-          HttpStatus.SERVICE_UNAVAILABLE, "This node is still starting; try again in a second.");
+          HttpStatus.SERVICE_UNAVAILABLE,
+          reasons.isEmpty()
+              ? "This node is still starting; try again in a second."
+              : "This node is still starting: " + String.join("; ", reasons) + ".");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ApiError(HttpStatus.SERVICE_UNAVAILABLE, "This node is ending.");

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.host;
 
 import dev.starling.erldist.callback.BackgroundLogger;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ public final class TagHold {
   private final CompletableFuture<Boolean> released = new CompletableFuture<>();
   private final LongSupplier nanos;
   private volatile long progressNanos;
+  private volatile List<String> waitingFor = List.of();
 
   public TagHold(LongSupplier nanos) {
     this.nanos = nanos;
@@ -48,6 +50,17 @@ public final class TagHold {
   /** The start has made a step. */
   public void noteProgress() {
     progressNanos = nanos.getAsLong();
+  }
+
+  /** A node still waits for the shared data. That is no stall, since it has a limit of its own. */
+  public void noteWaiting(List<String> reasons) {
+    waitingFor = reasons;
+    noteProgress();
+  }
+
+  /** Returns why a start has last waited for the shared data; empty if none has. */
+  public List<String> waitingFor() {
+    return waitingFor;
   }
 
   /** Lets all its nodes announce their tags. Further calls have no effect. */
