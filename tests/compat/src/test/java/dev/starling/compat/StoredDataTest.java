@@ -158,19 +158,16 @@ class StoredDataTest {
   void votersRememberTheirSeatsAndTheLocks(String build, String swarm) throws Exception {
     JsonNode stored = JSON.readTree(STORED.resolve(build).resolve(swarm + "/expected.json"));
     try (Nodes nodes = new Nodes()) {
-      List<SwarmServer> voters = new ArrayList<>();
-      for (String name : List.of("a", "c")) {
-        Path directory = copy(build, swarm + "/" + name);
-        Map<String, String> hosts = Map.of("hosts", "a@127.0.0.1,c@127.0.0.1");
-        voters.add(
-            nodes.start(
-                name,
-                it ->
-                    it.dataDirectory(directory)
-                        .quorum(Quorum.majorityOf(3))
-                        .discovery("epmd", hosts)));
-      }
-      SwarmServer node = voters.get(0);
+      Path ofA = copy(build, swarm + "/a");
+      Path ofC = copy(build, swarm + "/c");
+      nodes.start("c", it -> it.dataDirectory(ofC).quorum(Quorum.majorityOf(3)));
+      SwarmServer node =
+          nodes.start(
+              "a",
+              it ->
+                  it.dataDirectory(ofA)
+                      .quorum(Quorum.majorityOf(3))
+                      .discovery("epmd", Map.of("hosts", "c@127.0.0.1")));
       Nodes.await("the locks", () -> JSON.readTree(Nodes.get(node, "/api/v1/locks")).isArray());
       JsonNode locks = JSON.readTree(Nodes.get(node, "/api/v1/locks"));
       for (String field : List.of("name", "owner", "token")) {
