@@ -5,6 +5,7 @@ import static check.Instance.require;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Two of three voters crash. The third keeps serving, and an operator resets the voters. */
 public final class LostMajority {
@@ -29,7 +30,23 @@ public final class LostMajority {
                 "--starling.voters=3")));
   }
 
+  private static void requireRefusalWithoutVoters() throws IOException {
+    List<String> arguments =
+        LEDGER.arguments(
+            "mail", "--spring.profiles.active=shedlock", "--starling.discovery.strategies=none");
+    String classPath = Instance.classPath(Instance.REACTIVE + "|security|jdbc");
+    try (Instance alone =
+        Instance.start(
+            "no-voters", "127.0.0.1", 8080, Instance.java(classPath, "mail.Mail", arguments))) {
+      await("the start fails", () -> !alone.process().isAlive());
+      require(
+          Instance.read(alone.log()).contains("locked has @SchedulerLock, which needs a quorum"),
+          "the failure does not name the method");
+    }
+  }
+
   public static void main(String[] args) throws IOException {
+    requireRefusalWithoutVoters();
     try (Instance a = start(1, "--management.endpoint.starling.access=unrestricted").awaitReady();
         Instance b = start(2, "--spring.profiles.active=shedlock").awaitReady();
         Instance c = start(3, "--starling.ready-needs-majority=true").awaitReady()) {

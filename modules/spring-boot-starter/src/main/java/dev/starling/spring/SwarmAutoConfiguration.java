@@ -51,7 +51,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
   HttpProperties.class,
   WorkProperties.class
 })
-@Import(BuiltProperties.Recorder.class)
+@Import({BuiltProperties.Recorder.class, SwarmLockAutoConfiguration.Methods.class})
 public class SwarmAutoConfiguration {
   private static final System.Logger LOG = System.getLogger("dev.starling.spring");
 

@@ -27,18 +27,24 @@ import org.springframework.util.function.SingletonSupplier;
 @AutoConfiguration
 @AutoConfigureOrder(Ordered.LOWEST_PRECEDENCE)
 class SwarmLockAutoConfiguration {
-  @Bean
-  static SwarmLockPostProcessor swarmLockPostProcessor(ConfigurableApplicationContext context) {
-    return new SwarmLockPostProcessor(
-        context.getBeanFactory(), SingletonSupplier.<Swarm>of(() -> SoloNode.nodeOf(context)));
-  }
-
+  /**
+   * Also comes with the node alone, as in a slice test, where the annotation must not be ignored.
+   */
   @Configuration(proxyBeanMethods = false)
-  @ConditionalOnClass(TransactionExecutionListener.class)
-  static class Transactions {
+  static class Methods {
     @Bean
-    static TransactionWatch swarmLockTransactions() {
-      return new TransactionWatch(LockedMethod::handleTransaction);
+    static SwarmLockPostProcessor swarmLockPostProcessor(ConfigurableApplicationContext context) {
+      return new SwarmLockPostProcessor(
+          context.getBeanFactory(), SingletonSupplier.<Swarm>of(() -> SoloNode.nodeOf(context)));
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(TransactionExecutionListener.class)
+    static class Transactions {
+      @Bean
+      static TransactionWatch swarmLockTransactions() {
+        return new TransactionWatch(LockedMethod::handleTransaction);
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.api.Token;
 import dev.starling.shedlock.SwarmLockProvider;
 import dev.starling.swarm.Swarm;
 import java.time.Duration;
@@ -38,7 +39,9 @@ class DefaultStartTest {
 
   static class Locked {
     @SwarmLock("a")
-    void run() {}
+    Token run() {
+      return CurrentLock.token();
+    }
   }
 
   record ShedLockUser(LockProvider locks) {}
@@ -115,6 +118,12 @@ class DefaultStartTest {
     Swarm swarm = contexts.start("a", with(Members.class), NO_QUORUM).getBean(Swarm.class);
     Exception e = assertThrows(IllegalStateException.class, () -> new SwarmLockProvider(swarm));
     assertTrue(e.toString().contains("ShedLock needs a quorum"), e::toString);
+  }
+
+  @Test
+  void theConfigurationOfTheNodeAloneTakesTheLocksOfMethods() {
+    var context = contexts.start("a", all -> all.register(Locked.class));
+    assertEquals("a@127.0.0.1", context.getBean(Locked.class).run().node());
   }
 
   @Test
