@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With a lease store, locks cannot protect shared data, so what relies on that is refused. */
+@SuppressWarnings("LockNotBeforeTry") // One test loses its lock on purpose.
 class LeaseStoreDataTest {
   private static final Duration WAIT = ofSeconds(30);
   private static final List<String> OLD = List.of("a", "b", "c");

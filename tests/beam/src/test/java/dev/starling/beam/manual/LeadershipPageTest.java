@@ -86,12 +86,13 @@ class LeadershipPageTest {
     }
   }
 
-  /** Each process creates a file when the job starts there. The swarm has no quorum. */
+  /** Each process creates a file when the job starts there. The swarm has no voters. */
   @Test
   void threeInstancesThatStartTogetherRunTheJobOnce() throws Exception {
     start(
         "Start",
         """
+        import dev.starling.core.api.Quorum;
         import dev.starling.discovery.gossip.Gossip;
         import dev.starling.swarm.*;
         import java.nio.file.*;
@@ -99,7 +100,8 @@ class LeadershipPageTest {
         public class Start {
           public static void main(String[] args) {
             Swarm swarm =
-                Swarm.builder().name(args[0]).cookie("x").discovery(Gossip.defaults()).start();
+                Swarm.builder().name(args[0]).cookie("x").discovery(Gossip.defaults())
+                    .quorum(Quorum.ONE).start();
             swarm.topology().watchCommander(commander -> System.out.println(commander));
             swarm.topology().whileCommander(term ->
                 Files.writeString(Path.of(args[0]), "started\\n", StandardOpenOption.CREATE));
