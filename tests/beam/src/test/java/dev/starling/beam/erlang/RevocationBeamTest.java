@@ -8,8 +8,10 @@ import dev.starling.erldist.tls.PrivateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,6 +60,25 @@ final class RevocationBeamTest {
           assertEquals("pong", node.eval(ping(SERVER)), name);
         }
       }
+    }
+  }
+
+  /** The function in the options replaces that of Erlang, and must be no laxer. */
+  @Test
+  void anotherAuthorityAndAnotherHostAreStillRefused() throws Exception {
+    PrivateAuthority authority = PrivateAuthority.open(folder.resolve("certs"));
+    authority.issue(SERVER, List.of(), DAY);
+    authority.issue("10.9.9.9", List.of(), DAY);
+    PrivateAuthority foreign = PrivateAuthority.open(folder.resolve("foreign"));
+    foreign.issue(STOLEN, List.of(), DAY);
+    Files.copy(authority.certificate(), foreign.certificate(), StandardCopyOption.REPLACE_EXISTING);
+    try (Epmd epmd = Epmd.start();
+        Beam server = start(SERVER, authority.options(SERVER), epmd);
+        Beam stranger = start(STOLEN, foreign.options(STOLEN), epmd);
+        Beam elsewhere = start(GOOD, authority.options("10.9.9.9"), epmd)) {
+      assertEquals("pang", stranger.eval(ping(SERVER)));
+      assertEquals("pang", server.eval(ping(GOOD)));
+      assertEquals("pong", elsewhere.eval(ping(SERVER)), "Erlang does not check a caller's name");
     }
   }
 
