@@ -73,6 +73,7 @@ class AdaptersPageTest {
             folder,
             "spring-(tx|context-support|integration|messaging|jdbc)|caffeine|reactor|shedlock-core",
             Bare.class.getName(),
+            "--starling.quorum-size=1",
             "--starling.name=bare@127.0.0.1",
             "--starling.discovery.strategies=none",
             "--starling.cache.evict-everywhere=true");
