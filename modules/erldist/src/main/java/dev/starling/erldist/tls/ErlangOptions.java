@@ -65,11 +65,12 @@ final class ErlangOptions {
                 end
           end,
 
-        %%%% A resumed session would not be verified again.
         Common = [{certfile, Cert}, {keyfile, Key}, {cacertfile, Ca},
-                  {verify, verify_peer}, {verify_fun, {Verify, []}}, {reuse_sessions, false},
+                  {verify, verify_peer}, {verify_fun, {Verify, []}},
                   {versions, ['tlsv1.3', 'tlsv1.2']}],
-        [{server, [{fail_if_no_peer_cert, true} | Common]},
+        %%%% A resumed session would not be verified again. TLS 1.3 alone refuses this option.
+        NoReuse = [{reuse_sessions, false} || {versions, Used} <- Common, lists:member('tlsv1.2', Used)],
+        [{server, [{fail_if_no_peer_cert, true} | NoReuse ++ Common]},
          {client, Common}]
       end().
       """;
