@@ -15,7 +15,7 @@ defmodule Starling.Shards do
   lease ends is killed, also if its `:shutdown` allows more time. The lease is 1.7 times that of the
   JVM nodes.
 
-  A swarm without voters or a lease store has an owner on each side of a partition. A node that was
+  A swarm with `--quorum-size 1` has an owner on each side of a partition. A node that was
   suspended stops its children only after it has resumed; the token protects against that.
   """
 

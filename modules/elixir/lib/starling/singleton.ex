@@ -21,7 +21,7 @@ defmodule Starling.Singleton do
   renewals fail and a third of the lease is left. Whatever is left of the child's tree just before
   the lease ends is killed. After a crash of a node, the next one starts the child within a lease.
 
-  A swarm without voters or a lease store grants the lock on each side of a partition. A node that
+  A swarm with `--quorum-size 1` grants the lock on each side of a partition. A node that
   was suspended stops its child only after it has resumed; the token protects against that.
   """
 

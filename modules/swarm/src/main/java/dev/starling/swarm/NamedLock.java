@@ -20,7 +20,8 @@ import java.util.concurrent.locks.Lock;
  * }</pre>
  *
  * <p>The lock is exclusive across partitions if the swarm has {@linkplain SwarmBuilder#quorum
- * voters} or {@linkplain SwarmBuilder#leases a lease store}. Otherwise each side grants it.
+ * voters} or {@linkplain SwarmBuilder#leases a lease store}. With {@code Quorum.ONE}, each side
+ * grants it. If no quorum is chosen, it is refused.
  *
  * <p>A holder begins only when its node has all shared data that earlier holders read or wrote
  * before they released, and all that a majority had acknowledged before they failed. If the data

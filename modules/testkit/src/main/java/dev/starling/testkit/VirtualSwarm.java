@@ -52,6 +52,7 @@ public final class VirtualSwarm {
    */
   public VirtualSwarm(long seed, boolean staticHosts) {
     this(seed, staticHosts, TopologyConfig.DEFAULT);
+    world.leaveQuorumUnchosen();
   }
 
   /**
@@ -63,7 +64,6 @@ public final class VirtualSwarm {
    */
   public VirtualSwarm(long seed, boolean staticHosts, Quorum quorum) {
     this(seed, staticHosts, TopologyConfig.DEFAULT.withQuorum(quorum));
-    world.setQuorum(quorum); // Also Quorum.ONE is a choice.
   }
 
   private VirtualSwarm(long seed, boolean staticHosts, TopologyConfig topology) {

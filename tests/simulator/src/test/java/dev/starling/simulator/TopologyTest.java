@@ -7,12 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Commander;
+import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Token;
+import dev.starling.core.api.TopologyConfig;
 import dev.starling.swarm.Fence;
 import dev.starling.testkit.VirtualSwarm;
+import dev.starling.testkit.world.World;
+import dev.starling.testkit.world.WorldSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class TopologyTest {
-  private VirtualSwarm swarm = new VirtualSwarm(3);
+  private VirtualSwarm swarm = new VirtualSwarm(3, false, Quorum.ONE);
 
   @Test
   void firstNodeIsCommander() {
@@ -36,34 +40,50 @@ class TopologyTest {
   void singleNodeBecomesCommanderAfterSixSeconds() {
     swarm.add("a");
     swarm.start("a");
-    swarm.advance(Duration.ofMillis(5_990));
-    assertEquals(null, commander("a"));
-    swarm.advance(Duration.ofMillis(20));
+    long millis = swarm.elapsed().toMillis();
+    assertTrue(millis >= 6_000 && millis <= 6_100, millis + " ms");
     assertEquals("a", commander("a"));
     assertTrue(swarm.node("a").topology().quorum().isMet());
   }
 
   @Test
   void nodeWaitsForTheAnswerOfADiscoveredNode() {
-    swarm = new VirtualSwarm(3, true);
-    swarm.add("a", "b");
-    swarm.start("b");
-    swarm.advance(Duration.ofSeconds(2));
-    swarm.stop("b");
-    swarm.start("a");
-    swarm.advance(Duration.ofMillis(6_900));
-    assertEquals(null, commander("a"));
-    swarm.resume("b");
-    swarm.advance(Duration.ofSeconds(4));
-    assertAllFollow("b");
+    // Unlike a VirtualSwarm, a world lets the test act during a start.
+    World world =
+        new World(
+            new WorldSettings(
+                3,
+                true,
+                false,
+                OverlayConfig.DEFAULT,
+                TopologyConfig.DEFAULT,
+                false,
+                false,
+                List.of()));
+    world.add("a", "b");
+    world.start("b");
+    world.advance(Duration.ofSeconds(2));
+    world.stop("b");
+    world.start("a");
+    world.advance(Duration.ofMillis(6_900));
+    assertEquals(null, commander(world, "a"));
+    world.resume("b");
+    world.advance(Duration.ofSeconds(4));
+    assertEquals("b", commander(world, "a"));
+    assertEquals("b", commander(world, "b"));
 
-    swarm.kill("a");
-    swarm.stop("b");
-    swarm.start("a");
-    swarm.advance(Duration.ofMillis(6_900));
-    assertEquals(null, commander("a"));
-    swarm.advance(Duration.ofSeconds(5));
-    assertEquals("a", commander("a"));
+    world.kill("a");
+    world.stop("b");
+    world.start("a");
+    world.advance(Duration.ofMillis(6_900));
+    assertEquals(null, commander(world, "a"));
+    world.advance(Duration.ofSeconds(5));
+    assertEquals("a", commander(world, "a"));
+  }
+
+  private static @Nullable String commander(World world, String node) {
+    Commander commander = world.requireProcess(node).core().topology().commander();
+    return commander == null ? null : commander.node();
   }
 
   @Test

@@ -5,9 +5,9 @@ package dev.starling.core.api;
  * once, whatever is chosen here. If too few nodes confirm it in time, it fails with {@link
  * OutcomeUnknownException}.
  *
- * <p>Another node confirms a write when it has applied it in memory. If it has a data directory, it
- * stores the write right afterwards. With {@code SwarmBuilder.durableAcks}, it stores it first. A
- * leaf counts for the writes of other nodes only with {@link #ONE}.
+ * <p>Another node confirms a write when it has stored it in its data directory. Without one, and
+ * where {@code SwarmBuilder.durableAcks} is off, it confirms from memory. A leaf counts for the
+ * writes of other nodes only with {@link #ONE}.
  */
 public enum Ack {
   /** This node has the write, on its disk if it has a data directory. */
@@ -21,8 +21,8 @@ public enum Ack {
    *
    * <p>With {@link Quorum#majorityOf}, this is a majority of the voters. Otherwise it is a majority
    * of the most members that this node has seen healthy at one time, less those that have left or
-   * were forgotten, and at least {@link Quorum#size} nodes. Without a quorum, a node that knows no
-   * other member is a majority by itself.
+   * were forgotten, and at least {@link Quorum#size} nodes. With {@link Quorum#ONE}, a node that
+   * knows no other member is a majority by itself. The write is refused if no quorum is chosen.
    */
   MAJORITY,
 

@@ -10,7 +10,7 @@ final class Sighting {
   static final Duration FOREVER = Duration.ofDays(36_525);
 
   /** The strategies that report only members of the swarm. Others report whoever is near. */
-  private static final Set<String> LISTS = Set.of("epmd", "dns", "kubernetes");
+  private static final Set<String> LISTS = Set.of("epmd", "dns", "kubernetes", "lease");
 
   private @Nullable String strategy;
   private @Nullable Long untilNanos;

@@ -18,7 +18,7 @@ final class NodeSetups {
   private final World world;
   private final Map<String, Consumer<SwarmBuilder>> changes = new HashMap<>();
   private final Map<String, NodeSetup> accepted = new HashMap<>();
-  boolean choseQuorum;
+  boolean choseQuorum = true;
 
   NodeSetups(World world) {
     this.world = world;

@@ -220,6 +220,11 @@ public final class World {
     joinOnly = only;
   }
 
+  /** Lets the quorum of the settings count as a default, under which locks are refused. */
+  public void leaveQuorumUnchosen() {
+    setups.choseQuorum = false;
+  }
+
   /** Sets the quorum of processes that start from now on. */
   public void setQuorum(Quorum quorum) {
     topology = topology.withQuorum(quorum);

@@ -12,6 +12,8 @@ import dev.starling.beam.support.ProcessOutput;
 import dev.starling.beam.support.StarlingProcess;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Rights;
+import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.Value;
 import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Swarm;
@@ -21,11 +23,13 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,6 +52,34 @@ class DefaultsProcessesTest {
     return HttpClient.newHttpClient()
         .send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.ofString())
         .body();
+  }
+
+  @Test
+  void aBeamSubscriberConfirmsUntilAClientAsksForTheInbox(@TempDir Path data) throws Exception {
+    String next = "receive {starling, {message, _, _, Body}} -> Body after 50000 -> none end";
+    try (Epmd epmd = Epmd.start();
+        StarlingProcess node = StarlingProcess.start(NAME, COOKIE, epmd.port(), "--strategy=none");
+        Beam beam = Beam.start("friend@127.0.0.1", COOKIE, epmd.port());
+        Swarm sender =
+            Swarm.builder()
+                .name("sender@127.0.0.1")
+                .cookie(COOKIE)
+                .epmdPort(epmd.port())
+                .dataDirectory(data)
+                .start()) {
+      sender.connect(NAME).toCompletableFuture().join();
+      beam.eval("gen_server:call({starling, 'base@127.0.0.1'}, {subscribe, messages, self()})");
+      var fresh = sender.comms().send(NAME, Value.of(1), Priority.CRITICAL).completion();
+      assertEquals(SendOutcome.DELIVERED, fresh.toCompletableFuture().get(50, TimeUnit.SECONDS));
+      assertEquals("1", beam.eval(next));
+      sender.outbox().send(NAME, Value.of(2), Duration.ofHours(1)).toCompletableFuture().join();
+      assertEquals("2", beam.eval(next));
+
+      assertEquals(0, node.get("/api/v1/inbox").size());
+      sender.comms().send(NAME, Value.of(3), Priority.CRITICAL);
+      assertEquals("3", beam.eval(next));
+      assertEquals(1, node.get("/api/v1/inbox").size());
+    }
   }
 
   @Test

@@ -14,6 +14,10 @@ import java.util.regex.Pattern;
  */
 record LeaseDiscovery(LeaseStore leases) implements DiscoveryStrategy {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  /** Outlasts a start that the holder refuses, which would otherwise go on without data. */
+  private static final Duration HOLDS = Duration.ofMinutes(2);
+
   private static final long PAUSE_MILLIS = 2_000;
 
   /** The name of the node, its incarnation and its birth. */
@@ -54,7 +58,7 @@ record LeaseDiscovery(LeaseStore leases) implements DiscoveryStrategy {
     try {
       Matcher holder = HOLDER.matcher(leases.read(TIMEOUT).holder());
       if (holder.matches()) {
-        context.found(holder.group(1), TIMEOUT);
+        context.found(holder.group(1), HOLDS);
       }
       context.succeeded();
       return true;

@@ -20,6 +20,7 @@ import dev.starling.swarm.Comms;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.TopicSubscription;
+import dev.starling.swarm.internal.host.ClientInbox;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.util.HashSet;
 import java.util.Map;
@@ -294,7 +295,7 @@ public final class StarlingRequests {
                 backlog.add(message.number());
               }
             });
-    Subscription handler = swarm.comms().onMessage(message -> {});
+    Subscription handler = ((ClientInbox.Source) swarm.comms()).confirmForSubscriber();
     return () -> {
       handler.close();
       events.close();

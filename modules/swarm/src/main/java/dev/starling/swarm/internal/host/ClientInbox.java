@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.host;
 
 import dev.starling.core.api.SwarmEvent.MessageReceived;
+import dev.starling.swarm.Subscription;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +16,9 @@ public interface ClientInbox {
   interface Source {
     /** Returns the inbox, which takes all messages in place of handlers until the node ends. */
     ClientInbox openInbox();
+
+    /** Counts messages as handled, until it is closed, because a BEAM process gets their events. */
+    Subscription confirmForSubscriber();
   }
 
   /**

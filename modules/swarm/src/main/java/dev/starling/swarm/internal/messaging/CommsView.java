@@ -211,6 +211,11 @@ public final class CommsView implements Comms, ClientInbox.Source {
   }
 
   @Override
+  public Subscription confirmForSubscriber() {
+    return inbox.confirmForSubscriber();
+  }
+
+  @Override
   public ClientInbox openInbox() {
     return inbox.hold(stalled -> loop.input((core, now) -> reportInbox(core, now, stalled)));
   }

@@ -54,6 +54,9 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
   /** Takes all messages in place of the handlers, once it is opened. */
   private @Nullable HeldMessages held;
 
+  /** How many BEAM processes receive the messages. See {@link #confirmForSubscriber}. */
+  private int subscribers;
+
   private @Nullable Run current;
 
   /** The number of the newest fresh message. */
@@ -149,7 +152,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
         warnings.lateHandler();
       }
       handlers = handlers.with(handler);
-      if (held != null) {
+      if (held != null && !runsHandlers()) {
         warnings.idleHandlers();
       }
     }
@@ -158,6 +161,23 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
       handlerAdded.run();
     }
     return subscriptions.add(() -> remove(handler));
+  }
+
+  /**
+   * Confirms messages for a BEAM process that gets them as events. That includes those for clients,
+   * unless one has asked for them.
+   */
+  Subscription confirmForSubscriber() {
+    synchronized (this) {
+      dropOld();
+      subscribers++;
+    }
+    Subscription handler = subscribe(message -> {});
+    return subscriptions.add(
+        () -> {
+          change(() -> subscribers--);
+          handler.close();
+        });
   }
 
   private synchronized void remove(Consumer<MessageReceived> handler) {
@@ -276,7 +296,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
   }
 
   private boolean runsHandlers() {
-    return held == null && !handlers.isEmpty();
+    return !handlers.isEmpty() && (held == null || (subscribers > 0 && !held.wasAsked()));
   }
 
   /** Drops what has waited too long, and reports what holds messages up. Call this periodically. */
@@ -295,7 +315,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     String stall = null;
     if (held != null) {
       held.reportStall(waitsLong);
-      if (!held.wasAsked()) {
+      if (!held.wasAsked() && subscribers == 0) {
         warnings.noClient(messages);
       }
     } else if (current != null && current.atNanos() - longAgoNanos <= 0) {
