@@ -28,6 +28,7 @@ import dev.starling.spring.internal.support.BuildPhase;
 import dev.starling.spring.internal.topics.TopicListeners;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
+import dev.starling.swarm.internal.BuilderAccess;
 import java.util.function.Consumer;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -78,7 +79,6 @@ public class SwarmAutoConfiguration {
     // A customizer may supply what a property needs, and a test takes it away on purpose.
     if (customizers.stream().findAny().isEmpty() && !isTest) {
       check.ineffective().forEach(SwarmAutoConfiguration::warn);
-      pod.requireDiscovery();
       pod.warning().ifPresent(SwarmAutoConfiguration::warn);
     }
     PropertyAdvice advice = new PropertyAdvice(check.names());
@@ -101,7 +101,11 @@ public class SwarmAutoConfiguration {
         test.complete(builder, !discovery.isOff(), properties.dataDirectory(), durableAcks);
       }
       customizers.orderedStream().forEach(each -> each.customize(builder));
-      return isTest ? test.start(builder, Boolean.TRUE.equals(node.leaf())) : builder.start();
+      if (isTest) {
+        return test.start(builder, Boolean.TRUE.equals(node.leaf()));
+      }
+      pod.requireDiscovery(BuilderAccess.settingsOf(builder));
+      return builder.start();
     } catch (RuntimeException e) {
       throw advice.explain(e);
     }

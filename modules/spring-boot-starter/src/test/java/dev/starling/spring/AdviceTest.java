@@ -10,11 +10,15 @@ import dev.starling.spring.internal.settings.PodSettings;
 import dev.starling.spring.internal.settings.PropertyAdvice;
 import dev.starling.spring.internal.settings.Settings;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmBuilder;
+import dev.starling.swarm.internal.BuilderAccess;
+import dev.starling.swarm.internal.SwarmSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -73,9 +77,15 @@ class AdviceTest {
   @Test
   void aPodThatWouldFindNoOtherInstanceDoesNotStart() {
     String inPod = "KUBERNETES_SERVICE_HOST=127.0.0.1";
-    Exception e = assertThrows(IllegalStateException.class, pod("voters=3")::requireDiscovery);
+    SwarmBuilder gossips = Swarm.builder().discovery("gossip", Map.of()).tag("zone", "eu");
+    SwarmSettings alone = BuilderAccess.settingsOf(gossips);
+    Exception e = assertThrows(IllegalStateException.class, () -> pod().requireDiscovery(alone));
     assertTrue(e.toString().contains("starling.leases=kubernetes"), e::toString);
-    pod("leases=kubernetes").requireDiscovery();
+    pod("discovery.strategies=gossip").requireDiscovery(alone);
+    pod().requireDiscovery(BuilderAccess.settingsOf(gossips.leaf(true).bases("depot:9100")));
+    SwarmBuilder customized =
+        Swarm.builder().discovery("gossip", Map.of()).discovery("dns", Map.of());
+    pod().requireDiscovery(BuilderAccess.settingsOf(customized));
     assertTrue(contexts.start("single", inPod).isRunning());
   }
 

@@ -190,6 +190,7 @@ class OutagesTest {
     secondsUntil(() -> swarm.node(TRUCK).comms().links().size() == 3);
     swarm.advance(Duration.ofSeconds(20));
     List<NodeStatus> changes = statusChanges(RELAY, BASE);
+    swarm.node(BASE).comms().onMessage(message -> {});
     swarm.cut(RELAY, BASE);
 
     sendEachSecond(Priority.CRITICAL, 10);

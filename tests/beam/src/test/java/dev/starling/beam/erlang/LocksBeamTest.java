@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.beam.support.Beam;
 import dev.starling.beam.support.Epmd;
 import dev.starling.core.api.HeldLock;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.swarm.Lease;
@@ -39,6 +40,7 @@ class LocksBeamTest {
     try (Epmd epmd = Epmd.start();
         Swarm jvm =
             Swarm.builder()
+                .quorum(Quorum.ONE)
                 .name("jvm@127.0.0.1")
                 .cookie(COOKIE)
                 .epmdPort(epmd.port())

@@ -134,7 +134,11 @@ class MixPackageBeamTest {
   }
 
   private static SwarmBuilder builder(String name) {
-    return Swarm.builder().name(name + "@127.0.0.1").cookie(COOKIE).epmdPort(epmd.port());
+    return Swarm.builder()
+        .quorum(Quorum.ONE)
+        .name(name + "@127.0.0.1")
+        .cookie(COOKIE)
+        .epmdPort(epmd.port());
   }
 
   /** Returns a swarm of one node. Without its name it would merge with those of other tests. */

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.beam.support.Await;
 import dev.starling.beam.support.Beam;
 import dev.starling.beam.support.Epmd;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.Topic;
@@ -32,6 +33,7 @@ class SpeakersBeamTest {
 
   private static Swarm start(String name, Epmd epmd, Path rights) {
     return Swarm.builder()
+        .quorum(Quorum.ONE)
         .name(name)
         .cookie(COOKIE)
         .epmdPort(epmd.port())

@@ -1,5 +1,6 @@
 package dev.starling.compat.stops;
 
+import dev.starling.core.api.Quorum;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import java.io.IOException;
@@ -26,6 +27,7 @@ record Site(Path folder, int epmdPort) {
         .name(fullName(name))
         .cookie("a-cookie-for-stops")
         .epmdPort(epmdPort)
+        .quorum(Quorum.ONE)
         .discoveryGrace(Duration.ofMillis(100))
         .dataDirectory(folder.resolve(name));
     // The long interval leaves the truck's writes unsent when it stops.

@@ -1,5 +1,6 @@
 package dev.starling.simulator.fleet;
 
+import dev.starling.testkit.Starts;
 import dev.starling.testkit.VirtualLink;
 import dev.starling.testkit.VirtualSwarm;
 import java.time.Duration;
@@ -91,7 +92,7 @@ final class Fleet {
   void start(String name) {
     log("--- start " + name);
     started.put(name, now());
-    swarm.start(name);
+    Starts.begin(swarm, name);
   }
 
   void end(String name, Consumer<String> how) {

@@ -3,6 +3,7 @@ package dev.starling.simulator.links;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.testkit.Starts;
 import dev.starling.testkit.VirtualSwarm;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +41,7 @@ final class LinkScenario {
   Traffic start() {
     paths.hops().forEach(timeline::log);
     for (String node : nodes) {
-      swarm.start(node);
+      Starts.begin(swarm, node);
       swarm.node(node).subscribe(event -> observe(node, event));
     }
     timeline.advance(15);
@@ -134,7 +135,7 @@ final class LinkScenario {
     timeline.log("--- restart " + node);
     swarm.kill(node);
     checker.killed(node);
-    swarm.start(node);
+    Starts.begin(swarm, node);
     traffic.listen(node);
     // A voter without its disk waits for a lease before it votes.
     checker.disturb(2 * LinkChecker.SUSPECT_AFTER + timeToReconnect());

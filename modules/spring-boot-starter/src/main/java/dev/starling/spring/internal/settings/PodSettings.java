@@ -1,5 +1,6 @@
 package dev.starling.spring.internal.settings;
 
+import dev.starling.swarm.internal.SwarmSettings;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Optional;
@@ -53,9 +54,19 @@ public record PodSettings(Environment environment, DiscoverySettings discovery) 
     }
   }
 
-  /** Refuses a pod that would be a swarm of its own although nobody has chosen that. */
-  public void requireDiscovery() {
-    if (isPod() && !isSet("leases") && !choosesStrategies()) {
+  /**
+   * Refuses a pod that would be a swarm of its own although nobody has chosen that.
+   *
+   * @param settings with those of customizers
+   */
+  public void requireDiscovery(SwarmSettings settings) {
+    SwarmSettings.Discovery found = settings.discovery();
+    boolean hasOnlyTheDefault =
+        found.bases().isEmpty() && found.strategies().size() + found.namedStrategies().size() == 1;
+    if (isPod()
+        && hasOnlyTheDefault
+        && settings.deployment().leases() == null
+        && !choosesStrategies()) {
       throw new IllegalStateException(
           "this is a pod of Kubernetes, where the default discovery by multicast finds no other"
               + " instance, so each would have its own data and run the jobs; set"
