@@ -24,14 +24,15 @@ defmodule Starling.BootTest do
         start_supervised!({Starling.Shards, nodes: Booting, name: name, count: 1, child: child})
 
         requests = [
-          Task.async(fn -> Starling.Map.fetch(Booting, "m", "k") end),
-          Task.async(fn -> Starling.Map.put(Booting, "m", "k", 1) end),
-          Task.async(fn -> Starling.Lock.run(Booting, "l", fn _ -> :ran end) end)
+          Task.async(fn -> Starling.Map.put(Booting, "m", "k", 1, timeout: 30_000) end),
+          Task.async(fn -> Starling.Lock.run(Booting, "l", [wait: 30_000], fn _ -> :ran end) end)
         ]
 
         await_tick(5)
+        # A read has no option for its time, and waits four seconds.
+        read = Task.async(fn -> Starling.Map.fetch(Booting, "m", "k") end)
         Fake.restart(a)
-        assert Task.await_many(requests, 30_000) == [{:ok, a}, :ok, {:ok, :ran}]
+        assert Task.await_many([read | requests], 30_000) == [{:ok, a}, :ok, {:ok, :ran}]
         assert_receive {:started, _}
       end)
 

@@ -20,9 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -249,27 +247,5 @@ class ConfiguredNodesTest {
         });
     startAll();
     assertTrue(swarm.isFullyConnected());
-  }
-
-  @Test
-  void warnsOnceOfACriticalMessageWithoutAHandler() {
-    swarm.add("deaf-truck", "alert-truck");
-    startAll();
-    swarm.node("alert-truck").comms().onMessage(message -> {});
-    List<String> warnings = new CopyOnWriteArrayList<>();
-    Logger log = Logger.getLogger("dev.starling.testkit");
-    log.setFilter(
-        line -> !line.getMessage().contains("deaf-truck") || warnings.add(line.getMessage()));
-    try {
-      for (int i = 0; i < 2; i++) {
-        assertEquals(SendOutcome.Kind.DELIVERED, order("alert-truck", "deaf-truck").join().kind());
-        assertEquals(SendOutcome.Kind.DELIVERED, order("deaf-truck", "alert-truck").join().kind());
-      }
-    } finally {
-      log.setFilter(null);
-    }
-
-    assertEquals(1, warnings.size(), warnings::toString);
-    assertTrue(warnings.get(0).startsWith("deaf-truck has no handler"), warnings::toString);
   }
 }

@@ -56,7 +56,8 @@ class DefaultsProcessesTest {
 
   @Test
   void aBeamSubscriberConfirmsUntilAClientAsksForTheInbox(@TempDir Path data) throws Exception {
-    String next = "receive {starling, {message, _, _, Body}} -> Body after 50000 -> none end";
+    String next =
+        "fun() -> receive {starling, {message, _, _, Body}} -> Body after 50000 -> none end end()";
     try (Epmd epmd = Epmd.start();
         StarlingProcess node = StarlingProcess.start(NAME, COOKIE, epmd.port(), "--strategy=none");
         Beam beam = Beam.start("friend@127.0.0.1", COOKIE, epmd.port());
