@@ -112,7 +112,7 @@ class LateMessagesTest {
    * part, with the receipt, and with its rest. Other seeds can lose it; the next test covers those.
    */
   @ParameterizedTest
-  @ValueSource(ints = {100, 120})
+  @ValueSource(ints = {100, 116})
   void vehiclesThatShareARadioMayAllSendAtOnce(int idleSeconds) {
     Radio radio = new Radio(1, idleSeconds);
     for (int round = 0; round < 6; round++) {
