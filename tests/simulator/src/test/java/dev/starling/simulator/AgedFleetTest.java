@@ -118,7 +118,12 @@ class AgedFleetTest {
           .forEach(
               node ->
                   star.swarm.configure(
-                      node, builder -> builder.swarmName(name).dataDirectory(Path.of(node))));
+                      node,
+                      builder ->
+                          builder
+                              .swarmName(name)
+                              .formerSwarmName("old")
+                              .dataDirectory(Path.of(node))));
       star.swarm.start("a", "t0");
       star.put("t0", name);
       star.awaitOn("a", name, ofSeconds(30));

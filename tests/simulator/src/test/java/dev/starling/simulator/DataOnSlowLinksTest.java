@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Value;
 import dev.starling.swarm.SharedMap;
+import dev.starling.testkit.Starts;
 import dev.starling.testkit.VirtualLink;
 import dev.starling.testkit.VirtualSwarm;
 import java.time.Duration;
@@ -224,7 +225,7 @@ class DataOnSlowLinksTest {
       report("base", "unit");
     }
     swarm.link("truck").rate(64_000).roundTrip(Duration.ofMillis(200));
-    swarm.start("truck");
+    Starts.begin(swarm, "truck");
     swarm.advance(Duration.ofSeconds(40));
     swarm.cut("base", "truck");
     swarm.cut("relay", "truck");

@@ -33,8 +33,8 @@ public final class ProductionAudit {
     List<String> unmet = new ArrayList<>();
     TopologyConfig election = settings.election().topology();
     boolean votes = !settings.identity().leaf() && election.role() != Role.OBSERVER;
-    if (votes && election.quorum().seats() == 0 && settings.deployment().leases() == null) {
-      unmet.add("it has no voters, so set Quorum.majorityOf (--voters)");
+    if (votes && election.quorum().seats() < 3 && settings.deployment().leases() == null) {
+      unmet.add("it has fewer than three voters, so set Quorum.majorityOf (--voters)");
     }
     if (settings.storage().dataDirectory() == null) {
       unmet.add("its data are only in memory, so set dataDirectory (--data-dir) and take backups");
@@ -43,7 +43,7 @@ public final class ProductionAudit {
           "it confirms writes before they are on its disk, so leave fsync and durable acks at their defaults");
     }
     if (settings.deployment().swarmName().isEmpty()) {
-      unmet.add("its swarm has no name, so set swarmName (--swarm)");
+      unmet.add("it is given no swarm name, so set swarmName (--swarm)");
     }
     SwarmSettings.Tls tls = settings.security().tls();
     boolean isLocal = NodeName.isValid(node) && NodeName.parse(node).isLoopback();

@@ -98,6 +98,10 @@ import org.jspecify.annotations.Nullable;
 /** Implements {@link Swarm}: runs the protocol core on an Erlang node, together with discovery. */
 public final class SwarmNode implements Swarm, HostedNode {
   private static final System.Logger LOG = System.getLogger("dev.starling.swarm");
+
+  /** A start says why it waits after so many intervals, which is longer than an ordinary search. */
+  private static final int LOGGED_WAITS = 20;
+
   private static final String MISSED = "this node could not hand over ";
 
   private static final Problems.Cause UNPROVEN =
@@ -266,8 +270,15 @@ public final class SwarmNode implements Swarm, HostedNode {
     StartWatch watch = new StartWatch();
     AtomicReference<@Nullable String> failure = new AtomicReference<>();
     try {
-      while (!hasDataWithin(StartWatch.INTERVAL)) {
-        tags.noteWaiting(readiness().waitingFor());
+      List<String> logged = List.of();
+      for (int waits = 1; !hasDataWithin(StartWatch.INTERVAL); waits++) {
+        List<String> reasons = readiness().waitingFor();
+        tags.noteWaiting(reasons);
+        if (waits % LOGGED_WAITS == 0 && !reasons.equals(logged)) {
+          logged = reasons;
+          ChangeLog.writeOwnMembership(
+              parts.node.name(), "still starts: " + Advice.of(String.join("; ", reasons)));
+        }
         String why = failure.get();
         if (why != null) {
           throw new SwarmException("cannot start " + parts.node.name() + ": " + why);
