@@ -1,8 +1,8 @@
 package dev.starling.benchmarks.counter;
 
-import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.Priority;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.SwarmBuilder;
@@ -128,7 +128,8 @@ public final class Workloads {
   /** Each leaf writes its position once a second, and follows all others that it may read. */
   private Costs positions(Consumer<SwarmBuilder> more) {
     swarm.add(A);
-    swarm.configure(A, node -> more.accept(node.discovery("epmd", Map.of("hosts", A))));
+    // With strict(), the last release waits for the data, too.
+    swarm.configure(A, node -> more.accept(node.strict().discovery("epmd", Map.of("hosts", A))));
     swarm.start(A);
     for (int i = 0; i < LEAVES; i++) {
       swarm.add(leaf(i));
@@ -159,7 +160,8 @@ public final class Workloads {
   private void startThree() {
     swarm.add(A, B, C);
     for (String name : List.of(A, B, C)) {
-      swarm.configure(name, node -> node.quorum(Quorum.ONE).dataDirectory(Path.of("data")).durableAcks(true));
+      swarm.configure(
+          name, node -> node.quorum(Quorum.ONE).dataDirectory(Path.of("data")).durableAcks(true));
     }
     link(A, B);
     link(B, C);
