@@ -65,7 +65,8 @@ final class JvmNode implements DemoNode {
     List<String> command =
         NodeWithParent.command(System.getProperty(FLAGS_PROPERTY, "").lines().toList());
     command.addAll(List.of("node", "--name", name));
-    command.addAll(List.of("--strategy", "gossip"));
+    // On one machine, the nodes hear each other at once.
+    command.addAll(List.of("--strategy", "gossip", "--discovery-grace=1s"));
     // No client reads the demo's messages, and two commanders would do no harm.
     command.addAll(List.of("--inbox=false", "--quorum-size=1"));
     command.addAll(List.of("--gossip-port", Integer.toString(network.gossipPort())));

@@ -2,12 +2,12 @@ package dev.starling.benchmarks.starling;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.starling.core.api.Quorum;
 import dev.starling.benchmarks.workload.Entity;
 import dev.starling.benchmarks.workload.SharedState;
 import dev.starling.benchmarks.workload.StateProcess;
 import dev.starling.benchmarks.workload.StateSettings;
 import dev.starling.core.api.OverlayKind;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.Swarm;
