@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +78,13 @@ public final class SharedIndex {
 
   private final CollectionIndex collections = new CollectionIndex();
   private final Map<String, CounterTotal> counters = new ConcurrentHashMap<>();
+
+  /**
+   * Those whose new value readers do not see yet. Between the drafts of one step, they would count
+   * an amount twice. Used with the monitor held.
+   */
+  private final Set<String> changedCounters = new TreeSet<>();
+
   private volatile NameMap<Boolean> counterNames = NameMap.empty();
   private volatile boolean restricted;
   private final OverlayIndex overlay = new OverlayIndex();
@@ -207,6 +215,7 @@ public final class SharedIndex {
           Value total = share.after();
           counter(share.collection())
               .setShare(share.key(), total == null ? null : total.as(Long.class));
+          changedCounters.add(share.collection());
         } else if (event instanceof OverlayChanged change) {
           overlay.countStored(change);
           setStored(new OverlayKey(change.kind(), change.id()), change.after());
@@ -214,11 +223,7 @@ public final class SharedIndex {
       }
       ended.forEach(this::dropAll);
       ended.clear();
-      for (SwarmEvent event : changed) {
-        if (event instanceof SharedChanged share) {
-          publishCounter(share.collection());
-        }
-      }
+      publishCounters();
       overlay.publish(stored);
     }
   }
@@ -251,7 +256,13 @@ public final class SharedIndex {
   /** Drops drafts now, and empties the list. */
   public synchronized void drop(List<Draft> drafts) {
     dropAll(drafts);
+    publishCounters();
     overlay.publish(overlay.stored());
+  }
+
+  private void publishCounters() {
+    changedCounters.forEach(this::publishCounter);
+    changedCounters.clear();
   }
 
   /** A holder begins, and must not read a write of an earlier one that is about to be refused. */
@@ -314,7 +325,7 @@ public final class SharedIndex {
       @Override
       public void drop() {
         counter(name).dropDraft(amount, epoch);
-        publishCounter(name);
+        changedCounters.add(name);
       }
     };
   }

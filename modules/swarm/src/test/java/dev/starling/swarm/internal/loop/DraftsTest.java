@@ -69,6 +69,22 @@ class DraftsTest {
   }
 
   @Test
+  void aReaderSeesNoAmountTwiceWhileManyWritesAreStoredAtOnce() throws Exception {
+    for (int total = 2_000; total <= 40_000; total += 2_000) {
+      CompletableFuture<Void> last = new CompletableFuture<>();
+      for (int i = 0; i < 2_000; i++) {
+        last = counter.add(1).toCompletableFuture();
+      }
+      store();
+      long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+      while (!last.isDone() && System.nanoTime() - endNanos < 0) {
+        assertEquals(total, counter.value());
+      }
+      await(last);
+    }
+  }
+
+  @Test
   void theStoredValuesReturnIfTheDiskFails() {
     map.put("kept", "1");
     map.put("removed", "1");
