@@ -1,6 +1,7 @@
 package dev.starling.testkit.data;
 
 import static dev.starling.testkit.Internals.worldOf;
+import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -186,14 +187,14 @@ class WatchTest {
     Watch watch = watchRefusing(change -> away.get() && change.key().equals("k"));
     settle(map("a").put("other", 5));
     assertTrue(changes.contains(new Change<>("other", null, 5)));
-    swarm.advance(ofSeconds(120));
+    swarm.advance(ofMinutes(2));
     int tries = Collections.frequency(changes, change(null, 1));
     assertTrue(tries >= 10 && tries <= 14, tries + " tries");
     assertFalse(watch.loaded().toCompletableFuture().isDone());
 
     changes.clear();
     away.set(false);
-    swarm.advance(ofSeconds(120));
+    swarm.advance(ofMinutes(2));
     assertEquals(List.of(change(null, 1)), changes);
     watch.loaded().toCompletableFuture().join();
   }

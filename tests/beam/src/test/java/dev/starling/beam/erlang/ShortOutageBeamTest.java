@@ -57,6 +57,8 @@ class ShortOutageBeamTest {
           "several pings are lost",
           SOON,
           () -> jvm.monitor().all().stream().anyMatch(node -> node.loss() > 0.5));
+      // With few answered pings, the loss is that high before the node is suspected.
+      Await.until("it is suspected", SOON, () -> changes.contains(NodeStatus.SUSPECT));
       erlang.resume();
       Await.until("it is healthy again", SOON, () -> changes.contains(NodeStatus.HEALTHY));
 
