@@ -4,7 +4,6 @@ import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.erldist.callback.Advice;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.swarm.TlsMode;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +28,7 @@ public final class ProductionAudit {
     }
   }
 
-  static List<String> unmet(String node, SwarmSettings settings) {
+  private static List<String> unmet(String node, SwarmSettings settings) {
     List<String> unmet = new ArrayList<>();
     TopologyConfig election = settings.election().topology();
     boolean votes = !settings.identity().leaf() && election.role() != Role.OBSERVER;
@@ -45,9 +44,8 @@ public final class ProductionAudit {
     if (settings.deployment().swarmName().isEmpty()) {
       unmet.add("it is given no swarm name, so set swarmName (--swarm)");
     }
-    SwarmSettings.Tls tls = settings.security().tls();
     boolean isLocal = NodeName.isValid(node) && NodeName.parse(node).isLoopback();
-    if (!isLocal && (tls == null || tls.mode() != TlsMode.REQUIRE)) {
+    if (!isLocal && !settings.security().requiresTls()) {
       unmet.add("it accepts connections without TLS, so require that or keep to a private network");
     }
     return unmet;

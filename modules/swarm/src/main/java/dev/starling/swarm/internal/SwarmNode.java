@@ -47,7 +47,6 @@ import dev.starling.swarm.SharedSet;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
-import dev.starling.swarm.TlsMode;
 import dev.starling.swarm.Topic;
 import dev.starling.swarm.Topology;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
@@ -191,7 +190,7 @@ public final class SwarmNode implements Swarm, HostedNode {
     }
     CertificateWatch certificates =
         parts.certificates == null ? null : new CertificateWatch(parts.certificates, loop);
-    if (certificates != null && requiresTls() && !settings.identity().leaf()) {
+    if (certificates != null && settings.security().requiresTls() && !settings.identity().leaf()) {
       certificates.requireOwnCertificates(
           node -> RightsAccess.of(parts.permissions.rights()).isRestricted(node));
     }
@@ -472,13 +471,8 @@ public final class SwarmNode implements Swarm, HostedNode {
     repeat(() -> mistyped.check(parts.permissions.rights()));
   }
 
-  private boolean requiresTls() {
-    SwarmSettings.Tls tls = settings.security().tls();
-    return tls != null && tls.mode() == TlsMode.REQUIRE;
-  }
-
   private void checkProofOfNames(Rights rights) {
-    boolean plain = !requiresTls();
+    boolean plain = !settings.security().requiresTls();
     loop.input(
         (core, now) -> {
           if (plain && RightsAccess.of(rights).hasRestricted() && !settings.identity().leaf()) {

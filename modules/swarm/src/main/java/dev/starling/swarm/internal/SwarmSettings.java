@@ -113,6 +113,11 @@ public record SwarmSettings(
       @Nullable Tls tls,
       Rights rights,
       @Nullable RightsInFile rightsFile) {
+    /** Returns whether the node refuses connections without TLS. */
+    boolean requiresTls() {
+      return tls != null && tls.mode() == TlsMode.REQUIRE;
+    }
+
     /** Omits all values, because cookies are secret. */
     @Override
     public String toString() {
