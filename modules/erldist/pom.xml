@@ -38,6 +38,11 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
     </dependency>
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+      <version>${commons-io.version}</version>
+    </dependency>
     <!-- Optional: without native code, the JDK's sockets are used. -->
     <dependency>
       <groupId>io.netty</groupId>

@@ -13,6 +13,7 @@ module dev.starling.erldist {
   requires io.netty.transport.unix.common;
   requires java.logging;
   requires java.naming;
+  requires org.apache.commons.io;
   requires static transitive org.jspecify;
 
   exports dev.starling.erldist.bytes to
