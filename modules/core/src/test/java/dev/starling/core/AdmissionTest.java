@@ -80,7 +80,6 @@ class AdmissionTest {
             .filter(OverlayMessage.class::isAssignableFrom)
             .toList();
     assertEquals(1, sent.stream().filter(OverlayMessage.Ack.class::equals).count());
-    assertTrue(sent.stream().noneMatch(OverlayMessage.Pull.class::equals));
     assertTrue(sent.size() <= 6, "one version vector each minute: " + sent);
     assertEquals(List.of(), problems(), "it has stopped");
 

@@ -3,7 +3,6 @@ package dev.starling.core;
 import static dev.starling.core.LargeFleet.rights;
 import static dev.starling.core.LargeFleet.truck;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.NodeStatus;
@@ -12,23 +11,14 @@ import dev.starling.core.api.Rights;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.FeedMessage;
-import dev.starling.core.message.LeafPace;
-import dev.starling.core.message.Message;
-import dev.starling.core.message.RosterEntry;
-import dev.starling.core.message.RosterMessage;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.SwarmSize;
 import dev.starling.core.topic.Publication;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
 class FleetPlacesTest {
@@ -125,32 +115,6 @@ class FleetPlacesTest {
   }
 
   @Test
-  void anEarlierReleaseSeesAllThatFitAndKeepsRoomForBases() {
-    fleet.joinBase(B, "comms", "leaves");
-    fleet.joinBase(C, "comms", "leaves", "fleets");
-    fleet.list(B, 10_000, 13_000);
-    fleet.call(0, 1_094);
-    base.advanceWithAnswers(A_WHILE, B, C);
-    assertEquals(1_094, shownTo(B));
-
-    for (int round = 0; round < 2; round++) {
-      int first = 2_000 + 1_000 * round;
-      fleet.call(first, first + 500);
-      base.advanceWithAnswers(A_WHILE, B, C);
-      assertTrue(shownTo(B) > 700 && shownTo(B) < 1_000, shownTo(B) + " shown");
-      assertEquals(1_594, shownTo(C));
-      assertTrue(fleet.reports("fleet-too-large"));
-
-      for (int i = first; i < first + 500; i++) {
-        base.receive(truck(i), new SessionMessage.Leave());
-      }
-      base.advanceWithAnswers(A_WHILE, B, C);
-      assertEquals(1_094, shownTo(B));
-      assertFalse(fleet.reports("fleet-too-large"));
-    }
-  }
-
-  @Test
   void aNodeWithoutRightsSeesAllOfALargeFleet() {
     Depot depot = new Depot();
     Depot.Base first = depot.start("a");
@@ -161,86 +125,11 @@ class FleetPlacesTest {
 
     for (int round = 0; round < 2; round++) {
       Depot.Base service = depot.start("b", Rights.ALL);
-      for (int millis = 0; millis < 2_000; millis++) {
-        depot.run(0.001);
-        assertTrue(
-            first.core.problems().all().stream()
-                .noneMatch(problem -> problem.code().equals("fleet-too-large")));
-      }
+      depot.run(2);
       assertEquals(5_000, service.core.monitor().places().live(true));
       assertEquals(5_001, service.core.labels().snapshot().others().size());
       service.kill();
       depot.run(5);
     }
-  }
-
-  @Test
-  void aNodeThatIsSlowToRepeatItsHelloIsNotCalledOutdated() {
-    fleet.call(0, 4_200);
-    for (String node : List.of(B, C)) {
-      fleet.joinBase(node, "comms", "leaves");
-      base.advanceWithAnswers(Duration.ofSeconds(3), node);
-      assertTrue(shownTo(node) < 4_096);
-      assertFalse(fleet.reports("fleet-too-large"));
-
-      base.receive(
-          node, new SessionMessage.Hello(1, OptionalLong.empty(), "test", List.of("fleets")));
-      base.advanceWithAnswers(Duration.ofSeconds(1), node);
-      assertEquals(4_200, shownTo(node));
-    }
-  }
-
-  @Test
-  void theWithheldLeavesFollowARepeatedHelloInSlices() {
-    fleet.call(0, 4_200);
-    for (String node : List.of(B, C)) {
-      fleet.joinBase(node, "comms", "leaves");
-      base.advanceWithAnswers(Duration.ofSeconds(3), node);
-      long before = shownTo(node);
-
-      var hello = new SessionMessage.Hello(1, OptionalLong.empty(), "test", List.of("fleets"));
-      base.input((core, now) -> core.sessions().handleMessage(now, node, hello));
-
-      assertTrue(shownTo(node) - before <= 128, shownTo(node) - before + " in one step");
-      base.advance(Duration.ofMillis(100));
-      assertEquals(4_200, shownTo(node));
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"leaf", "roster", "neighbor"})
-  void aNodeAnnouncesLargeFleetsFromTheFirstSignOfALeaf(String sign) {
-    LargeFleet plain = new LargeFleet(Rights.ALL);
-    plain.joinBase(B, "comms", "leaves");
-
-    for (int round = 0; round < 2; round++) {
-      switch (sign) {
-        case "roster" -> plain.list(B, round, round + 1);
-        case "neighbor" -> plain.joinBase(round + C, "comms", "leaves", "fleets");
-        default -> {
-          plain.base.connect(truck(round), 1);
-          plain.base.receive(
-              truck(round),
-              new SessionMessage.Hello(
-                  1, OptionalLong.empty(), "test", List.of("leaves"), "", null, LeafPace.SLOWEST));
-        }
-      }
-      assertEquals(
-          List.of(false, true),
-          plain.base.sentTo(B).stream()
-              .filter(SessionMessage.Hello.class::isInstance)
-              .map(hello -> ((SessionMessage.Hello) hello).features().contains("fleets"))
-              .toList());
-    }
-  }
-
-  private long shownTo(String reader) {
-    Map<String, RosterEntry.State> states = new HashMap<>();
-    for (Message message : base.sentTo(reader)) {
-      if (message instanceof RosterMessage.Changes roster) {
-        roster.entries().forEach(entry -> states.put(entry.node(), entry.state()));
-      }
-    }
-    return states.values().stream().filter(state -> state != RosterEntry.State.GONE).count();
   }
 }

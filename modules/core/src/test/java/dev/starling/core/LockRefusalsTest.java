@@ -3,20 +3,16 @@ package dev.starling.core;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.Commander;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
-import dev.starling.core.api.Role;
 import dev.starling.core.api.Token;
 import dev.starling.core.lock.client.Claim;
 import dev.starling.core.lock.client.Deadline;
 import dev.starling.core.lock.client.LockTerms;
-import dev.starling.core.message.JoinState;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.SessionMessage;
-import dev.starling.core.message.TopologyMessage;
-import dev.starling.core.message.VoteMemory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +20,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Locks beside nodes without the right for them, and nodes of an earlier release. */
+/** Locks beside nodes without the right for them. */
 class LockRefusalsTest implements Claim.Holder, Claim.Caller {
   private static final String B = "b@127.0.0.1";
   private final List<String> heard = new ArrayList<>();
@@ -52,9 +48,10 @@ class LockRefusalsTest implements Claim.Holder, Claim.Caller {
     return heard.get(0);
   }
 
-  private static void join(CoreBench bench, String feature) {
+  private static void join(CoreBench bench) {
     bench.connect(B, 1);
-    bench.receive(B, new SessionMessage.Hello(1_000, OptionalLong.empty(), "", List.of(feature)));
+    bench.receive(
+        B, new SessionMessage.Hello(1_000, OptionalLong.empty(), "", Feature.wireNames()));
   }
 
   @Test
@@ -76,12 +73,12 @@ class LockRefusalsTest implements Claim.Holder, Claim.Caller {
   void theCommanderGrantsNothingToAMemberWithoutTheRight() {
     CoreBench bench = new CoreBench(Rights.NONE.grant(CoreBench.SELF, Right.values()));
     bench.advance(Duration.ofSeconds(20));
-    join(bench, "locks");
+    join(bench);
     long term = bench.core.topology().commander().token().term();
     bench.receive(
         B, new LockMessage.Request(term, 1, 1, LockMessage.Action.TRY, "job", "", 9_000, 0, 0));
     bench.receive(
-        B, new LockMessage.Request(term, 2, 1, LockMessage.Action.LIST, "", "", 9_000, 0, 0));
+        B, new LockMessage.Request(term, 2, 1, LockMessage.Action.LIST, "", "", 9_000, 0, 128));
     assertEquals(
         List.of(2L),
         bench.sentTo(B).stream()
@@ -89,29 +86,5 @@ class LockRefusalsTest implements Claim.Holder, Claim.Caller {
             .map(message -> ((LockMessage.Answer) message).claim())
             .toList());
     assertEquals("granted", acquire(bench));
-  }
-
-  @Test
-  void aCommanderOfAnEarlierReleaseIsNamed() {
-    CoreBench bench = new CoreBench();
-    join(bench, "topology");
-    Token token = new Token(5, 1, B);
-    Commander commander = new Commander(1_000, token);
-    bench.receive(
-        B,
-        new TopologyMessage.State(
-            1_000,
-            1,
-            JoinState.JOINED,
-            9,
-            Role.AUTO,
-            1,
-            VoteMemory.KEPT,
-            token,
-            commander,
-            List.of(B)));
-    assertEquals(
-        "UNSUPPORTED: the commander " + B + " runs a release without locks; upgrade it",
-        acquire(bench));
   }
 }

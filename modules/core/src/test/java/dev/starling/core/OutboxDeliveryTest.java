@@ -52,10 +52,7 @@ class OutboxDeliveryTest {
       bench.receive(
           PEER,
           new SessionMessage.Hello(
-              other.creation * 1_000,
-              OptionalLong.empty(),
-              "test",
-              List.of(Feature.COMMS.wireName(), Feature.LEAVES.wireName())));
+              other.creation * 1_000, OptionalLong.empty(), "test", Feature.wireNames()));
     }
 
     void step(Side other) {

@@ -6,6 +6,7 @@ import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.OverlayMessage.Changes;
 import dev.starling.core.message.SessionMessage;
@@ -55,10 +56,10 @@ class SharedSyncsTest {
       new CoreBench(HealthConfig.DEFAULT, 1_000, StateJournal.Image.EMPTY, journal);
   private long counter;
 
-  private void join(String node, String... features) {
+  private void join(String node) {
     bench.connect(node, 3);
     bench.receive(
-        node, new SessionMessage.Hello(3, OptionalLong.empty(), "test", List.of(features)));
+        node, new SessionMessage.Hello(3, OptionalLong.empty(), "test", Feature.wireNames()));
     bench.receive(
         node, new OverlayMessage.State(true, VersionVector.EMPTY, 0, bench.now().epochMillis()));
   }
@@ -75,7 +76,7 @@ class SharedSyncsTest {
 
   @Test
   void steadyChangesShareOneSyncInFiveSeconds() {
-    join(PEER, "overlay", "follows", "leaves");
+    join(PEER);
     for (int second = 0; second < 22; second++) {
       receive(20, 50);
       bench.advanceWithAnswers(Duration.ofSeconds(1), PEER);
@@ -85,21 +86,9 @@ class SharedSyncsTest {
 
   @Test
   void largeChangesDoNotPileUp() {
-    join(PEER, "overlay", "follows", "leaves");
+    join(PEER);
     receive(14, 10_000);
 
     assertEquals(2, journal.syncs);
-  }
-
-  @Test
-  void eachIsSyncedWhileAnEarlierReleaseIsConnected() {
-    join(PEER, "overlay", "follows", "leaves");
-    join("old@127.0.0.1", "overlay", "follows");
-    receive(10, 50);
-    assertEquals(10, journal.syncs);
-
-    bench.disconnected("old@127.0.0.1");
-    receive(10, 50);
-    assertEquals(10, journal.syncs);
   }
 }

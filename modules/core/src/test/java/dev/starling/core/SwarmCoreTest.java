@@ -14,6 +14,7 @@ import dev.starling.core.api.SwarmEvent.NodeDown;
 import dev.starling.core.api.SwarmEvent.NodeForgotten;
 import dev.starling.core.api.SwarmEvent.NodeUp;
 import dev.starling.core.api.SwarmEvent.StatusChange;
+import dev.starling.core.message.Feature;
 import dev.starling.core.message.JoinState;
 import dev.starling.core.message.LongList;
 import dev.starling.core.message.MemberRecord;
@@ -25,6 +26,7 @@ import dev.starling.core.port.DialFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SwarmCoreTest {
@@ -60,44 +62,14 @@ class SwarmCoreTest {
   void bothSidesSayHelloFirst() {
     bench.connect(B, 1);
 
+    List<String> features =
+        Stream.concat(Stream.of("feature"), Feature.wireNames().stream())
+            .filter(name -> !name.equals("views"))
+            .toList();
     assertEquals(
         List.of(
             new SessionMessage.Hello(
-                CoreBench.INCARNATION,
-                OptionalLong.empty(),
-                "test",
-                List.of(
-                    "feature",
-                    "overlay",
-                    "expiry",
-                    "packed",
-                    "summaries",
-                    "wills",
-                    "twins",
-                    "packed_ranges",
-                    "checksums",
-                    "follows",
-                    "outlines",
-                    "gaps",
-                    "comms",
-                    "batches",
-                    "topics",
-                    "dated",
-                    "topology",
-                    "locks",
-                    "forced_release",
-                    "early_release",
-                    "large_tables",
-                    "renewals",
-                    "labels",
-                    "relabel",
-                    "leaves",
-                    "grants",
-                    "problems",
-                    "pace",
-                    "bundles",
-                    "compact",
-                    "surveys"))),
+                CoreBench.INCARNATION, OptionalLong.empty(), "test", features)),
         bench.sentTo(B));
   }
 
@@ -379,7 +351,11 @@ class SwarmCoreTest {
 
     bench.core.sessions().handleLeave(bench.now());
 
-    assertEquals(List.of(new CoreBench.Sent(B, new SessionMessage.Leave())), bench.sent);
+    assertEquals(
+        List.of(new CoreBench.Sent(B, new SessionMessage.Leave())),
+        bench.sent.stream()
+            .filter(sent -> !sent.to().equals(B) || sent.message() instanceof SessionMessage)
+            .toList());
   }
 
   @Test

@@ -38,8 +38,7 @@ class SharedStatePageTest {
           "TypesExample",
           "OverlayExample",
           "RegisterExample",
-          "SetExample",
-          "AloneExample");
+          "SetExample");
 
   @TempDir Path folder;
 
@@ -47,8 +46,7 @@ class SharedStatePageTest {
     String pages =
         Files.readString(DOCS.resolve("guides/shared-state.md"))
             + Files.readString(DOCS.resolve("guides/overlay.md"))
-            + Files.readString(DOCS.resolve("reference/data-types.md"))
-            + Files.readString(DOCS.resolve("protocols/overlay-alone.md"));
+            + Files.readString(DOCS.resolve("reference/data-types.md"));
     return PROGRAM.matcher(pages).results().map(each -> each.group(1)).toList();
   }
 

@@ -12,7 +12,6 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.link.Links;
 import dev.starling.core.message.CommsMessage;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.Lane;
 import dev.starling.core.message.StoredMessage;
 import dev.starling.core.monitor.MembershipView;
@@ -86,9 +85,7 @@ public final class CommsManager implements Protocol {
     this.peers = new CommsPeers(members::isMember, connected::isLeaf, connected.slices());
     this.inbound = new Inbound(config, effects::emit);
     this.relays = new Relays(self, peers, links, connected, members, monitoring, effects);
-    this.outbound =
-        new Outbound(
-            incarnation, peers, links, relays, node -> connected.supports(node, Feature.BATCHES));
+    this.outbound = new Outbound(incarnation, peers, links, relays, connected::isGreeted);
     this.awaited = new AwaitedNames(connected);
     this.ledger = new CriticalLedger(awaited, problems);
     this.listeners = new MissingListeners(problems);
@@ -230,10 +227,12 @@ public final class CommsManager implements Protocol {
   @Override
   public void handleGreeted(Now now, Greeting greeting) {
     awaited.handleMet(greeting.node());
-    // A peer without that feature counts as a plain BEAM node.
-    PeerKind kind = greeting.supports(Feature.COMMS) ? PeerKind.STARLING : PeerKind.BEAM;
     handleConnected(
-        now, greeting.node(), kind, greeting.hello().incarnation(), greeting.peer().creation());
+        now,
+        greeting.node(),
+        PeerKind.STARLING,
+        greeting.hello().incarnation(),
+        greeting.peer().creation());
   }
 
   @Override

@@ -6,7 +6,6 @@ import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.CommsMessage.Dated;
 import dev.starling.core.message.CommsMessage.Relayable;
 import dev.starling.core.message.CommsMessage.Relayed;
-import dev.starling.core.message.Feature;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +26,7 @@ final class Dating {
   /** Returns a message that leaves now with its date, if the neighbor reads that. */
   Relayable date(Now now, String hop, Relayable message, long bytes, long leftMillis) {
     CommsMessage.Ordinary content = Flow.content(message);
-    if (content == null || !peers.supports(hop, Feature.DATED)) {
+    if (content == null || !peers.isGreeted(hop)) {
       return message;
     }
     return new Dated(

@@ -9,7 +9,6 @@ import dev.starling.core.api.Value;
 import dev.starling.core.link.Links;
 import dev.starling.core.link.Passing;
 import dev.starling.core.link.Source;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.Lane;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.StoredMessage;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * messages of high priority, and the receivers behind one link take turns with each other.
  */
 public final class OutboxChannel implements Source {
-  /** Sent as a critical message of topics. Releases without an outbox refuse it. */
+  /** A node of protocol 1 sends this through a relay, and uses sessions once it is confirmed. */
   public static final Value QUESTION = Value.atom("$outbox");
 
   private final CommsConfig config;
@@ -54,9 +53,7 @@ public final class OutboxChannel implements Source {
   /** Whether a process reads the messages of an outbox. */
   public enum Support {
     YES,
-    NO,
-    /** It is behind a relay, see {@link #askForSupport}. */
-    UNKNOWN
+    NO
   }
 
   /** The way to the process that has a name now. */
@@ -135,8 +132,8 @@ public final class OutboxChannel implements Source {
     if (peer == null || hop == null || (peer.silent && peer.via == null)) {
       return null;
     }
-    Support direct = connected.supports(node, Feature.LEAVES) ? Support.YES : Support.NO;
-    return new Path(hop, peer.creation, peer.connected ? direct : Support.UNKNOWN);
+    Support direct = connected.isGreeted(node) ? Support.YES : Support.NO;
+    return new Path(hop, peer.creation, peer.connected ? direct : Support.YES);
   }
 
   /** Returns whether a node is known to run without Starling. */
@@ -161,12 +158,6 @@ public final class OutboxChannel implements Source {
       Now now, String from, String via, boolean again, Value body) {
     return inbound.toEvent(
         now, from, via.equals(from) ? null : via, Priority.CRITICAL, again, body);
-  }
-
-  /** Asks a node with a path for its support. The outcome is {@code NOT_TAKEN} if it has none. */
-  public void askForSupport(Now now, String node, Completion last) {
-    QueuedMessage question = new QueuedMessage(QUESTION, 1, 0, true, last);
-    enqueue(now, node, question);
   }
 
   /** Sends an ordinary critical message to a node with a path. The caller sends one at a time. */

@@ -4,7 +4,6 @@ import dev.starling.core.api.PeerKind;
 import dev.starling.core.link.Links;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.CommsMessage.Neighbor;
-import dev.starling.core.message.Feature;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.MemberGap;
 import dev.starling.core.port.Now;
@@ -444,14 +443,10 @@ final class Relays {
   }
 
   private List<Neighbor> links(Now now) {
-    // Earlier releases read no rosters.
-    boolean withLeaves =
-        peers.withoutFleet().stream()
-            .anyMatch(peer -> isNeighbor(peer) && !sessions.supports(peer.node, Feature.LEAVES));
     List<Neighbor> links = new ArrayList<>();
-    for (CommsPeer peer : withLeaves ? peers.all() : peers.withoutFleet()) {
+    for (CommsPeer peer : peers.withoutFleet()) {
       if (answers(peer)
-          && (withLeaves || !sessions.isLeaf(peer.node))
+          && !sessions.isLeaf(peer.node)
           && peer.gauge.isMeasured()
           && members.hasAnsweredRecently(now, peer.node)) {
         links.add(

@@ -3,7 +3,6 @@ package dev.starling.core.label;
 import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.grant.Grants;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelMessage;
 import dev.starling.core.message.LabelRecord;
@@ -230,9 +229,7 @@ public final class LabelExchange implements Protocol {
 
   @Override
   public void handleGreeted(Now now, Greeting greeting) {
-    if (greeting.supports(Feature.LABELS)) {
-      handleConnected(now, greeting.node(), greeting.mayRelay(), greeting.hello().labels());
-    }
+    handleConnected(now, greeting.node(), greeting.mayRelay(), greeting.hello().labels());
   }
 
   /**
@@ -312,10 +309,8 @@ public final class LabelExchange implements Protocol {
 
   private void askFor(String node) {
     for (Peer peer : unrestricted.values()) {
-      if (peer.followed && sessions.supports(peer.node, Feature.RELABEL)) {
+      if (peer.followed) {
         effects.send(peer.node, new LabelMessage.Missing(node));
-      } else if (peer.followed) {
-        table.lost.addUnnamed();
       }
     }
   }
@@ -502,18 +497,13 @@ public final class LabelExchange implements Protocol {
     for (LabelRecord record : records) {
       boolean isOwn = record.node().equals(sent.own().node());
       LabelMessage.Change change = changes.get(record.node());
-      if (change == null ? isOwn : needsWholeRecords(isOwn)) {
+      if (change == null && isOwn) {
         most = Math.max(most, record.weight());
       } else if (change != null && isOwn) {
         most = Math.max(most, change.changed().weight() + record.weight() / PARTS_OF_UNCHANGED);
       }
     }
     return most;
-  }
-
-  private boolean needsWholeRecords(boolean own) {
-    return unrestricted.values().stream()
-        .anyMatch(peer -> (own || peer.follows) && !sessions.supports(peer.node, Feature.RELABEL));
   }
 
   /**
@@ -577,7 +567,7 @@ public final class LabelExchange implements Protocol {
       if (ofLeaves.take(now, peer.node, record, change)) {
         continue;
       }
-      if (change == null || !sessions.supports(peer.node, Feature.RELABEL)) {
+      if (change == null) {
         whole.add(record);
       } else if (!record.node().equals(peer.node)) {
         effects.send(peer.node, change);

@@ -1,6 +1,5 @@
 package dev.starling.core.label;
 
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelMessage;
 import dev.starling.core.message.LabelMessage.Change;
@@ -189,10 +188,6 @@ final class LeafLabels {
 
   private void send(String to, News news) {
     Change change = news.change;
-    effects.send(
-        to,
-        change != null && peers.supports(to, Feature.RELABEL)
-            ? change
-            : new LabelMessage.Records(List.of(news.record), 0));
+    effects.send(to, change != null ? change : new LabelMessage.Records(List.of(news.record), 0));
   }
 }

@@ -1,7 +1,6 @@
 package dev.starling.core.leaf;
 
 import dev.starling.core.api.Problem;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.ProblemMessage;
 import dev.starling.core.port.Greeting;
@@ -115,7 +114,7 @@ public final class ProblemReporter implements PeerListener, Timed {
 
   @Override
   public void handleGreeted(Now now, Greeting greeting) {
-    if (greeting.introduces(Feature.PROBLEMS) && greeting.hello().leaf() == null) {
+    if (greeting.isFirst() && greeting.hello().leaf() == null) {
       bases.put(greeting.node(), new Base(now));
       if (!problems.all().isEmpty()) {
         planned = null;

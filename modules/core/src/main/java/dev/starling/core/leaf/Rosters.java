@@ -7,7 +7,6 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.comms.Route;
 import dev.starling.core.dial.Connector;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.RosterEntry;
 import dev.starling.core.message.RosterEntry.State;
 import dev.starling.core.message.RosterMessage;
@@ -140,7 +139,7 @@ public final class Rosters implements Protocol {
     if (!peers.isLeaf(greeting.node())) {
       ordinary.put(greeting.node(), greeting.peer().creation());
     }
-    if (peers.isLeaf() || !greeting.supports(Feature.LEAVES)) {
+    if (peers.isLeaf()) {
       return;
     }
     if (peers.isLeaf(greeting.node())) {
@@ -154,7 +153,7 @@ public final class Rosters implements Protocol {
 
   /** A message of a connected member. */
   public void handleMessage(Now now, String from, RosterMessage message) {
-    if (peers.isLeaf(from) || !peers.supports(from, Feature.LEAVES)) {
+    if (peers.isLeaf(from) || !peers.isGreeted(from)) {
       return;
     }
     if (message instanceof RosterMessage.Changes changes) {

@@ -20,6 +20,7 @@ import dev.starling.core.port.MemberGap;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.problem.Problems;
+import dev.starling.core.session.Refusals;
 import dev.starling.core.session.Session;
 import dev.starling.core.session.Sessions;
 import dev.starling.core.topology.ElectionOptions;
@@ -94,6 +95,9 @@ public final class Lifecycle implements Protocol {
 
   /** A node that shows the same by refusing this one; otherwise null. */
   private @Nullable Refusal refusedBy;
+
+  /** Whether nodes that it has refused as too old show that, too. */
+  private boolean isAmongTooOld;
 
   /** Whether it started a swarm by itself, and has now met an older node whose data it lacks. */
   private boolean awaitsElder;
@@ -288,6 +292,7 @@ public final class Lifecycle implements Protocol {
     boolean mustBeSure = !sessions.isLeaf() && !hasData;
     int members = 0;
     boolean hasSwarm = hasStoredData || own.hasStoredVoters();
+    boolean isAnyServing = false;
     boolean hasAll = true;
     boolean hasSource = false;
     awaitsElder = false;
@@ -303,7 +308,7 @@ public final class Lifecycle implements Protocol {
           unloaded.add(node);
         }
         members++;
-        hasSwarm |= stage == Stage.SERVING;
+        isAnyServing |= stage == Stage.SERVING;
         hasAll &= has;
         hasSource |= source;
         joined |= source && (own.isElder(node) || overlay.wasHeld());
@@ -312,11 +317,13 @@ public final class Lifecycle implements Protocol {
         awaitsElder |= !has && overlay.wasHeld();
       }
     }
-    refusedBy = mustBeSure && !hasSwarm ? swarmThatRefuses(members) : null;
-    own.setShutOut(now, refusedBy != null);
+    refusedBy = mustBeSure && !hasSwarm && !isAnyServing ? swarmThatRefuses(members) : null;
+    // Also with stored data: this node would lead a second swarm, and a rollout would go on.
+    isAmongTooOld = mustBeSure && !isAnyServing && tooOld().size() > members;
+    own.setShutOut(now, refusedBy != null || isAmongTooOld);
     if (mustBeSure && !hasSource) {
       hasAll &= unloaded.isEmpty() && !own.isAnyoneAway() && sessions.twinRefusal() == null;
-      hasAll &= refusedBy == null;
+      hasAll &= refusedBy == null && !isAmongTooOld;
     }
     expectsData = !hasAll;
     // The commander counts no vote before its node has the data, so meeting it must be enough.
@@ -340,6 +347,12 @@ public final class Lifecycle implements Protocol {
   private @Nullable Refusal swarmThatRefuses(int members) {
     List<Refusal> listed = connector.refusals().stream().filter(Refusal::listed).toList();
     return listed.size() > members ? listed.get(0) : null;
+  }
+
+  private List<Problem> tooOld() {
+    return problems.all().stream()
+        .filter(problem -> problem.code().equals(Refusals.TOO_OLD.code()))
+        .toList();
   }
 
   /** Returns whether this node has the data and the labels that the swarm had when it started. */
@@ -384,6 +397,12 @@ public final class Lifecycle implements Protocol {
     String refusal = sessions.twinRefusal();
     if (refusal != null) {
       return new Readiness(List.of(refusal));
+    }
+    if (isAmongTooOld || (sessions.isLeaf() && topology.commander() == null)) {
+      List<Problem> refused = tooOld();
+      if (!refused.isEmpty()) {
+        return new Readiness(List.of(refused.get(0).text()));
+      }
     }
     String vote = topology.participation(now).unready();
     if (vote == null && !lacksData() && !awaitsLabels) {

@@ -325,10 +325,10 @@ final class Link {
 
   private void mark(Now now) {
     long number = flight.add(writer.writtenBytes(), writtenBeforeInput, criticalBytes, now.nanos());
-    switch (format) {
-      case BEAM -> shared.pingBeam(node, number);
-      case TERMS -> send(new SessionMessage.Ping(number));
-      case BUNDLES -> send(path.mark(now, number));
+    if (format == Format.BEAM) {
+      shared.pingBeam(node, number);
+    } else {
+      send(path.mark(now, number));
     }
     writer.flush(); // Otherwise the mark would wait for the rest of its bundle.
   }

@@ -13,11 +13,6 @@ public interface LinkPeer {
   /** Returns the form of a message that the node reads best; null if it cannot read it. */
   @Nullable Message readable(Message message);
 
-  /** See {@link LinkWriter#shortenFrames}. */
-  default boolean readsShortFrames() {
-    return false;
-  }
-
   /** Returns whether either end is a leaf. */
   default boolean isLeafLink() {
     return false;

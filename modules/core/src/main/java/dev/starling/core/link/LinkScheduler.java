@@ -117,7 +117,7 @@ public final class LinkScheduler implements Protocol, Links {
     }
     remove(peer.node());
     LinkWriter writer = transport.writer(peer.node(), peer.format());
-    if (peer.readsShortFrames()) {
+    if (peer.format() == Format.BUNDLES) {
       writer.shortenFrames();
     }
     Link link =

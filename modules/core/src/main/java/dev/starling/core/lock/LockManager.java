@@ -154,8 +154,8 @@ public final class LockManager implements Protocol, LockKeeper {
     this.ids = ids;
     this.effects = effects;
     this.journal = new TableJournal(table, durability);
-    this.transfers = new Transfers(peers, connections.sendsParts(), effects);
-    this.limit = new TableLimit(table, members, this.problems);
+    this.transfers = new Transfers(connections.sendsParts(), effects);
+    this.limit = new TableLimit(table, this.problems);
     this.voterDisks =
         durability.confirmsOnlyStored()
             ? new VoterDisks(self, mandates, copies, peers, problems)
@@ -286,8 +286,6 @@ public final class LockManager implements Protocol, LockKeeper {
   public void handleGreeted(Now now, Greeting greeting) {
     if (greeting.supports(Feature.LOCKS)) {
       handleConnected(now, greeting.node());
-      limit.handleGreeted(
-          mandates.apply(now), greeting.node(), greeting.supports(Feature.LARGE_TABLES));
     }
   }
 
@@ -329,9 +327,8 @@ public final class LockManager implements Protocol, LockKeeper {
     if (!table(now).isAfter(fetch.ownTerm(), fetch.ownVersion())) {
       send(from, new LockMessage.Copy(fetch.term(), LockChanges.NONE));
     } else if (fetch.term() != 0
-        && !transfers.isUnderWay(now, from, fetch.term(), mandates.apply(now).leaseNanos())
-        && !transfers.send(now, from, fetch.term(), table.remainder(now))) {
-      limit.handleWithheld(fetch.term());
+        && !transfers.isUnderWay(now, from, fetch.term(), mandates.apply(now).leaseNanos())) {
+      transfers.send(now, from, fetch.term(), table.remainder(now));
     }
   }
 
@@ -361,16 +358,6 @@ public final class LockManager implements Protocol, LockKeeper {
     } else if (!changes.whole() && changes.isAfter(table.term(), table.version())) {
       transfers.keep(from, store);
     }
-  }
-
-  @Override
-  public void handleLeave(Now now) {
-    journal.handleLeave(now);
-  }
-
-  @Override
-  public void handleExit(Now now) {
-    journal.handleLeave(now);
   }
 
   /** Handles one message. */
@@ -477,9 +464,9 @@ public final class LockManager implements Protocol, LockKeeper {
               replication,
               table,
               new LeaseStamps(now, copies, mandate.leaseNanos()),
-              // A leaf, or a node of an earlier release, may not know of the further candidates.
+              // A leaf may not know of the further candidates.
               lock -> limit.fits(mandate, lock) && mandate.crowdRefusal() == null,
-              node -> peers.supports(node, Feature.EARLY_RELEASE),
+              peers::isGreeted,
               this::send);
       for (var next = premature.poll(); next != null; next = premature.poll()) {
         next.getValue().passTo(new Received(now, next.getKey()));

@@ -10,11 +10,6 @@ import org.jspecify.annotations.Nullable;
 /** Messages of users, and information about links. */
 public sealed interface CommsMessage extends Message {
   @Override
-  default Feature feature() {
-    return Feature.COMMS;
-  }
-
-  @Override
   default Lane lane() {
     return Lane.MEMBERS;
   }
@@ -91,11 +86,6 @@ public sealed interface CommsMessage extends Message {
     public Relayable undated() {
       Ordinary content = new Ordinary(priority, body);
       return topical ? new Topical(content) : content;
-    }
-
-    @Override
-    public Feature feature() {
-      return Feature.DATED;
     }
 
     @Override
@@ -278,11 +268,6 @@ public sealed interface CommsMessage extends Message {
    */
   record Topical(Relayable payload) implements Relayable {
     @Override
-    public Feature feature() {
-      return Feature.TOPICS;
-    }
-
-    @Override
     public void check(MessageCheck check) {
       payload.check(check);
     }
@@ -313,11 +298,6 @@ public sealed interface CommsMessage extends Message {
    */
   record TopicSync(long version, long knownCreation, long knownVersion, boolean asks)
       implements Relayable {
-    @Override
-    public Feature feature() {
-      return Feature.TOPICS;
-    }
-
     @Override
     public void check(MessageCheck check) {
       check.count("version", version);
@@ -471,12 +451,6 @@ public sealed interface CommsMessage extends Message {
     /** Returns this message as it crosses the next link. */
     public Relayed forwarded(long leftMillis) {
       return new Relayed(origin, incarnation, number, target, hops + 1, payload, leftMillis);
-    }
-
-    @Override
-    public Feature feature() {
-      // On the wire, relays get the messages of the outbox as those of topics.
-      return payload instanceof Stored ? Feature.TOPICS : payload.feature();
     }
 
     @Override

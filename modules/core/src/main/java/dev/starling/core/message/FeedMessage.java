@@ -27,11 +27,6 @@ public sealed interface FeedMessage extends Message {
   int MAX_HASHES = 1_024;
 
   @Override
-  default Feature feature() {
-    return Feature.GRANTS;
-  }
-
-  @Override
   default Lane lane() {
     return Lane.STATE;
   }

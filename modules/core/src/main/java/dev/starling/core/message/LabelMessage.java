@@ -13,11 +13,6 @@ public sealed interface LabelMessage extends Message {
   int GROUPS = 64;
 
   @Override
-  default Feature feature() {
-    return Feature.LABELS;
-  }
-
-  @Override
   default Lane lane() {
     return Lane.MEMBERS;
   }
@@ -63,11 +58,6 @@ public sealed interface LabelMessage extends Message {
     }
 
     @Override
-    public Feature feature() {
-      return Feature.RELABEL;
-    }
-
-    @Override
     public void check(MessageCheck check) {
       changed.check(check);
     }
@@ -75,11 +65,6 @@ public sealed interface LabelMessage extends Message {
 
   /** Asks for the whole record of a node, because a {@link Change} did not lead to it. */
   record Missing(String node) implements LabelMessage {
-    @Override
-    public Feature feature() {
-      return Feature.RELABEL;
-    }
-
     @Override
     public void check(MessageCheck check) {}
   }

@@ -6,11 +6,6 @@ import org.jspecify.annotations.Nullable;
 /** Messages that measure a link. See {@code docs/protocols/links.md}. */
 public sealed interface LinkMessage extends Message {
   @Override
-  default Feature feature() {
-    return Feature.BUNDLES;
-  }
-
-  @Override
   default @Nullable Right right() {
     return null;
   }

@@ -184,12 +184,6 @@ public sealed interface LockMessage extends Message {
     }
 
     @Override
-    public Feature feature() {
-
-      return action == Action.FORCE ? Feature.FORCED_RELEASE : Feature.LOCKS;
-    }
-
-    @Override
     public @Nullable Right right() {
       return action.onlyReads() ? null : Right.WRITE;
     }
@@ -247,11 +241,6 @@ public sealed interface LockMessage extends Message {
     }
 
     @Override
-    public Feature feature() {
-      return result == Result.FREED ? Feature.EARLY_RELEASE : Feature.LOCKS;
-    }
-
-    @Override
     public Lane lane() {
       return locks.isBulky() ? Lane.MEMBERS : Lane.VOTES;
     }
@@ -306,11 +295,6 @@ public sealed interface LockMessage extends Message {
     public static final int MAX_CLAIMS = 4_096;
 
     @Override
-    public Feature feature() {
-      return Feature.RENEWALS;
-    }
-
-    @Override
     public Right right() {
       return Right.WRITE;
     }
@@ -338,11 +322,6 @@ public sealed interface LockMessage extends Message {
    */
   record Renewed(long round, @Nullable Stamps stamps, LongList refused, LongList changed)
       implements LockMessage {
-    @Override
-    public Feature feature() {
-      return Feature.RENEWALS;
-    }
-
     @Override
     public void check(MessageCheck check) {
       check.range("the number of refused claims", refused.size(), 0, Renew.MAX_CLAIMS);
@@ -419,11 +398,6 @@ public sealed interface LockMessage extends Message {
     }
 
     @Override
-    public Feature feature() {
-      return prolonged == null ? Feature.LOCKS : Feature.RENEWALS;
-    }
-
-    @Override
     public void check(MessageCheck check) {
       if (prolonged != null) {
         check.range("hold", prolonged.holdMillis(), 1, LockEntry.MAX_MILLIS);
@@ -447,11 +421,6 @@ public sealed interface LockMessage extends Message {
    * @param total how many the table has
    */
   record Part(long fetch, long offset, long total, LockChanges locks) implements LockMessage {
-    @Override
-    public Feature feature() {
-      return Feature.LARGE_TABLES;
-    }
-
     @Override
     public Lane lane() {
       return Lane.MEMBERS;

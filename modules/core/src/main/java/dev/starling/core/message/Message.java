@@ -23,10 +23,16 @@ public sealed interface Message
         LockMessage,
         LinkMessage {
   /**
-   * Returns the feature without which a node does not understand this message; null if all Starling
-   * nodes understand it.
+   * Returns the feature that the receiver needs; null if every Starling node takes this message.
    */
-  @Nullable Feature feature();
+  default @Nullable Feature feature() {
+    return null;
+  }
+
+  /** Returns the lowest {@link ProtocolNumber} of a neighbor that is sent this message. */
+  default int sinceProtocol() {
+    return ProtocolNumber.FIRST;
+  }
 
   /**
    * Returns the right that the sender needs; null if every member may send this message. Messages

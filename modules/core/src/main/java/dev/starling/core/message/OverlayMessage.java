@@ -43,8 +43,6 @@ public sealed interface OverlayMessage extends Message {
 
     void handle(Offer offer);
 
-    void handle(Pull pull);
-
     void handle(Range range);
 
     void handle(RemainingLives lives);
@@ -128,11 +126,6 @@ public sealed interface OverlayMessage extends Message {
    */
   record Summary(long vectorDigest, long digest, long clockMillis) implements OverlayMessage {
     @Override
-    public Feature feature() {
-      return Feature.SUMMARIES;
-    }
-
-    @Override
     public void check(MessageCheck check) {
       check.clock("clock", clockMillis);
     }
@@ -169,11 +162,6 @@ public sealed interface OverlayMessage extends Message {
     }
 
     @Override
-    public Feature feature() {
-      return Feature.OUTLINES;
-    }
-
-    @Override
     public @Nullable Right right() {
       return null;
     }
@@ -204,11 +192,6 @@ public sealed interface OverlayMessage extends Message {
     }
 
     @Override
-    public Feature feature() {
-      return Feature.OUTLINES;
-    }
-
-    @Override
     public @Nullable Right right() {
       return message.right();
     }
@@ -228,11 +211,6 @@ public sealed interface OverlayMessage extends Message {
     /** Creates a request that belongs to no survey. */
     public StateRequest() {
       this(0);
-    }
-
-    @Override
-    public Feature feature() {
-      return Feature.SUMMARIES;
     }
 
     @Override
@@ -361,7 +339,7 @@ public sealed interface OverlayMessage extends Message {
 
   /**
    * The sender no longer has some changes that the receiver lacks. Asks it to pull a snapshot with
-   * {@link Pull}.
+   * {@link Fetch}.
    */
   record Offer() implements OverlayMessage {
     @Override
@@ -370,29 +348,6 @@ public sealed interface OverlayMessage extends Message {
     @Override
     public Right right() {
       return Right.WRITE;
-    }
-
-    @Override
-    public void passTo(Handler handler) {
-      handler.handle(this);
-    }
-  }
-
-  /**
-   * Requests a snapshot in ranges, or its next ranges.
-   *
-   * @param exchange identifies the transfer, as in {@link Range}; 0 for a new one
-   * @param next the first hash that is still missing
-   */
-  record Pull(long exchange, int next) implements OverlayMessage {
-    @Override
-    public void check(MessageCheck check) {
-      check.range("exchange", exchange, 0, Long.MAX_VALUE);
-    }
-
-    @Override
-    public @Nullable Right right() {
-      return null;
     }
 
     @Override
@@ -476,11 +431,6 @@ public sealed interface OverlayMessage extends Message {
     }
 
     @Override
-    public Feature feature() {
-      return Feature.CHECKSUMS;
-    }
-
-    @Override
     public void check(MessageCheck check) {
       check.range("exchange", exchange, 1, Long.MAX_VALUE);
       check.range("held", held.size(), 0, MAX_HELD);
@@ -512,11 +462,6 @@ public sealed interface OverlayMessage extends Message {
    */
   record News(Range range, Checksum checksum) implements OverlayMessage {
     @Override
-    public Feature feature() {
-      return Feature.CHECKSUMS;
-    }
-
-    @Override
     public void check(MessageCheck check) {
       range.check(check);
       check.count("count", checksum.count());
@@ -538,11 +483,6 @@ public sealed interface OverlayMessage extends Message {
 
   /** Requests more about a range of a snapshot, whose checksum did not match. */
   record Inspect(long exchange, int from, int next, Detail detail) implements OverlayMessage {
-    @Override
-    public Feature feature() {
-      return Feature.CHECKSUMS;
-    }
-
     @Override
     public void check(MessageCheck check) {
       check.range("exchange", exchange, 1, Long.MAX_VALUE);
@@ -578,11 +518,6 @@ public sealed interface OverlayMessage extends Message {
     }
 
     @Override
-    public Feature feature() {
-      return Feature.CHECKSUMS;
-    }
-
-    @Override
     public void check(MessageCheck check) {
       check.range("exchange", exchange, 1, Long.MAX_VALUE);
       check.range("parts", parts.size(), PARTS, PARTS);
@@ -610,11 +545,6 @@ public sealed interface OverlayMessage extends Message {
     }
 
     @Override
-    public Feature feature() {
-      return Feature.FOLLOWS;
-    }
-
-    @Override
     public void check(MessageCheck check) {
       check.range("start", start.size(), 0, MAX_REPLICAS);
       check.range("stop", stop.size(), 0, MAX_REPLICAS);
@@ -639,11 +569,6 @@ public sealed interface OverlayMessage extends Message {
    */
   record Supplier(String node) implements OverlayMessage {
     @Override
-    public Feature feature() {
-      return Feature.LEAVES;
-    }
-
-    @Override
     public void check(MessageCheck check) {}
 
     @Override
@@ -664,11 +589,6 @@ public sealed interface OverlayMessage extends Message {
   record RemainingLives(List<RemainingLife> lives) implements OverlayMessage {
     public RemainingLives {
       lives = List.copyOf(lives);
-    }
-
-    @Override
-    public Feature feature() {
-      return Feature.EXPIRY;
     }
 
     @Override

@@ -28,11 +28,6 @@ public record ProblemMessage(List<Entry> entries, long more) implements Message 
   }
 
   @Override
-  public Feature feature() {
-    return Feature.PROBLEMS;
-  }
-
-  @Override
   public @Nullable Right right() {
     return null;
   }

@@ -10,11 +10,6 @@ public sealed interface RosterMessage extends Message {
   int MAX_ENTRIES = 256;
 
   @Override
-  default Feature feature() {
-    return Feature.LEAVES;
-  }
-
-  @Override
   default Lane lane() {
     return Lane.MEMBERS;
   }

@@ -8,11 +8,6 @@ import org.jspecify.annotations.Nullable;
 /** Messages that start, check and end the session between two nodes. */
 public sealed interface SessionMessage extends Message {
   @Override
-  default @Nullable Feature feature() {
-    return null;
-  }
-
-  @Override
   default Lane lane() {
     return Lane.SIGNAL;
   }
@@ -49,16 +44,18 @@ public sealed interface SessionMessage extends Message {
    * The first message on every connection, from both sides. Sent again when the sender's
    * incarnation changes.
    *
+   * @param protocol the {@link ProtocolNumber} of the sender
    * @param incarnation distinguishes the sender's process from earlier ones with the same node
    *     name, microseconds
    * @param seen the highest incarnation of the receiver's node name that the sender knows
    * @param release the sender's version of Starling, followed by + and its commit if known
-   * @param features protocol features that the sender supports beyond version 1
+   * @param features the names of its {@linkplain Feature features}
    * @param swarm the name of the sender's swarm; empty if it has none
    * @param labels those of the sender; null if it has none, or sends them later
    * @param leaf null unless the sender is a leaf
    */
   record Hello(
+      int protocol,
       long incarnation,
       OptionalLong seen,
       String release,
@@ -69,6 +66,18 @@ public sealed interface SessionMessage extends Message {
       implements SessionMessage {
     public Hello {
       features = List.copyOf(features);
+    }
+
+    /** Creates a hello of the current protocol. */
+    public Hello(
+        long incarnation,
+        OptionalLong seen,
+        String release,
+        List<String> features,
+        String swarm,
+        @Nullable LabelRecord labels,
+        @Nullable LeafPace leaf) {
+      this(ProtocolNumber.CURRENT, incarnation, seen, release, features, swarm, labels, leaf);
     }
 
     /** Creates a hello without labels. */
@@ -84,6 +93,7 @@ public sealed interface SessionMessage extends Message {
 
     @Override
     public void check(MessageCheck check) {
+      check.range("protocol", protocol, ProtocolNumber.FIRST, Integer.MAX_VALUE);
       check.incarnation("incarnation", incarnation);
       seen.ifPresent(known -> check.incarnation("seen", known));
       if (labels != null) {
@@ -164,11 +174,6 @@ public sealed interface SessionMessage extends Message {
     public static final int MAX_LINKS = 4_096;
 
     @Override
-    public Feature feature() {
-      return Feature.PACE;
-    }
-
-    @Override
     public void check(MessageCheck check) {
       check.range("links", links, 0, MAX_LINKS);
       check.range("share", share, 0, MAX_SHARE);
@@ -217,7 +222,7 @@ public sealed interface SessionMessage extends Message {
     }
   }
 
-  /** An operator has given up {@code target}. Earlier releases ignore this. */
+  /** An operator has given up {@code target}. */
   record Forget(String target) implements SessionMessage {
     @Override
     public void check(MessageCheck check) {}
@@ -260,11 +265,6 @@ public sealed interface SessionMessage extends Message {
    */
   record Started(long incarnation) implements SessionMessage {
     @Override
-    public Feature feature() {
-      return Feature.TWINS;
-    }
-
-    @Override
     public void check(MessageCheck check) {
       check.incarnation("incarnation", incarnation);
     }
@@ -282,11 +282,6 @@ public sealed interface SessionMessage extends Message {
 
   /** The sender refuses the receiver, because an older process runs under the same name. */
   record Twin() implements SessionMessage {
-    @Override
-    public Feature feature() {
-      return Feature.TWINS;
-    }
-
     @Override
     public void check(MessageCheck check) {}
 

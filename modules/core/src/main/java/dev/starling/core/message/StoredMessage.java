@@ -14,11 +14,6 @@ public sealed interface StoredMessage extends CommsMessage.Stored {
   /** The most messages of a session that wait for their verdict. */
   int WINDOW = 1_024;
 
-  @Override
-  default Feature feature() {
-    return Feature.LEAVES;
-  }
-
   /** Not the critical lane: a backlog would use up its allowance. */
   @Override
   default Lane lane() {

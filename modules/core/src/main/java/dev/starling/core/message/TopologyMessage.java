@@ -12,11 +12,6 @@ import org.jspecify.annotations.Nullable;
 public sealed interface TopologyMessage extends Message
     permits TopologyMessage.State, TopologyMessage.Roles, VoteMessage {
   @Override
-  default Feature feature() {
-    return Feature.TOPOLOGY;
-  }
-
-  @Override
   default Lane lane() {
     return Lane.VOTES;
   }

@@ -3,7 +3,6 @@ package dev.starling.core.monitor;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Problem;
 import dev.starling.core.link.LinkScheduler;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.SessionMessage.Crowd;
 import dev.starling.core.port.Greeting;
@@ -83,7 +82,7 @@ public final class Paces implements PeerListener {
 
   @Override
   public void handleGreeted(Now now, Greeting greeting) {
-    if (greeting.introduces(Feature.PACE)) {
+    if (greeting.isFirst()) {
       LeafPace leaf = peers.leafPace(greeting.node());
       Deadlines usual = leaf == null ? monitor.deadlines() : monitor.deadlines().of(leaf);
       agreements.put(greeting.node(), new Agreement(now, usual));

@@ -1,6 +1,5 @@
 package dev.starling.core.outbox;
 
-import dev.starling.core.api.SendOutcome;
 import dev.starling.core.comms.OutboxChannel;
 import dev.starling.core.comms.OutboxChannel.Path;
 import dev.starling.core.comms.OutboxChannel.Support;
@@ -20,9 +19,7 @@ final class Sender extends Destination {
   private @Nullable Path path;
 
   /** The last path that was not null, with what has become known of its support. */
-  private Path known = new Path("", 0, Support.UNKNOWN);
-
-  private boolean askingForSupport;
+  private Path known = new Path("", 0, Support.YES);
 
   /** Whether the receiver may still have a session with messages that were given back. */
   private boolean recalling;
@@ -70,7 +67,6 @@ final class Sender extends Destination {
     if ((known.support() == Support.NO) == (carrier instanceof Session) && !carrier.isBusy()) {
       renewCarrier(now);
     }
-    askForSupportIfIgnored(now);
     if (carrier instanceof OneAtATime) {
       window.backlogs().forEach(each -> each.handleContact(now));
     }
@@ -80,8 +76,7 @@ final class Sender extends Destination {
   private void handlePathChanged(Now now, @Nullable Path present) {
     path = present;
     carrier.handlePathChanged(now);
-    if (present != null
-        && (present.creation() != known.creation() || present.support() != Support.UNKNOWN)) {
+    if (present != null) {
       boolean restarted = present.creation() != known.creation();
       known = present;
       if (restarted && !carrier.isBusy()) {
@@ -96,24 +91,6 @@ final class Sender extends Destination {
         known.support() == Support.NO
             ? new OneAtATime(to, window, channel, wake)
             : new Session(now, random.getAsLong(), to, window, wake);
-  }
-
-  private void askForSupportIfIgnored(Now now) {
-    boolean ignored = carrier instanceof Session session && session.isIgnored();
-    if (ignored && known.support() == Support.UNKNOWN && !askingForSupport) {
-      askingForSupport = true;
-      Path asked = known;
-      channel.askForSupport(now, to, outcome -> handleSupport(asked, outcome));
-    }
-  }
-
-  private void handleSupport(Path asked, SendOutcome outcome) {
-    askingForSupport = false;
-    boolean refused = outcome.reason() == SendOutcome.Reason.NOT_TAKEN;
-    if (known.equals(asked) && (refused || outcome.equals(SendOutcome.DELIVERED))) {
-      known = new Path(asked.hop(), asked.creation(), refused ? Support.NO : Support.YES);
-      wake.run();
-    }
   }
 
   /** Returns the next message for the link; null if there is none. */

@@ -62,11 +62,6 @@ final class Session implements Carrier {
     this.askNanos = now.elapsedNanos();
   }
 
-  /** Returns whether the receiver has ignored its first ask, as an earlier release does. */
-  boolean isIgnored() {
-    return token == 0 && asks > 1;
-  }
-
   boolean hasFirstArrived() {
     return accepted >= window.floor();
   }

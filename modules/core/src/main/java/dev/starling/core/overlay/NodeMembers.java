@@ -93,21 +93,13 @@ public final class NodeMembers implements OverlayMembers {
   }
 
   @Override
-  public boolean readsSummaries(String node) {
-    return peers.supports(node, Feature.SUMMARIES);
-  }
-
-  @Override
   public boolean mayWrite(String node) {
     return peers.may(node, Right.WRITE);
   }
 
   @Override
   public boolean mayInherit(String node) {
-    return peers.supports(node, Feature.WILLS)
-        && !isLeaf(node)
-        && mayWrite(node)
-        && members.isReachable(node);
+    return peers.isGreeted(node) && !isLeaf(node) && mayWrite(node) && members.isReachable(node);
   }
 
   @Override

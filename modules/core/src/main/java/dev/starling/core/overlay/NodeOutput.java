@@ -32,13 +32,12 @@ public final class NodeOutput implements OverlayOutput {
   }
 
   @Override
-  public boolean wake(String node, boolean bulk) {
+  public void wake(String node, boolean bulk) {
     if (bulk) {
       links.wakeBulk(node);
     } else {
       links.wake(node, Lane.STATE);
     }
-    return true;
   }
 
   @Override
@@ -54,12 +53,6 @@ public final class NodeOutput implements OverlayOutput {
   @Override
   public void higherIncarnationSeen(Now now, long seen) {
     raiseIncarnation.accept(now, seen);
-  }
-
-  @Override
-  public boolean reconnect(String node) {
-    links.disconnect(node);
-    return true;
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.starling.core.overlay;
 
 import dev.starling.core.message.Completeness;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.overlay.store.OverlayReplica;
@@ -90,7 +89,7 @@ public final class Survey {
     Completeness before = copyOf(from);
     if (asked.contains(from)
         && state.full()
-        && (state.survey() == number || !members.supports(from, Feature.SURVEYS))
+        && state.survey() == number
         && (before == null || state.copy().compareTo(before) > 0)) {
       answers.put(from, state);
       caughtUp.remove(from);

@@ -207,7 +207,6 @@ final class Synchronizer {
       }
       missing.pullFrom(now, peer);
     }
-    feed.sendMore(now, peer);
   }
 
   /** Handles one message of a member. */
@@ -277,22 +276,16 @@ final class Synchronizer {
     }
 
     @Override
-    public void handle(OverlayMessage.Pull pull) {
-      snapshots.handlePull(now, peer, pull);
-      feed.sendSnapshot(now, peer);
-    }
-
-    @Override
     public void handle(OverlayMessage.Fetch fetch) {
       snapshots.handleFetch(now, peer, fetch);
-      feed.sendSnapshot(now, peer);
+      feed.sendSnapshot(peer);
       feed.sendWaitingSnapshots(now);
     }
 
     @Override
     public void handle(OverlayMessage.Inspect inspect) {
       snapshots.handleInspect(now, peer, inspect);
-      feed.sendSnapshot(now, peer);
+      feed.sendSnapshot(peer);
     }
 
     @Override
@@ -412,7 +405,7 @@ final class Synchronizer {
     peer.expect(delta, before);
     peer.confirm(delta.spans());
     // What this node has missed while it was away may have been awaited.
-    boolean casual = changes.casual() && peers.allAskToSync() && peers.hasDataOf(peer.node());
+    boolean casual = changes.casual() && peers.hasDataOf(peer.node());
     if (!replica.receive(now, delta, casual)) {
       nacks++;
       exchange.send(peer.node(), new OverlayMessage.Nack(changes.number(), replica.vector()));
@@ -472,7 +465,6 @@ final class Synchronizer {
     if (!isFirst && mayWrite) {
       incarnations.adopt(now, peer, heardBefore, state);
     }
-    snapshots.handleState(peer);
     feed.sendWaitingSnapshots(now);
     checkDigest(peer, state);
     deltas.handleState(now, peer, isFirst, snapshots.isRunning(peer));

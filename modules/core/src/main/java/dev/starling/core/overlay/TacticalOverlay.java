@@ -103,18 +103,6 @@ public final class TacticalOverlay implements Protocol {
   private boolean started;
 
   /**
-   * The surroundings of an overlay that runs without a node. Only {@link #send} and {@link #emit}
-   * must be implemented.
-   */
-  public interface Effects extends OverlayOutput, OverlayMembers, Majority {}
-
-  /** Creates an empty replica that stores nothing. */
-  public TacticalOverlay(
-      OverlayConfig config, Replica self, RandomGenerator random, Effects effects) {
-    this(config, self, CausalStore.empty(), Durability.none(), random, effects);
-  }
-
-  /**
    * Creates a replica with the state that an earlier process has stored.
    *
    * @param self the replica under which this node writes. It must not have written into {@code
@@ -122,26 +110,6 @@ public final class TacticalOverlay implements Protocol {
    * @param kept the stored state
    * @param durability stores changes
    */
-  public TacticalOverlay(
-      OverlayConfig config,
-      Replica self,
-      CausalStore<OverlayKey, Value.Dictionary> kept,
-      Durability durability,
-      RandomGenerator random,
-      Effects effects) {
-    this(
-        config,
-        self,
-        kept,
-        durability,
-        random,
-        new SwarmTime(effects.isLeaf()),
-        effects,
-        effects,
-        effects);
-  }
-
-  /** Creates the replica of a node, whose surroundings are separate parts. */
   public TacticalOverlay(
       OverlayConfig config,
       Replica self,

@@ -11,7 +11,7 @@ import java.util.Set;
  * @param rights what the member may do on this node
  * @param mayRelay whether it may pass on what other nodes have sent
  * @param features what it has announced on this connection, including this hello
- * @param before what it had announced on this connection before this hello
+ * @param isFirst whether it is the first hello on this connection
  */
 public record Greeting(
     ConnectedPeer peer,
@@ -19,7 +19,7 @@ public record Greeting(
     Set<Right> rights,
     boolean mayRelay,
     Set<Feature> features,
-    Set<Feature> before) {
+    boolean isFirst) {
   /** Returns the name of the member. */
   public String node() {
     return peer.node();
@@ -32,6 +32,6 @@ public record Greeting(
 
   /** Returns whether this is the first hello on its connection that announces that feature. */
   public boolean introduces(Feature feature) {
-    return supports(feature) && !before.contains(feature);
+    return supports(feature) && isFirst;
   }
 }

@@ -12,7 +12,7 @@ public interface LinkWriter {
      * net_kernel}. Also any node before its hello.
      */
     BEAM,
-    /** A Starling node that reads one term for each message, and answers pings. */
+    /** One term for each message, on a connection that has no link: a refusal or a farewell. */
     TERMS,
     /** Reads bundles, and answers marks. */
     BUNDLES

@@ -6,6 +6,7 @@ import dev.starling.core.grant.Grants;
 import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
+import dev.starling.core.message.ProtocolNumber;
 import dev.starling.core.slice.Slices;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,17 @@ public interface PeerView {
 
   /** Returns whether a node is connected and has announced a feature. */
   boolean supports(String node, Feature feature);
+
+  /**
+   * Returns the {@link ProtocolNumber} in the hello of a connected node; 0 if there is no
+   * connection or no hello.
+   */
+  int protocolOf(String node);
+
+  /** Returns whether a connected node has sent a hello, and so is a Starling node. */
+  default boolean isGreeted(String node) {
+    return protocolOf(node) > 0;
+  }
 
   /** Returns whether a node is connected and has a right on this node. */
   boolean may(String node, Right right);

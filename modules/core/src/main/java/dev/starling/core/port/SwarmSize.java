@@ -4,7 +4,7 @@ package dev.starling.core.port;
  * The size of the largest swarm, from which each table with an entry for a node takes its bound.
  */
 public final class SwarmSize {
-  /** The members that are no leaves. Earlier releases have so many places for all members. */
+  /** The members that are no leaves. */
   public static final int ORDINARY = 4_096;
 
   public static final int LEAVES = 16_384;

@@ -48,7 +48,7 @@ final class Admission {
     if (door == null || !door.isAtBase()) {
       return admits(now, session, message) ? message : null;
     }
-    return session.features != null
+    return session.isGreeted()
             || message instanceof SessionMessage.Hello
             || message instanceof SessionMessage.Refused
         ? door.received(message)

@@ -3,7 +3,7 @@ package dev.starling.core.session;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.link.LinkScheduler;
-import dev.starling.core.message.Feature;
+import dev.starling.core.message.ProtocolNumber;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.overlay.Durability;
@@ -12,7 +12,6 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.topology.TopologyManager;
 import dev.starling.crdt.Replica;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
@@ -137,29 +136,18 @@ public final class OwnIncarnation {
     links.send(
         to,
         new SessionMessage.Hello(
+            ProtocolNumber.CURRENT,
             micros,
             seen,
             release,
-            featuresFor(to),
+            features,
             swarm.get(),
             labels.forHello(),
             sessions.ownPace()));
   }
 
-  /** A restricted leaf, like a swarm without leaves, has no use for a word on large fleets. */
-  private List<String> featuresFor(String node) {
-    if (sessions.isInFleet() && sessions.ownGrants() == null && sessions.grantsOf(node) == null) {
-      return features;
-    }
-    List<String> fewer = new ArrayList<>(features);
-    fewer.remove(Feature.FLEETS.wireName());
-    return fewer;
-  }
-
   /** Tells a node that has greeted this one when this process has started. */
   void sendStart(Session to) {
-    if (to.supports(Feature.TWINS)) {
-      links.send(to.node(), new SessionMessage.Started(startedMicros));
-    }
+    links.send(to.node(), new SessionMessage.Started(startedMicros));
   }
 }

@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Decides which peers the rights keep out, tells them why, and closes their connections. */
+/** Decides which peers are kept out, tells them why, and closes their connections. */
 public final class Refusals implements Timed {
   /** Reported by both ends, about the other one. */
   public static final Problems.Cause REFUSED = new Problems.Cause(Problem.Kind.RIGHTS, "refused");
@@ -23,6 +23,9 @@ public final class Refusals implements Timed {
   /** An operator wants this refusal, so it must fire no alert on the node that has the line. */
   public static final Problems.Cause SUSPENDED =
       new Problems.Cause(Problem.Kind.CANDIDATE, "suspended");
+
+  /** About a peer whose protocol this node does not speak. */
+  public static final Problems.Cause TOO_OLD = new Problems.Cause(Problem.Kind.PEER, "too-old");
 
   /** Part of the protocol, like {@link LeafPlaces#FULL}. */
   static final String SUSPENSION = "that name is suspended: ";
@@ -33,11 +36,12 @@ public final class Refusals implements Timed {
   private static final String UNLISTED =
       "its rights say or imply \"unlisted refuse\", and have no line for that name; add one if the node belongs to the swarm";
   private static final String NO_RESTRICTED_LEAF =
-      "its rights restrict that name, but the node is no restricted leaf; start that node with this release, as a leaf, and with rights that restrict it";
+      "its rights restrict that name, but the node is no restricted leaf; start that node as a leaf, and with rights that restrict it";
   private static final String NOT_RESTRICTED =
       "that node is a restricted leaf, but the rights of the base do not restrict it; add a line with \"restricted\" and its grants there";
-  private static final String NO_BASE =
-      "a restricted leaf needs a Starling node that knows grants as its base; upgrade all ordinary nodes first";
+  private static final String OLD_RELEASE =
+      "its release (%s) is too old for this one; upgrade the swarm to 0.10 first, or stop all nodes and start them with the new release";
+  private static final String NO_BASE = "a restricted leaf needs a Starling node as its base";
 
   /** Closing at once could reset the connection before the reason is read. */
   private static final long CLOSE_NANOS = 1_000_000_000;
@@ -82,9 +86,7 @@ public final class Refusals implements Timed {
     } else if (isRestrictedLeaf != (peers.grantsOf(node) != null)) {
       return isRestrictedLeaf ? NOT_RESTRICTED : NO_RESTRICTED_LEAF;
     }
-    return peers.ownGrants() != null && (hello == null || !has(hello, Feature.GRANTS))
-        ? NO_BASE
-        : null;
+    return peers.ownGrants() != null && hello == null ? NO_BASE : null;
   }
 
   /** Returns the reason for a name that the rights refuse. */
@@ -119,6 +121,18 @@ public final class Refusals implements Timed {
       problems.occurred(now, cause, node, 1, self + " refuses " + node + ": " + reason);
     }
     protocols.handleIncompatible(node, "the rights of this node do not admit it");
+    tell(now, node, reason);
+  }
+
+  void refuseAsTooOld(Now now, String node, String release) {
+    String reason = OLD_RELEASE.formatted(release);
+    tolerated.remove(node);
+    problems.occurred(now, TOO_OLD, node, 1, self + " refuses " + node + ": " + reason);
+    protocols.handleIncompatible(node, "its release is too old");
+    tell(now, node, reason);
+  }
+
+  private void tell(Now now, String node, String reason) {
     links.send(node, new SessionMessage.Refused(reason));
     told.putIfAbsent(node, now.nanos() + CLOSE_NANOS);
     if (told.size() > MAX_TOLD) {

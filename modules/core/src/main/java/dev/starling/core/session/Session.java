@@ -32,17 +32,17 @@ public final class Session implements LinkPeer {
 
   PeerKind kind = PeerKind.BEAM;
 
-  /** The features in the peer's hello; null before it. */
-  @Nullable Set<Feature> features;
+  /** The protocol number in the peer's hello; 0 before it. */
+  int protocol;
+
+  /** The features in the peer's hello. */
+  Set<Feature> features = Set.of();
 
   /** What the peer has announced as a leaf, capped; null for other nodes. */
   @Nullable LeafPace leafPace;
 
   /** Null unless one of the two ends is restricted. */
   @Nullable Door door;
-
-  /** Null unless it is one of the {@link EarlierNeighbors}. */
-  @Nullable ShownLeaves shown;
 
   boolean leafLink;
 
@@ -69,9 +69,14 @@ public final class Session implements LinkPeer {
     return peer.takesFirstMessage() || kind == PeerKind.STARLING;
   }
 
+  /** Returns whether the peer has sent a hello on this connection. */
+  public boolean isGreeted() {
+    return protocol > 0;
+  }
+
   /** Returns whether the peer has announced that feature. */
   public boolean supports(Feature feature) {
-    return features != null && features.contains(feature);
+    return features.contains(feature);
   }
 
   /** Returns whether the peer has that right on this node. */
@@ -81,42 +86,26 @@ public final class Session implements LinkPeer {
 
   @Override
   public Format format() {
-    if (!supports(Feature.COMMS)) {
-      return Format.BEAM;
-    }
-    return supports(Feature.BUNDLES) ? Format.BUNDLES : Format.TERMS;
+    return isGreeted() ? Format.BUNDLES : Format.BEAM;
   }
 
   @Override
   public @Nullable Message readable(Message offered) {
-    if (shown != null && supports(Feature.FLEETS) && shown.hasToldAll()) {
-      shown = null;
-    }
-    Message message =
-        door != null ? door.sent(offered) : shown == null ? offered : shown.sent(offered);
-    if (message == null) {
-      return null;
+    Message message = door != null ? door.sent(offered) : offered;
+    if (message == null || !isGreeted()) {
+      return message;
     }
     Feature feature = message.feature();
-    if (feature != null && features != null && !supports(feature)) {
+    if (protocol < message.sinceProtocol() || (feature != null && !supports(feature))) {
       return null;
     }
-    if (feature == Feature.LEAVES
-        && message instanceof StoredMessage stored
-        && supports(Feature.COMPACT)) {
+    if (message instanceof StoredMessage stored) {
       return stored.toPacked();
     }
-    if (message instanceof OverlayMessage.Range range && supports(Feature.PACKED_RANGES)) {
+    if (message instanceof OverlayMessage.Range range) {
       return range.toPacked();
     }
-    return message instanceof OverlayMessage.Changes changes && supports(Feature.PACKED)
-        ? changes.toPacked()
-        : message;
-  }
-
-  @Override
-  public boolean readsShortFrames() {
-    return supports(Feature.COMPACT);
+    return message instanceof OverlayMessage.Changes changes ? changes.toPacked() : message;
   }
 
   @Override

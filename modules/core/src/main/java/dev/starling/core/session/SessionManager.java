@@ -12,8 +12,7 @@ import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.Message;
-import dev.starling.core.message.RosterEntry;
-import dev.starling.core.message.RosterMessage;
+import dev.starling.core.message.ProtocolNumber;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.monitor.NodeMonitor;
 import dev.starling.core.port.ConnectedPeer;
@@ -61,7 +60,6 @@ public final class SessionManager implements Timed, HealthListener {
   private final Refusals refusals;
   private final LeafPlaces places;
   private final RightsEdit edit;
-  private final EarlierNeighbors earlier;
   private final GrantProblems grantProblems;
   private final LabelExchange labels;
   private final Forgetting forgetting;
@@ -73,9 +71,7 @@ public final class SessionManager implements Timed, HealthListener {
   private final String self;
   private boolean left;
 
-  /**
-   * False spares a swarm without restricted or refused names, or earlier releases, their timers.
-   */
+  /** False spares a swarm without restricted or refused names their timers. */
   private boolean guards;
 
   /** Creates the sessions of a node that starts. */
@@ -103,7 +99,6 @@ public final class SessionManager implements Timed, HealthListener {
     this.admission = new Admission(sessions, problems);
     this.labels = labels;
     this.places = new LeafPlaces(monitor.places());
-    this.earlier = new EarlierNeighbors(monitor.places(), sessions, links, labels, problems);
     this.edit = new RightsEdit(sessions, links);
     this.refusals = new Refusals(self, sessions, links, problems, protocols);
     this.grantProblems = new GrantProblems(self, sessions, labels, problems);
@@ -195,21 +190,27 @@ public final class SessionManager implements Timed, HealthListener {
   }
 
   /**
-   * Refuses a peer if the rights demand it, and returns whether it did. A BEAM node has no hello.
+   * Refuses a peer if the rights or its age demand it, and returns whether it did. A BEAM node has
+   * no hello.
    */
   private boolean refuse(Now now, String node, SessionMessage.@Nullable Hello hello) {
-    String reason = refusals.reason(node, hello);
-    if (reason == null && hello != null && hello.leaf() != null && !sessions.isLeaf()) {
-      reason = places.take(node);
-    }
-    if (reason != null) {
-      guards = true;
-      refusals.refuse(now, node, reason);
-      if (sessions.isConnected(node)) {
-        endRefused(now, node);
+    if (hello != null && ProtocolNumber.isTooOld(hello)) {
+      refusals.refuseAsTooOld(now, node, hello.release());
+    } else {
+      String reason = refusals.reason(node, hello);
+      if (reason == null && hello != null && hello.leaf() != null && !sessions.isLeaf()) {
+        reason = places.take(node);
       }
+      if (reason == null) {
+        return false;
+      }
+      refusals.refuse(now, node, reason);
     }
-    return reason != null;
+    guards = true;
+    if (sessions.isConnected(node)) {
+      endRefused(now, node);
+    }
+    return true;
   }
 
   /** The node may have been a member already, but is dialed again only after a pause. */
@@ -221,7 +222,7 @@ public final class SessionManager implements Timed, HealthListener {
   /** A restricted or unlisted name has sent a signal of Erlang that the door has dropped. */
   public void handleForbiddenSignal(Now now, String from) {
     Session session = sessions.get(from);
-    if (session != null && session.features != null) {
+    if (session != null && session.isGreeted()) {
       grantProblems.dropped(from, "a request or signal to an Erlang process");
     } else if (session != null || refusals.isTolerated(from)) {
       refuse(now, from, null);
@@ -267,13 +268,13 @@ public final class SessionManager implements Timed, HealthListener {
     Session session = sessions.get(node);
     if (session != null
         && session.door != null
-        && session.features == null
+        && !session.isGreeted()
         && refuse(now, node, null)) {
       return;
     }
     if (session != null && session.peer.visible() && !closeIfOutdated(now, session)) {
       join(now, session, now.nanos());
-      if (session.member && !session.supports(Feature.COMMS)) {
+      if (session.member && !session.isGreeted()) {
         // A Starling node would have sent a hello before. Treat this one as a plain BEAM node.
         protocols.handleBeamNode(now, session.peer);
       }
@@ -303,9 +304,6 @@ public final class SessionManager implements Timed, HealthListener {
     } else if (admitted instanceof SessionMessage own) {
       own.passTo(new Received(now, session));
     } else {
-      if (admitted instanceof RosterMessage.Changes roster) {
-        handleRoster(now, session, roster);
-      }
       protocols.handleMessage(now, from, admitted);
     }
   }
@@ -427,7 +425,6 @@ public final class SessionManager implements Timed, HealthListener {
   private void end(Now now, String node, Ending ending) {
     sessions.remove(node);
     places.release(node);
-    earlier.handleEnded(node);
     protocols.handleDisconnected(now, node);
     protocols.handleEnded(now, node, ending);
   }
@@ -435,7 +432,7 @@ public final class SessionManager implements Timed, HealthListener {
   private void handleHello(Now now, Session session, SessionMessage.Hello hello) {
     String node = session.node();
     boolean restricted = sessions.grantsOf(node) != null;
-    // Also before a refusal, or an earlier release would send its messages as to a BEAM node.
+    // Also before a refusal, or the peer would send its messages as to a BEAM node.
     if (session.kind != PeerKind.STARLING
         && !session.peer.takesFirstMessage()
         && !(restricted && Refusals.isDoctor(node))) {
@@ -445,6 +442,7 @@ public final class SessionManager implements Timed, HealthListener {
       return;
     }
     refusals.cancel(node);
+    problems.solved(Refusals.TOO_OLD, node);
     if (swarm.refuses(now, node, hello.swarm())) {
       protocols.handleIncompatible(node, "the swarm names differ");
       close(now, node);
@@ -452,7 +450,7 @@ public final class SessionManager implements Timed, HealthListener {
       monitor.handleLeft(now, node);
       return;
     }
-    if (session.features != null && (session.leafPace == null) != (hello.leaf() == null)) {
+    if (session.isGreeted() && (session.leafPace == null) != (hello.leaf() == null)) {
       close(now, node); // The protocols decide once for each connection whether it leads to a leaf.
       return;
     }
@@ -465,13 +463,14 @@ public final class SessionManager implements Timed, HealthListener {
     if (!restricted && swarm.adopt(hello.swarm())) {
       incarnation.sendHellos();
     }
-    Set<Feature> before = session.features == null ? Set.of() : session.features;
+    boolean isFirst = !session.isGreeted();
     Set<Feature> features = EnumSet.noneOf(Feature.class);
-    features.addAll(before);
+    features.addAll(session.features);
     features.addAll(Feature.named(hello.features()));
     if (restricted) {
       features.removeAll(Door.CLOSED_FEATURES);
     }
+    session.protocol = hello.protocol();
     session.features = features;
     LeafPace pace = hello.leaf();
     session.leafPace = pace == null ? null : pace.capped();
@@ -480,45 +479,15 @@ public final class SessionManager implements Timed, HealthListener {
     join(now, session, now.nanos());
     monitor.handleIdentified(node, PeerKind.STARLING, hello.incarnation());
     twins.handleGreeted(node);
-    if (!session.supports(Feature.TWINS)) {
-      twins.handleIncarnation(session, hello.incarnation());
-    }
     incarnation.sendStart(session);
     if (session.member) {
-      if (pace != null || session.supports(Feature.FLEETS)) {
-        enterFleet(now);
-      }
-      guards |= sessions.isInFleet() && earlier.handleGreeted(now, session);
       protocols.handleGreeted(
           now,
-          new Greeting(session.peer, hello, session.rights, session.mayRelay, features, before));
+          new Greeting(session.peer, hello, session.rights, session.mayRelay, features, isFirst));
     }
     long seen = hello.seen().orElse(incarnation.micros());
     if (seen > incarnation.micros() && session.rights.contains(Right.WRITE)) {
       incarnation.raiseAbove(now, seen);
-    }
-  }
-
-  private void handleRoster(Now now, Session session, RosterMessage.Changes roster) {
-    if (!sessions.isInFleet() && roster.entries().stream().anyMatch(RosterEntry::leaf)) {
-      enterFleet(now);
-    }
-    if (session.shown != null) {
-      session.shown.handleReceived(roster);
-    }
-  }
-
-  /** From the first sign of a leaf on, neighbors must know whether each can list a large fleet. */
-  private void enterFleet(Now now) {
-    if (sessions.isInFleet()) {
-      return;
-    }
-    sessions.enterFleet();
-    for (Session each : sessions.unrestricted()) {
-      if (!each.leafLink && each.takesHello()) {
-        incarnation.sendHello(each.node());
-        guards |= each.member && earlier.handleGreeted(now, each);
-      }
     }
   }
 
@@ -712,7 +681,6 @@ public final class SessionManager implements Timed, HealthListener {
     twins.advance(now);
     if (guards) {
       edit.advance(now);
-      earlier.advance(now);
       refusals.advance(now);
       grantProblems.advance(now);
     }
@@ -722,7 +690,7 @@ public final class SessionManager implements Timed, HealthListener {
   public long untilNextNanos(Now now) {
     long until = twins.untilNextNanos(now);
     if (guards) {
-      until = Math.min(until, Math.min(edit.untilNextNanos(now), earlier.untilNextNanos(now)));
+      until = Math.min(until, edit.untilNextNanos(now));
       until =
           Math.min(
               until, Math.min(refusals.untilNextNanos(now), grantProblems.untilNextNanos(now)));

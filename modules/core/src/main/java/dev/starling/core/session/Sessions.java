@@ -58,7 +58,6 @@ public final class Sessions implements PeerView {
   private boolean isToldToWait;
   private boolean hasRestricted;
   private boolean suspendsAny;
-  private boolean isInFleet;
   private Set<Right> ownRights;
   private @Nullable String twinRefusal;
 
@@ -73,7 +72,6 @@ public final class Sessions implements PeerView {
     this.rights = rights;
     this.hasRestricted = RightsAccess.of(rights).hasRestricted();
     this.suspendsAny = !RightsAccess.of(rights).suspensions().isEmpty();
-    this.isInFleet = hasRestricted || ownPace != null;
     this.ownRights = rights.of(self);
     this.ownGrants = RightsAccess.of(rights).isRestricted(self) ? Grants.UNKNOWN : null;
   }
@@ -97,15 +95,6 @@ public final class Sessions implements PeerView {
 
   void handleForgotten(String node) {
     grants.remove(node);
-  }
-
-  /** Returns whether this process has had a sign that its swarm has leaves. */
-  boolean isInFleet() {
-    return isInFleet;
-  }
-
-  void enterFleet() {
-    isInFleet = true;
   }
 
   void setToldToWait(boolean told) {
@@ -205,6 +194,12 @@ public final class Sessions implements PeerView {
 
   public @Nullable Session get(String node) {
     return sessions.get(node);
+  }
+
+  @Override
+  public int protocolOf(String node) {
+    Session session = get(node);
+    return session == null ? 0 : session.protocol;
   }
 
   @Override

@@ -48,6 +48,7 @@ final class ShownLabels {
   SessionMessage.Hello toLeaf(SessionMessage.Hello hello) {
     LabelRecord labels = hello.labels();
     return new SessionMessage.Hello(
+        hello.protocol(),
         hello.incarnation(),
         hello.seen(),
         hello.release(),

@@ -4,7 +4,6 @@ import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Problem;
 import dev.starling.core.link.LinkScheduler;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.ConnectedPeer;
@@ -37,7 +36,7 @@ final class Twins implements Timed {
   /** A refusal counts for longer than the longest pause between two dials. */
   private static final long REFUSED_NANOS = 360_000_000_000L;
 
-  private record Known(long startedMicros, boolean readsRefusals) {}
+  private record Known(long startedMicros) {}
 
   private final String self;
   private final Membership members;
@@ -76,7 +75,7 @@ final class Twins implements Timed {
         processes.computeIfAbsent(session.node(), none -> new LinkedHashMap<>(2));
     Known before = known.remove(session.peer.creation());
     long started = before == null ? incarnation : Math.min(before.startedMicros(), incarnation);
-    known.put(session.peer.creation(), new Known(started, session.supports(Feature.TWINS)));
+    known.put(session.peer.creation(), new Known(started));
     if (known.size() > MAX_PROCESSES) {
       known.remove(known.keySet().iterator().next());
     }
@@ -111,13 +110,9 @@ final class Twins implements Timed {
         "two running processes are named "
             + node
             + ", and the one that started later is refused; stop it, or give it another --name");
-    if (returning.readsRefusals()) {
-      // Closing at once could reset the connection before the message is read.
-      links.send(node, new SessionMessage.Twin());
-      closeNanos.put(node, now.nanos() + CLOSE_AFTER_NANOS);
-    } else {
-      links.disconnect(node);
-    }
+    // Closing at once could reset the connection before the message is read.
+    links.send(node, new SessionMessage.Twin());
+    closeNanos.put(node, now.nanos() + CLOSE_AFTER_NANOS);
     return true;
   }
 

@@ -2,7 +2,6 @@ package dev.starling.core.session;
 
 import dev.starling.core.api.Right;
 import dev.starling.core.link.LinkScheduler;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.Greeting;
@@ -58,8 +57,7 @@ final class WaitingBase {
 
   /** Returns whether a state was sent after {@link #handleServing}, as far as the base can tell. */
   boolean isAnswer(OverlayMessage.State state) {
-    return (phase == Phase.ASKED || phase == Phase.ASKED_AGAIN)
-        && (state.survey() == SURVEY || !greeting.supports(Feature.SURVEYS));
+    return (phase == Phase.ASKED || phase == Phase.ASKED_AGAIN) && state.survey() == SURVEY;
   }
 
   /** Its answer shows no data. Returns false if it has had its second chance. */

@@ -6,7 +6,6 @@ import dev.starling.core.api.PeerKind;
 import dev.starling.core.comms.TopicChannel;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.message.CommsMessage.TopicSync;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.LabelRecord;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Now;
@@ -66,10 +65,6 @@ final class Confirmations implements Timed {
     this.peers = peers;
   }
 
-  private boolean lacksTopics(String node) {
-    return peers.supports(node, Feature.COMMS) && !peers.supports(node, Feature.TOPICS);
-  }
-
   /**
    * Returns the members that may publish. The distant ones of a large swarm are a sample. Leaves do
    * not ask each other, which would grow with the square of a fleet.
@@ -96,7 +91,6 @@ final class Confirmations implements Timed {
    */
   void request(Now now, List<String> nodes, long nanos, BiConsumer<Now, Set<String>> done) {
     SortedSet<String> missing = new TreeSet<>(nodes);
-    missing.removeIf(this::lacksTopics);
     missing.stream().filter(silent::contains).forEach(node -> ask(now, node));
     missing.removeAll(silent);
     if (missing.isEmpty()) {
@@ -181,7 +175,6 @@ final class Confirmations implements Timed {
     if (untilNextNanos(now) <= 0) {
       SortedSet<String> missing = new TreeSet<>();
       for (Request request : requests) {
-        request.missing().removeIf(this::lacksTopics);
         missing.addAll(request.missing());
       }
       missing.forEach(node -> ask(now, node));

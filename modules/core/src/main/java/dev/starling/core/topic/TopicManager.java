@@ -12,7 +12,6 @@ import dev.starling.core.comms.CommsManager;
 import dev.starling.core.comms.TopicChannel;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.message.CommsMessage;
-import dev.starling.core.message.Feature;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.Ending;
 import dev.starling.core.port.Now;
@@ -205,7 +204,7 @@ public final class TopicManager implements Protocol {
 
   /** Releases without bundles may take a part of a batch, and then report all of it as refused. */
   private long criticalBatchBytes(String node) {
-    return peers.supports(node, Feature.BUNDLES) ? channel.pieceBytes(node) : 0;
+    return peers.isGreeted(node) ? channel.pieceBytes(node) : 0;
   }
 
   /** Sends values that are together within the {@link #LIMITS} to all subscribers. */
@@ -373,7 +372,7 @@ public final class TopicManager implements Protocol {
     restricted.handleMemberChanged(now, event);
     if (event instanceof SwarmEvent.NodeUp up) {
       joinGaps.handleUp(now, up.node());
-      if (peers.supports(up.node(), Feature.TOPICS)) {
+      if (peers.isGreeted(up.node())) {
         newcomers.put(up.node(), now.nanos());
       }
       handleChanged(up.node());

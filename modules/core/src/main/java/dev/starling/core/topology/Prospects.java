@@ -2,7 +2,6 @@ package dev.starling.core.topology;
 
 import dev.starling.core.api.Commander;
 import dev.starling.core.message.VoteMemory;
-import dev.starling.core.message.VoteMessage;
 import dev.starling.core.message.VoterSet;
 import java.util.Comparator;
 import java.util.List;
@@ -14,19 +13,10 @@ final class Prospects {
   private final PeerStates peers;
   private final CandidateOrder order;
 
-  /** The voters that a candidate of the first release named last; empty if none did. */
-  private List<String> earlierVoters = List.of();
-
   Prospects(Electorate electorate, CandidateOrder order) {
     this.electorate = electorate;
     this.peers = electorate.peers;
     this.order = order;
-  }
-
-  void handleRequest(VoteMessage.Request request) {
-    if (request.voters() == null) {
-      earlierVoters = request.seats();
-    }
   }
 
   /** Returns whether this node needs a set of voters, and knows none. */
@@ -61,14 +51,11 @@ final class Prospects {
   }
 
   /**
-   * Returns whether a member votes in the elections of the first release or of {@code quorumSize}.
-   * While a quorum of them is left, they elect the commander, and the others only support it.
+   * Returns whether a member votes in the elections of {@code quorumSize}. While a quorum of them
+   * is left, they elect the commander, and the others only support it.
    */
   private boolean electsWithoutSet(PeerState peer) {
-    return electorate.isVoter(peer)
-        && peer.votes()
-        && !electorate.electsAlike(peer)
-        && (earlierVoters.isEmpty() || earlierVoters.contains(peer.node));
+    return electorate.isVoter(peer) && peer.votes() && !electorate.electsAlike(peer);
   }
 
   private boolean isFree(PeerState peer) {

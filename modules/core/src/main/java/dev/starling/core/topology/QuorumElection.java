@@ -190,7 +190,6 @@ final class QuorumElection implements Election {
 
     @Override
     public void handle(VoteMessage.Request request) {
-      prospects.handleRequest(request);
       VoteRule rule =
           request.won() ? handleRenewal(now, peer, request) : handleRequest(now, peer, request);
       if (rule != null) {
@@ -271,10 +270,7 @@ final class QuorumElection implements Election {
         request.verdict() == VoteMessage.Verdict.DISMISSED && electorate.isLeaving();
     VoteRule rule = rules.ofCommander(peer, request);
     report.handleCommander(
-        !electorate.selfVotes()
-            || request.verdict() == VoteMessage.Verdict.COUNTED
-            // A commander of the first release has no verdicts, and takes no new term for a member.
-            || (request.leaseMillis() == 0 && (rule == null || rule == VoteRule.LATER_TERM)));
+        !electorate.selfVotes() || request.verdict() == VoteMessage.Verdict.COUNTED);
     if (rule == null) {
       vote(now, peer, request);
     }

@@ -13,7 +13,6 @@ import dev.starling.core.api.Token;
 import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.api.Voters;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.MemberRecord;
 import dev.starling.core.message.MessageCheck;
 import dev.starling.core.message.Profile;
@@ -241,7 +240,7 @@ public final class TopologyManager implements Protocol, ElectionView {
 
   @Override
   public void handleGreeted(Now now, Greeting greeting) {
-    if (greeting.introduces(Feature.TOPOLOGY)) {
+    if (greeting.isFirst()) {
       handleConnected(now, greeting.node());
     }
   }

@@ -23,8 +23,6 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class CommsManagerTest {
   private static final SendOutcome EXPIRED = SendOutcome.dropped(Reason.EXPIRED);
@@ -75,19 +73,15 @@ class CommsManagerTest {
     assertEquals(11_002, a.comms.links().get(0).dropped());
   }
 
-  @ParameterizedTest
-  @CsvSource({"true, 2", "false, 100"})
-  void criticalMessagesThatWaitAreSentTogetherIfTheReceiverSupportsIt(
-      boolean supported, int sentMessages) {
+  @Test
+  void criticalMessagesThatWaitAreSentTogether() {
     Pair.Node b = world.node("b", 20, CommsConfig.DEFAULT);
-    a.readsBatches = supported;
     List<SendOutcome> ended = new ArrayList<>();
     List<Value> bodies = IntStream.range(0, 100).<Value>mapToObj(Value::of).toList();
     bodies.forEach(body -> send(body, Priority.CRITICAL, ended::add));
     world.connect(a, b);
     assertEquals(
-        sentMessages,
-        a.sent.stream().filter(sent -> sent.message() instanceof CommsMessage.Critical).count());
+        2, a.sent.stream().filter(sent -> sent.message() instanceof CommsMessage.Critical).count());
 
     // The second message is lost.
     a.sent.removeIf(

@@ -5,7 +5,6 @@ import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.message.CommsMessage;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
 import dev.starling.core.monitor.FakeMembers;
 import dev.starling.core.port.FakePeers;
@@ -41,8 +40,6 @@ final class Pair {
     final Set<String> restricted = new HashSet<>();
     final Set<String> silent = new HashSet<>();
     final UnlimitedLinks links = new UnlimitedLinks(Pair.this::now, this::send);
-    boolean readsBatches = true;
-    boolean readsDates = true;
 
     Node(String name, long incarnation, CommsConfig config) {
       this.name = name;
@@ -52,13 +49,6 @@ final class Pair {
             @Override
             public @Nullable Grants grantsOf(String node) {
               return restricted.contains(node) ? Grants.UNKNOWN : null;
-            }
-
-            @Override
-            public boolean supports(String node, Feature feature) {
-              return feature == Feature.DATED
-                  ? readsDates
-                  : feature != Feature.BATCHES || readsBatches;
             }
           };
       this.comms =

@@ -219,7 +219,7 @@ final class ConnectorBench implements Transport {
     dialing.remove(node);
     for (PeerListener protocol : List.of(connector, paths)) {
       protocol.handleConnected(now(), peer);
-      protocol.handleGreeted(now(), new Greeting(peer, hello, Set.of(), false, Set.of(), Set.of()));
+      protocol.handleGreeted(now(), new Greeting(peer, hello, Set.of(), false, Set.of(), true));
     }
     connector.handleJoined(node);
     sleep(Duration.ofSeconds(1));

@@ -1,7 +1,6 @@
 package dev.starling.core.lock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,7 +16,6 @@ import dev.starling.core.message.LockMessage.Part;
 import dev.starling.core.message.LockMessage.Result;
 import dev.starling.core.message.LockMessage.Store;
 import dev.starling.core.message.LockMessage.Stored;
-import dev.starling.core.port.FakePeers;
 import dev.starling.core.topology.SeatsBench;
 import java.time.Duration;
 import java.util.List;
@@ -72,68 +70,6 @@ class LargeTableRulesTest {
   }
 
   @Test
-  void theSmallRoomHoldsWhileAVoterRunsAnEarlierReleaseOrDidSoLast() {
-    command(LARGE);
-    bench.downgrade("y");
-    assertEquals(Result.DONE, tryLock("without a seat"));
-    assertNull(bench.limitProblem());
-
-    bench.take("b", LockMessage.class);
-    bench.downgrade("b");
-    assertEquals(Result.FULL, tryLock("next"));
-    assertTrue(String.valueOf(bench.limitProblem()).contains("once the voter b is upgraded"));
-    bench.advance(Duration.ofSeconds(20));
-    assertEquals(List.of(), bench.take("b", LockMessage.class));
-
-    bench.locks.handleDisconnected(bench.now(), "b");
-    assertEquals(Result.FULL, tryLock("next"));
-  }
-
-  @Test
-  void aVoterOfAnEarlierReleaseGetsTheTableOnceItIsSmall() {
-    command(LARGE);
-    bench.downgrade("b");
-    bench.advance(Duration.ofMillis(MINUTE_MILLIS));
-    for (int i = 0; i < LARGE / LockTable.SWEEP_ENTRIES; i++) {
-      bench.confirm("a");
-      bench.locks.settle(bench.now());
-    }
-    bench.advance(Duration.ofSeconds(3));
-
-    assertEquals(List.of(), bench.take("b", Store.class).get(0).locks().entries());
-    assertNull(bench.limitProblem());
-  }
-
-  @Test
-  void onlyAnEarlierReleaseGetsTheWholeTableToRestateItsTimes() {
-    command(100);
-    bench.downgrade("b");
-    bench.confirm("b");
-    bench.take("a", LockMessage.class);
-    bench.take("b", LockMessage.class);
-    bench.advance(Duration.ofSeconds(10));
-
-    assertEquals(List.of(), bench.take("a", Store.class).get(0).locks().entries());
-    assertEquals(50_000, bench.take("b", Store.class).get(0).locks().entries().get(99).minMillis());
-  }
-
-  @Test
-  void aCommanderOfAnEarlierReleaseGetsNoAnswerUntilTheTableIsSmall() {
-    bench.receive("a", new Store(orders(LATER, 1, LARGE)));
-    bench.downgrade("b");
-    bench.take("b", LockMessage.class);
-    bench.receive("b", new LockMessage.Fetch(LATER + 1));
-    assertEquals(List.of(), bench.take("b", LockMessage.Copy.class));
-    assertEquals(List.of(), bench.take("b", Part.class));
-
-    bench.advance(Duration.ofMillis(MINUTE_MILLIS));
-    bench.receive("b", new LockMessage.Fetch(LATER + 1));
-    assertEquals(
-        List.of(new LockMessage.Copy(LATER + 1, new LockChanges(LATER, 1, true, List.of()))),
-        bench.take("b", LockMessage.Copy.class));
-  }
-
-  @Test
   void aTableIsNotSentAgainWhileItIsUnderWay() {
     command(LARGE);
     bench.sendingParts = true;
@@ -165,7 +101,7 @@ class LargeTableRulesTest {
 
   @Test
   void partsAndWaitingChangesHaveALimit() {
-    Transfers transfers = new Transfers(new FakePeers(), node -> bench.sendingParts, bench);
+    Transfers transfers = new Transfers(node -> bench.sendingParts, bench);
     LockChanges part = orders(LATER, 1, LARGE);
     int parts = (int) (part.maxBytes() / part.bytes()) + 1;
     for (long i = 0; i < parts; i++) {
@@ -204,17 +140,5 @@ class LargeTableRulesTest {
     assertEquals(Result.DONE, tryLock("o999"));
     assertEquals(Result.DONE, tryLock("new"));
     assertEquals(before - 3, bench.locks.image().entries().size());
-  }
-
-  @Test
-  void anEarlierReleaseGetsTheWholeListOrNone() {
-    command(300);
-    assertEquals(300, ask(Action.LIST, "", 0).get(0).locks().entries().size());
-    command(LARGE);
-    assertEquals(List.of(), ask(Action.LIST, "", 0));
-    Answer page = ask(Action.LIST, "o0", MINUTE_MILLIS).get(0);
-    assertEquals(Result.FULL, page.result());
-    assertEquals(Transfers.PART_ENTRIES, page.locks().entries().size());
-    assertFalse(page.locks().entries().stream().anyMatch(entry -> entry.name().equals("o0")));
   }
 }

@@ -13,7 +13,7 @@ import dev.starling.core.message.SessionMessage;
 import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.Durability;
-import dev.starling.core.overlay.TacticalOverlay;
+import dev.starling.core.overlay.Surroundings;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.FakePeers;
 import dev.starling.core.port.Greeting;
@@ -25,7 +25,6 @@ import dev.starling.core.topology.SeatsBench;
 import dev.starling.crdt.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -40,10 +39,8 @@ public final class LockBench implements ProtocolEffects {
   public final SeatsBench election;
   public final LockManager locks;
   final long term;
-  final Set<String> early = new HashSet<>();
   boolean sendingParts;
   private final Problems problems = new Problems();
-  private final Set<String> earlier = new HashSet<>();
   private final String others;
   private final List<Sent> sent = new ArrayList<>();
   private boolean started;
@@ -70,7 +67,7 @@ public final class LockBench implements ProtocolEffects {
             now -> election().mandate(),
             copies(),
             () -> false,
-            new Releases(),
+            new Members(),
             new Punctuality(HealthConfig.DEFAULT, problems, node -> false),
             new LockManager.Connections((now, node) -> {}, (now, node) -> {}, node -> sendingParts),
             problems,
@@ -98,13 +95,6 @@ public final class LockBench implements ProtocolEffects {
     return election.now();
   }
 
-  /** A member starts again, with the release before large tables. */
-  void downgrade(String node) {
-    locks.handleDisconnected(now(), node);
-    earlier.add(node);
-    connect(node);
-  }
-
   void connect(String node) {
     greet(node);
     locks.settle(now());
@@ -112,15 +102,12 @@ public final class LockBench implements ProtocolEffects {
 
   /** Connects a member, without the end of the input at which the locks learn of a new term. */
   void greet(String node) {
-    Set<Feature> features =
-        earlier.contains(node)
-            ? Set.of(Feature.LOCKS)
-            : Set.of(Feature.LOCKS, Feature.LARGE_TABLES);
+    Set<Feature> features = Set.of(Feature.LOCKS);
     SessionMessage.Hello hello =
         new SessionMessage.Hello(1, OptionalLong.empty(), "test", List.of(), "");
     ConnectedPeer peer = new ConnectedPeer(node, 1, true, true, 0);
     locks.handleGreeted(
-        now(), new Greeting(peer, hello, Set.of(Right.WRITE), false, features, Set.of()));
+        now(), new Greeting(peer, hello, Set.of(Right.WRITE), false, features, true));
   }
 
   public void receive(String from, LockMessage message) {
@@ -174,28 +161,16 @@ public final class LockBench implements ProtocolEffects {
         .orElse(null);
   }
 
-  private final class Releases extends FakePeers {
+  private final class Members extends FakePeers {
     @Override
     public boolean supports(String node, Feature feature) {
-      return switch (feature) {
-        case EARLY_RELEASE -> early.contains(node);
-        case LARGE_TABLES, RENEWALS -> !earlier.contains(node);
-        default -> true;
-      };
+      return true;
     }
   }
 
   private static Copies copies() {
-    TacticalOverlay.Effects alone =
-        new TacticalOverlay.Effects() {
-          @Override
-          public void send(String node, Message message) {}
-
-          @Override
-          public void emit(SwarmEvent event) {}
-        };
-    return new TacticalOverlay(
-            OverlayConfig.DEFAULT, Replica.of("m", 1), new SplittableRandom(1), alone)
+    return new Surroundings()
+        .overlay(OverlayConfig.DEFAULT, Replica.of("m", 1), new SplittableRandom(1))
         .copies();
   }
 }

@@ -207,8 +207,11 @@ class LockRulesTest {
     grantToX();
     assertEquals(List.of("2 whole"), stores("a"));
     assertEquals(List.of("2 whole"), stores("b"));
-    confirmed("x", Action.RELEASE);
+    ask("x", Action.RELEASE);
+    assertEquals(List.of(), stores("a"), "a release waits for others to share a sync");
+    bench.advance(Duration.ofNanos(Replication.SHARE_NANOS));
     assertEquals(List.of("3"), stores("a"));
+    bench.confirm("a");
     bench.advance(Duration.ofNanos(Replication.SHARE_NANOS));
     assertEquals(List.of("3"), stores("b"));
 
@@ -290,7 +293,8 @@ class LockRulesTest {
   }
 
   private static LockMessage.Request request(long term, long claim, long number, Action action) {
-    return new LockMessage.Request(term, claim, number, action, "door", "", LEASE_MILLIS, 0, 0);
+    return new LockMessage.Request(
+        term, claim, number, action, "door", "", LEASE_MILLIS, 0, action == Action.LIST ? 128 : 0);
   }
 
   private List<Result> results(String to) {

@@ -27,7 +27,6 @@ class ReleaseRulesTest {
 
   @BeforeEach
   void begin() {
-    bench.early.add("x");
     bench.copy("a", LockChanges.NONE);
   }
 
@@ -87,14 +86,11 @@ class ReleaseRulesTest {
   void otherReleasesAreStoredBeforeTheirAnswer() {
     grant("x", "with a minimum", 1_000, 0);
     grant("x", "with a maximum", 0, 1_000);
-    grant("y", "of an earlier release", 0, 0);
     ask("x", Action.RELEASE, "with a minimum");
     ask("x", Action.RELEASE, "with a maximum");
-    ask("y", Action.RELEASE, "of an earlier release");
 
-    assertEquals(3, written().size());
+    assertEquals(2, written().size());
     assertEquals(NOTHING, results("x"));
-    assertEquals(NOTHING, results("y"));
   }
 
   private void grant(String to, String name, long minMillis, long maxMillis) {

@@ -1,7 +1,6 @@
 package dev.starling.core.lock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
@@ -18,12 +17,11 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The voter {@code a} has joined two groups of shards. The voter {@code b} knows no rounds. */
+/** The voter {@code a} has joined two groups of shards. */
 class RoundRulesTest {
   private final LockBench bench = new LockBench("mab", "ab", LockChanges.NONE);
 
   RoundRulesTest() {
-    bench.downgrade("b");
     bench.copy("a", LockChanges.NONE);
     for (int claim = 1; claim <= 2; claim++) {
       bench.receive(
@@ -67,13 +65,11 @@ class RoundRulesTest {
   }
 
   @Test
-  void aRoundOfShardsIsAnsweredWhenAnEarlierVoterHasStoredItsEntries() {
+  void aRoundOfShardsIsAnsweredWhenAnotherVoterHasStoredIt() {
     renew("a", Subject.SHARDS, 8_000, 1);
     bench.advance(Duration.ofMillis(20));
     assertEquals(new Prolonged("a", 8_800, LongList.wrap(2)), lastStore("a").prolonged());
-    Store listed = lastStore("b");
-    assertNull(listed.prolonged());
-    assertEquals(List.of(8_800L), holds(listed.locks()));
+    assertEquals(new Prolonged("a", 8_800, LongList.wrap(2)), lastStore("b").prolonged());
     assertEquals(List.of(), bench.take("a", Renewed.class));
     bench.confirm("b");
     assertEquals(LongList.EMPTY, bench.take("a", Renewed.class).get(0).refused());

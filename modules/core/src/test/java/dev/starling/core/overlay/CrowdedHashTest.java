@@ -8,7 +8,6 @@ import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlayLimits;
-import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
@@ -32,19 +31,12 @@ class CrowdedHashTest {
 
   private final List<Message> sent = new ArrayList<>();
   private final TacticalOverlay overlay =
-      new TacticalOverlay(
-          OverlayConfig.DEFAULT,
-          Replica.of("a@h", 1),
-          new Random(1),
-          new TacticalOverlay.Effects() {
-            @Override
-            public void send(String node, Message message) {
-              sent.add(message);
-            }
-
-            @Override
-            public void emit(SwarmEvent event) {}
-          });
+      new Surroundings() {
+        @Override
+        public void send(String node, Message message) {
+          sent.add(message);
+        }
+      }.overlay(OverlayConfig.DEFAULT, Replica.of("a@h", 1), new Random(1));
 
   /** "Aa" and "BB" have the same hash code. */
   private static OverlayKey colliding(int number) {

@@ -9,9 +9,7 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
-import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
-import dev.starling.core.message.Message;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
@@ -36,16 +34,8 @@ class EarlierDataTest {
   }
 
   private EarlierData earlier() {
-    TacticalOverlay.Effects alone =
-        new TacticalOverlay.Effects() {
-          @Override
-          public void send(String node, Message message) {}
-
-          @Override
-          public void emit(SwarmEvent event) {}
-        };
-    return new TacticalOverlay(
-            OverlayConfig.DEFAULT, SINCE, store, Durability.none(), new SplittableRandom(1), alone)
+    return new Surroundings()
+        .overlay(OverlayConfig.DEFAULT, SINCE, store, Durability.none(), new SplittableRandom(1))
         .before(SINCE.incarnation());
   }
 

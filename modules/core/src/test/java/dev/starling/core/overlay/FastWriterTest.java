@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two of three nodes write faster than their links can carry the changes. */
 @Tag("full")
@@ -35,14 +35,10 @@ class FastWriterTest {
   private OverlayBench bench;
   private int millis;
 
-  @ParameterizedTest(name = "short log: {0}, alone: {1}")
-  @CsvSource({"false, false", "true, false", "false, true", "true, true"})
-  void everyMemberKeepsReceivingFromBothWritersAndCatchesUpAfterwards(
-      boolean shortLog, boolean alone) {
+  @ParameterizedTest(name = "short log: {0}")
+  @ValueSource(booleans = {false, true})
+  void everyMemberKeepsReceivingFromBothWritersAndCatchesUpAfterwards(boolean shortLog) {
     bench = new OverlayBench(1, shortLog ? 50 : OverlayConfig.DEFAULT.maxRecords());
-    if (alone) {
-      NODES.forEach(bench::setAlone);
-    }
     NODES.forEach(bench::start);
     bench.connectAll();
 
@@ -51,8 +47,7 @@ class FastWriterTest {
       writeFor(PERIOD_MILLIS);
       clocks().forEach((route, clock) -> assertNotEquals(before.get(route), clock, route));
     }
-    assertEquals(
-        shortLog || !alone, bench.sent.stream().anyMatch(OverlayMessage.Range.class::isInstance));
+    assertTrue(bench.sent.stream().anyMatch(OverlayMessage.Range.class::isInstance));
 
     assertTrue(bench.converges(Duration.ofSeconds(10)));
     assertEquals(expected.size(), bench.overlays.get("c").snapshot().size());

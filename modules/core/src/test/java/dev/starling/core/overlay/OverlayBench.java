@@ -36,8 +36,6 @@ import java.util.function.Predicate;
  * messages while a wire has room.
  */
 public final class OverlayBench {
-  /** The send window of an overlay that runs alone, as the protocol page states it. */
-  public static final int MAX_UNANSWERED = 8;
 
   public static final int WIRE_MESSAGES = 4;
 
@@ -49,9 +47,6 @@ public final class OverlayBench {
   /** All sent messages, in order. */
   public final List<Message> sent = new ArrayList<>();
 
-  /** The connections that a node has asked to renew, as "from>to". The bench keeps them. */
-  public final Set<String> reconnects = new TreeSet<>();
-
   /** A majority needs all of these. Without any, there is none. */
   final Set<String> voters = new TreeSet<>();
 
@@ -60,7 +55,6 @@ public final class OverlayBench {
 
   private final Map<String, Deque<Message>> wires = new LinkedHashMap<>();
   private final Set<String> awake = new LinkedHashSet<>();
-  private final Set<String> alone = new HashSet<>();
   private final Set<String> unreadable = new HashSet<>();
   private final TreeSet<String> links = new TreeSet<>();
   private final Map<String, Long> wallOffsets = new HashMap<>();
@@ -86,11 +80,6 @@ public final class OverlayBench {
   /** Sets the memory of nodes that are started from now on. */
   void setMemory(long limitBytes) {
     config = config.withMemory(OverlayMemory.of(limitBytes));
-  }
-
-  /** Lets nodes run as in a program of their own: without a scheduler and without features. */
-  public void setAlone(String... nodes) {
-    alone.addAll(List.of(nodes));
   }
 
   /** Suspends or resumes a node. Messages to a suspended node wait. */
@@ -144,80 +133,72 @@ public final class OverlayBench {
     events.put(node, new ArrayList<>());
     Long given = nextIncarnations.remove(node);
     incarnations.put(node, given == null ? Long.valueOf(1_000 + random.nextInt(1 << 30)) : given);
+    Surroundings surroundings =
+        new Surroundings() {
+          @Override
+          public void send(String to, Message message) {
+            transmit(node, to, message);
+          }
+
+          @Override
+          public void wake(String to, boolean bulk) {
+            awake.add(node + ">" + to);
+          }
+
+          @Override
+          public long silentNanos(String other) {
+            return stopped.contains(other) ? Long.MAX_VALUE : 0;
+          }
+
+          @Override
+          public boolean supports(String other, Feature feature) {
+            return true;
+          }
+
+          @Override
+          public boolean isMajority(Now now, boolean withSelf, Predicate<String> has) {
+            return !voters.isEmpty()
+                && voters.stream().allMatch(it -> it.equals(node) ? withSelf : has.test(it));
+          }
+
+          @Override
+          public boolean counts(String member) {
+            return voters.isEmpty() || voters.contains(member);
+          }
+
+          @Override
+          public void emit(SwarmEvent event) {
+            events.get(node).add((SwarmEvent.OverlayChanged) event);
+          }
+
+          @Override
+          public boolean areMembersComplete(Now now) {
+            return overlays.keySet().stream()
+                .allMatch(other -> other.equals(node) || links.contains(link(node, other)));
+          }
+
+          @Override
+          public OptionalLong incarnationOf(String other) {
+            return links.contains(link(node, other))
+                ? OptionalLong.of(incarnations.get(other))
+                : OptionalLong.empty();
+          }
+
+          @Override
+          public void higherIncarnationSeen(Now now, long incarnation) {
+            // Random, as on real nodes: an earlier process may have taken the next one.
+            long raised = incarnation + 1 + random.nextInt(1_000_000);
+            incarnations.put(node, raised);
+            overlays.get(node).handleIncarnationChanged(now, Replica.of(node, raised));
+          }
+        };
     TacticalOverlay overlay =
-        new TacticalOverlay(
+        surroundings.overlay(
             config,
             Replica.of(node, incarnations.get(node)),
             kept,
             durability(node),
-            new Random(random.nextLong()),
-            new TacticalOverlay.Effects() {
-              @Override
-              public void send(String to, Message message) {
-                transmit(node, to, message);
-              }
-
-              @Override
-              public boolean wake(String to, boolean bulk) {
-                if (!alone.contains(node)) {
-                  awake.add(node + ">" + to);
-                }
-                return !alone.contains(node);
-              }
-
-              @Override
-              public boolean reconnect(String other) {
-                reconnects.add(node + ">" + other);
-                return false;
-              }
-
-              @Override
-              public long silentNanos(String other) {
-                return stopped.contains(other) ? Long.MAX_VALUE : 0;
-              }
-
-              @Override
-              public boolean supports(String other, Feature feature) {
-                return !alone.contains(node) && !alone.contains(other);
-              }
-
-              @Override
-              public boolean isMajority(Now now, boolean withSelf, Predicate<String> has) {
-                return !voters.isEmpty()
-                    && voters.stream().allMatch(it -> it.equals(node) ? withSelf : has.test(it));
-              }
-
-              @Override
-              public boolean counts(String member) {
-                return voters.isEmpty() || voters.contains(member);
-              }
-
-              @Override
-              public void emit(SwarmEvent event) {
-                events.get(node).add((SwarmEvent.OverlayChanged) event);
-              }
-
-              @Override
-              public boolean areMembersComplete(Now now) {
-                return overlays.keySet().stream()
-                    .allMatch(other -> other.equals(node) || links.contains(link(node, other)));
-              }
-
-              @Override
-              public OptionalLong incarnationOf(String other) {
-                return links.contains(link(node, other))
-                    ? OptionalLong.of(incarnations.get(other))
-                    : OptionalLong.empty();
-              }
-
-              @Override
-              public void higherIncarnationSeen(Now now, long incarnation) {
-                // Random, as on real nodes: an earlier process may have taken the next one.
-                long raised = incarnation + 1 + random.nextInt(1_000_000);
-                incarnations.put(node, raised);
-                overlays.get(node).handleIncarnationChanged(now, Replica.of(node, raised));
-              }
-            });
+            new Random(random.nextLong()));
     overlays.put(node, overlay);
     return overlay;
   }

@@ -10,8 +10,6 @@ import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlayMemory;
-import dev.starling.core.api.SwarmEvent;
-import dev.starling.core.message.Message;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Replica;
 import java.time.Duration;
@@ -27,17 +25,11 @@ class StoreMemoryTest {
   @Test
   void refusesOnlyWritesThatNeedMoreMemory() {
     TacticalOverlay overlay =
-        new TacticalOverlay(
-            OverlayConfig.DEFAULT.withMemory(OverlayMemory.of(LIMIT)),
-            Replica.of("a@h", 1),
-            new Random(1),
-            new TacticalOverlay.Effects() {
-              @Override
-              public void send(String node, Message message) {}
-
-              @Override
-              public void emit(SwarmEvent event) {}
-            });
+        new Surroundings()
+            .overlay(
+                OverlayConfig.DEFAULT.withMemory(OverlayMemory.of(LIMIT)),
+                Replica.of("a@h", 1),
+                new Random(1));
     Now now = new Now(0, 1_800_000_000_000L);
     overlay.count(now, "hits", 1, WriteCallback.IGNORED);
     OverlayException refused = fill(overlay, now, "e", KILOBYTE);

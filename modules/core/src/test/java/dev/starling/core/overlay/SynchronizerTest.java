@@ -9,7 +9,6 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.OverlayMessage;
-import dev.starling.core.overlay.store.DeltaLog;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
@@ -41,25 +40,6 @@ class SynchronizerTest {
     assertEquals(
         2, bench.countSent(OverlayMessage.State.class), "the other nodes compare their state once");
     assertEquals("1", bench.text("c", "x"));
-  }
-
-  @Test
-  void aMemberThatDoesNotFollowIsRepairedOnlyIfItMakesNoProgress() {
-    bench.setAlone("a", "b", "c");
-    bench.startConnected("a", "b", "c");
-    bench.setStopped("c", true);
-    bench.put("a", "x", "1");
-    VersionVector first = bench.overlays.get("a").snapshot().vector();
-    bench.put("a", "y", "2");
-    bench.advance(SOON);
-    bench.sent.clear();
-    OverlayMessage.State state =
-        new OverlayMessage.State(true, first, 0, bench.now("c").epochMillis());
-
-    bench.overlays.get("b").handleMessage(bench.now("b"), "c", state);
-    assertEquals(0, bench.countSent(OverlayMessage.Changes.class), "c is receiving from a");
-    bench.overlays.get("b").handleMessage(bench.now("b"), "c", state);
-    assertEquals(1, bench.countSent(OverlayMessage.Changes.class), "c has received nothing since");
   }
 
   /**
@@ -164,32 +144,14 @@ class SynchronizerTest {
   }
 
   @Test
-  void anAcknowledgedChangeLeavesNoTimerForTheNextOne() {
-    bench.setAlone("a");
+  void aSentChangeLeavesNoTimerForTheNextOne() {
     bench.startConnected("a", "b", "c");
     bench.put("a", "x", "1");
     bench.step(20);
 
-    assertEquals(2, bench.countSent(OverlayMessage.Ack.class));
+    assertEquals(2, bench.countSent(OverlayMessage.Changes.class));
     long untilNanos = bench.overlays.get("a").untilNextNanos(bench.now("a"));
     assertTrue(untilNanos > Duration.ofMillis(400).toNanos(), untilNanos + " ns");
-  }
-
-  @Test
-  void withoutASchedulerFewDeltasAreUnanswered() {
-    bench.setAlone("a", "b");
-    bench.startConnected("a", "b");
-    bench.setStopped("b", true);
-    for (int i = 0; i < 50; i++) {
-      bench.put("a", "x" + i, "x".repeat(DeltaLog.MAX_BATCH_BYTES));
-    }
-    bench.advance(Duration.ofMillis(400));
-    assertEquals(OverlayBench.MAX_UNANSWERED, bench.countSent(OverlayMessage.Changes.class));
-    bench.advance(Duration.ofMillis(500));
-    assertEquals(OverlayBench.MAX_UNANSWERED + 1, bench.countSent(OverlayMessage.Changes.class));
-
-    bench.setStopped("b", false);
-    assertTrue(bench.converges(Duration.ofMillis(100)));
   }
 
   private long deltasOf(int changes, Duration apart) {
@@ -278,7 +240,6 @@ class SynchronizerTest {
 
   @Test
   void inconsistentMessagesAreDroppedAndCounted() {
-    bench.setAlone("a");
     bench.startConnected("a", "b", "c");
     Replica replica = Replica.of("b", 9);
     OverlayKey key = new OverlayKey(OverlayKind.ENTITY, "x");
@@ -291,11 +252,12 @@ class SynchronizerTest {
     TacticalOverlay a = bench.overlays.get("a");
     a.handleMessage(bench.now("a"), "b", new OverlayMessage.Changes(1, false, delta));
     a.handleMessage(bench.now("a"), "b", new OverlayMessage.Offer());
+    long exchange = bench.sent(OverlayMessage.Fetch.class).get(0).exchange();
     a.handleMessage(
         bench.now("a"),
         "b",
         new OverlayMessage.Range(
-            5, VersionVector.of(Map.of(replica, 1L)), 0, 7, List.of(), List.of(beyond)));
+            exchange, VersionVector.of(Map.of(replica, 1L)), 0, 7, List.of(), List.of(beyond)));
     assertEquals(2, a.contradictions());
     assertEquals(0, a.snapshot().size());
     bench.put("b", "y", "1");
@@ -322,9 +284,6 @@ class SynchronizerTest {
     bench = new OverlayBench(seed, 1 + random.nextInt(60));
     int nodes = 2 + random.nextInt(random.nextInt(10) == 0 ? 24 : 6);
     for (int i = 0; i < nodes; i++) {
-      if (seed % 3 == 0 && random.nextBoolean()) {
-        bench.setAlone("n" + i);
-      }
       bench.start("n" + i);
     }
     for (int i = 0; i < 300; i++) {

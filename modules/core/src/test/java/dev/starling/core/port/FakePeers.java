@@ -3,6 +3,7 @@ package dev.starling.core.port;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.message.Feature;
+import dev.starling.core.message.ProtocolNumber;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -11,6 +12,11 @@ public class FakePeers implements PeerView {
   @Override
   public boolean isConnected(String node) {
     return true;
+  }
+
+  @Override
+  public int protocolOf(String node) {
+    return isConnected(node) ? ProtocolNumber.CURRENT : 0;
   }
 
   @Override

@@ -147,8 +147,7 @@ class DoorListTest {
 
   private boolean passesDown(Message message) {
     Sessions sessions = (Sessions) fleet.star.core(BASE).peers();
-    assertTrue(
-        fleet.swarm.advanceUntil(() -> sessions.supports(TRUCK, Feature.GRANTS), ofMinutes(1)));
+    assertTrue(fleet.swarm.advanceUntil(() -> sessions.isGreeted(TRUCK), ofMinutes(1)));
     return Objects.requireNonNull(sessions.get(TRUCK)).readable(message) != null;
   }
 

@@ -324,7 +324,7 @@ public final class ShardClient {
     claim.sendNanos = now.nanos() + untilRenewalMillis(now) * NANOS_PER_MILLI;
     Now sent = claim.sent;
     Commander commander = link.mandate.commander();
-    String refusal = link.mayLock() ? link.whyUnsupported() : link.whyNotAllowed();
+    String refusal = link.mayLock() ? null : link.whyNotAllowed();
     if (refusal == null && claim.leaveEnd == null) {
       refusal = link.mandate.quorumRefusal();
     }
@@ -452,10 +452,7 @@ public final class ShardClient {
   public boolean isIdle() {
     return claims.values().stream()
         .allMatch(
-            claim ->
-                claim.leaveEnd != null
-                    && !claim.isStopping()
-                    && (link.mandate.isHopeless() || link.whyUnsupported() != null));
+            claim -> claim.leaveEnd != null && !claim.isStopping() && link.mandate.isHopeless());
   }
 
   public @Nullable Unfinished unfinished() {

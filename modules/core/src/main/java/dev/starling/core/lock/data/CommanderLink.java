@@ -3,7 +3,6 @@ package dev.starling.core.lock.data;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Right;
 import dev.starling.core.lock.table.LockTable;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Request;
@@ -113,18 +112,10 @@ public final class CommanderLink {
 
   /**
    * Returns whether only the commander can tell what is safe. Without voters, the members that a
-   * node hears suffice, but a leaf hears only its bases. A commander that is too old to sync for it
-   * leaves it no choice.
+   * node hears suffice, but a leaf hears only its bases.
    */
   boolean needsSyncViaLeader() {
-    if (!peers.isLeaf() || mandate.hasVoters()) {
-      return false;
-    }
-    Commander commander = mandate.commander();
-    return commander == null
-        || !peers.supports(commander.node(), Feature.LOCKS)
-        || peers.supports(commander.node(), Feature.LEAVES)
-        || commander.node().equals(stamping);
+    return peers.isLeaf() && !mandate.hasVoters();
   }
 
   /**
@@ -145,7 +136,7 @@ public final class CommanderLink {
   }
 
   public boolean renewsTogether(Commander commander) {
-    return mandate.isSelf(commander.node()) || peers.supports(commander.node(), Feature.RENEWALS);
+    return mandate.isSelf(commander.node()) || peers.isGreeted(commander.node());
   }
 
   /** Opens connections to the voters, or keeps them open. */
@@ -214,35 +205,12 @@ public final class CommanderLink {
         .formatted(node);
   }
 
-  /** Returns which nodes must be upgraded before a request can be answered; null if none. */
-  public @Nullable String whyUnsupported() {
-    Commander commander = mandate.commander();
-    if (commander != null && lacksLocks(commander.node())) {
-      return "the commander " + commander.node() + " runs a release without locks; upgrade it";
-    }
-    return mandate.hasVoters()
-            && !mandate.usesSeats()
-            && mandate.isQuorum(node -> true)
-            && !mandate.isQuorum(node -> !lacksLocks(node))
-        ? "too many voters run a release without locks; upgrade them"
-        : null;
-  }
-
-  /** Returns whether a connected member knows locks, but cannot release one by force. */
-  public boolean lacksForcedRelease(String node) {
-    return peers.supports(node, Feature.LOCKS) && !peers.supports(node, Feature.FORCED_RELEASE);
-  }
-
   /** Returns whether a commander can answer a release of this node with {@code freed}. */
   public boolean freesEarly(String node) {
-    return peers.supports(node, Feature.EARLY_RELEASE);
+    return peers.isGreeted(node);
   }
 
   boolean securesAll(String commander) {
-    return peers.supports(commander, Feature.OUTLINES);
-  }
-
-  private boolean lacksLocks(String node) {
-    return peers.supports(node, Feature.TOPOLOGY) && !peers.supports(node, Feature.LOCKS);
+    return peers.isGreeted(commander);
   }
 }

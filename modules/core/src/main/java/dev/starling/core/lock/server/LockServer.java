@@ -181,11 +181,7 @@ public final class LockServer {
     };
   }
 
-  /** Earlier releases name no maximum. They get no answer rather than a part of a large table. */
   private @Nullable Answer list(Now now, Request request) {
-    if (request.maxMillis() == 0) {
-      return table.isLarge() ? null : answer(request, Result.DONE, 0, table.locks(now));
-    }
     long most = Math.min(request.maxMillis(), Transfers.PART_ENTRIES);
     List<LockEntry> page = table.locks(now, request.name(), most);
     return answer(request, page.size() < most ? Result.DONE : Result.FULL, 0, page);

@@ -253,11 +253,7 @@ public final class Replication {
     copies.forEach(
         (node, copy) -> {
           if (changes.whole() || copy.sent == changes.version() - 1) {
-            // Earlier releases read no clock, so only the whole table restates their times.
-            boolean restates = !changes.whole() && changes.entries().isEmpty() && !changes.large();
-            LockChanges version =
-                restates && transfers.isEarlier(node) ? table.whole(now) : changes;
-            send(now, node, copy, transfers.shortest(node, version, prolonged));
+            send(now, node, copy, transfers.shortest(changes, prolonged));
           }
         });
     own.sent = changes.version();
@@ -266,9 +262,6 @@ public final class Replication {
 
   private void send(Now now, String node, Copy copy, Store store) {
     LockChanges changes = store.locks();
-    if (changes.large() && transfers.isEarlier(node)) {
-      return;
-    }
     copy.moved |= copy.stored == copy.sent;
     copy.sent = changes.version();
     copy.late.add(store);
@@ -342,7 +335,6 @@ public final class Replication {
 
   private boolean needsTable(Now now, String node, Copy copy) {
     return copy.stored < table.version()
-        && !(table.isLarge() && transfers.isEarlier(node))
         && !transfers.isUnderWay(now, node, term, mandate.leaseNanos());
   }
 

@@ -56,20 +56,4 @@ public final class TableJournal {
           }
         });
   }
-
-  /**
-   * This node stops, perhaps to start with an earlier release. That reads no clock, and refuses a
-   * journal with any large version. So a table that is small now is written again.
-   */
-  public void handleLeave(Now now) {
-    if (table.wasLarge()) {
-      LockChanges remainder = table.remainder(now);
-      if (!remainder.large()) {
-        table.apply(now, remainder);
-        durability.storeEverything();
-      }
-    } else if (table.runsDown()) {
-      durability.store(new StateJournal.Locks(table.image()));
-    }
-  }
 }

@@ -1,12 +1,10 @@
 package dev.starling.core.lock.table;
 
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.LockMessage.Prolonged;
 import dev.starling.core.port.Now;
-import dev.starling.core.port.PeerView;
 import dev.starling.core.port.ProtocolEffects;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -76,7 +74,6 @@ public final class Transfers {
     }
   }
 
-  private final PeerView peers;
   private final Predicate<String> sendsParts;
   private final ProtocolEffects effects;
   private final Map<String, Sent> sent = new HashMap<>();
@@ -84,20 +81,14 @@ public final class Transfers {
   private final Queue<Early> early = new ArrayDeque<>();
   private long earlyBytes;
 
-  public Transfers(PeerView peers, Predicate<String> sendsParts, ProtocolEffects effects) {
-    this.peers = peers;
+  public Transfers(Predicate<String> sendsParts, ProtocolEffects effects) {
     this.sendsParts = sendsParts;
     this.effects = effects;
   }
 
-  /** Returns whether a connected member lacks {@link Feature#LARGE_TABLES}. */
-  boolean isEarlier(String node) {
-    return !peers.supports(node, Feature.LARGE_TABLES);
-  }
-
   /** Leaves out the entries of a version if the node can derive them. */
-  LockMessage.Store shortest(String node, LockChanges locks, @Nullable Prolonged prolonged) {
-    return prolonged != null && peers.supports(node, Feature.RENEWALS)
+  LockMessage.Store shortest(LockChanges locks, @Nullable Prolonged prolonged) {
+    return prolonged != null
         ? new LockMessage.Store(locks.with(List.of()), prolonged)
         : new LockMessage.Store(locks);
   }
@@ -111,18 +102,14 @@ public final class Transfers {
   }
 
   /**
-   * Sends a version, unless it is large and the node cannot keep that.
+   * Sends a version.
    *
    * @param fetch the term of the fetch that it answers; 0 if the node is to store it
-   * @return whether it was sent
    */
-  public boolean send(Now now, String node, long fetch, LockChanges locks) {
-    if (locks.large() && isEarlier(node)) {
-      return false;
-    }
-    if (!locks.whole() || !locks.isBulky() || isEarlier(node)) {
+  public void send(Now now, String node, long fetch, LockChanges locks) {
+    if (!locks.whole() || !locks.isBulky()) {
       effects.send(node, message(fetch, locks));
-      return true;
+      return;
     }
     sent.put(node, new Sent(now, fetch == 0 ? locks.term() : fetch, locks.large()));
     List<LockEntry> all = locks.entries();
@@ -130,7 +117,6 @@ public final class Transfers {
       List<LockEntry> some = all.subList(from, Math.min(from + PART_ENTRIES, all.size()));
       effects.send(node, new LockMessage.Part(fetch, from, all.size(), locks.with(some)));
     }
-    return true;
   }
 
   private static LockMessage message(long fetch, LockChanges locks) {

@@ -43,11 +43,6 @@ final class SnapshotReceiver {
 
   final String source;
 
-  /**
-   * Whether the source compares checksums. Otherwise it lists all writes, and names the exchange.
-   */
-  final boolean fetches;
-
   private final ReceivedRanges received;
 
   /** The store of this node as it was described to the source. */
@@ -61,7 +56,7 @@ final class SnapshotReceiver {
   /**
    * Starts an attempt.
    *
-   * @param exchange the number of a fetch; 0 to pull
+   * @param exchange the number of a fetch
    */
   SnapshotReceiver(
       String source,
@@ -69,27 +64,19 @@ final class SnapshotReceiver {
       ReceivedRanges received,
       CausalStore<OverlayKey, Value.Dictionary> local) {
     this.source = source;
-    this.fetches = exchange != 0;
     this.exchange = exchange;
     this.received = received;
-    this.described = fetches ? local : CausalStore.empty();
-    askForAll();
-  }
-
-  private void askForAll() {
-    asked.clear();
-    asked.add(new Request(HashRange.ALL, fetches ? null : Detail.VALUES));
+    this.described = local;
+    asked.add(new Request(HashRange.ALL, null));
   }
 
   long exchange() {
     return exchange;
   }
 
-  /** Returns the message that starts this attempt. A pull also continues it. */
+  /** Returns the message that starts this attempt. */
   OverlayMessage request() {
-    return fetches
-        ? new OverlayMessage.Fetch(exchange, received.held(described.vector()))
-        : new OverlayMessage.Pull(exchange, asked.element().range().first());
+    return new OverlayMessage.Fetch(exchange, received.held(described.vector()));
   }
 
   /** Returns the next inspection that may be sent; null if there is none. */
@@ -123,11 +110,6 @@ final class SnapshotReceiver {
       OverlayMessage.Range range,
       @Nullable Checksum checksum,
       CausalStore<OverlayKey, Value.Dictionary> local) {
-    if (!fetches && range.exchange() != exchange && range.from() == 0) {
-      exchange = range.exchange();
-      vector = null;
-      askForAll();
-    }
     if (!isNext(range.exchange(), range.from())) {
       return false;
     }

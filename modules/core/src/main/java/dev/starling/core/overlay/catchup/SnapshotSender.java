@@ -4,7 +4,6 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.OverlayMessage.Detail;
-import dev.starling.core.overlay.peer.SyncPeer;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.VersionVector;
@@ -25,17 +24,7 @@ final class SnapshotSender {
   private final VersionVector known;
   private final Deque<Request> requests = new ArrayDeque<>();
 
-  /** Whether the receiver has asked with a fetch. It then says when the transfer ends. */
-  private boolean fetched;
-
-  private @Nullable SyncPeer session;
   private long activeNanos;
-
-  /** The first missing hash in the last pull. */
-  private int pulledHash;
-
-  /** Ranges that the receiver has not answered with a pull. */
-  private int unanswered;
 
   /**
    * Starts a transfer.
@@ -53,45 +42,8 @@ final class SnapshotSender {
     this.known = known;
   }
 
-  /** Returns whether the receiver is disconnected. It may come back. */
-  boolean isIdle() {
-    return session == null;
-  }
-
-  boolean isFetched() {
-    return fetched;
-  }
-
-  /** Returns whether the receiver is still taking this snapshot, as far as this node knows. */
-  boolean isRunning() {
-    return fetched || !requests.isEmpty();
-  }
-
   boolean hasSentAll() {
     return requests.isEmpty();
-  }
-
-  /** Returns whether a receiver that pulls has all changes of the snapshot. */
-  boolean isObsolete(VersionVector theirs) {
-    return !fetched && theirs.covers(store.vector());
-  }
-
-  int unanswered() {
-    return unanswered;
-  }
-
-  void handleDisconnected() {
-    session = null;
-    requests.clear();
-    unanswered = 0;
-  }
-
-  /**
-   * Returns whether a request belongs to an earlier transfer, while this one is already running on
-   * the same connection.
-   */
-  boolean isOutdated(SyncPeer by, long asked) {
-    return session == by && asked != 0 && asked != exchange;
   }
 
   /** Returns the nanoseconds since the transfer has made progress. */
@@ -99,29 +51,13 @@ final class SnapshotSender {
     return now.nanos() - activeNanos;
   }
 
-  /** The receiver has everything below {@code missing}. */
-  void pulled(Now now, SyncPeer by, int missing) {
-    activeNanos = now.nanos();
-    unanswered = Math.max(unanswered - 1, 0);
-    // A receiver that repeats itself has given up waiting, and has ignored what came since.
-    if (session != by || missing == pulledHash) {
-      session = by;
-      unanswered = 0;
-      requests.clear();
-      requests.add(new Request(HashRange.of(missing, 0), Detail.VALUES, VersionVector.EMPTY));
-    }
-    pulledHash = missing;
-  }
-
   /**
    * The receiver wants everything but what it holds.
    *
    * @throws IllegalArgumentException if the ranges do not ascend to the last hash
    */
-  void fetched(Now now, SyncPeer by, List<OverlayMessage.Held> held) {
+  void fetched(Now now, List<OverlayMessage.Held> held) {
     activeNanos = now.nanos();
-    session = by;
-    fetched = true;
     for (int i = 0; i < held.size(); i++) {
       HashRange range = HashRange.of(i == 0 ? 0 : held.get(i - 1).next(), held.get(i).next());
       if ((range.end() == HashRange.END) != (i == held.size() - 1)) {
@@ -151,11 +87,7 @@ final class SnapshotSender {
     if (request == null) {
       return null;
     }
-    if (fetched) {
-      activeNanos = now.nanos();
-    } else {
-      unanswered++;
-    }
+    activeNanos = now.nanos();
     if (request.detail() == Detail.CHECKSUMS) {
       return checksums(request.range());
     }

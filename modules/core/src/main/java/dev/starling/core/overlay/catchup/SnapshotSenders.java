@@ -36,38 +36,13 @@ public final class SnapshotSenders {
 
   /** Returns whether a member is taking a snapshot. */
   public boolean isRunning(SyncPeer peer) {
-    SnapshotSender sender = senders.get(peer.node());
-    return sender != null && sender.isRunning();
-  }
-
-  /** Returns the number of ranges that a member which pulls has not answered. */
-  public int unanswered(SyncPeer peer) {
-    SnapshotSender sender = senders.get(peer.node());
-    return sender == null ? 0 : sender.unanswered();
+    return senders.containsKey(peer.node());
   }
 
   /** Returns the next answer for a member; null if there is none. */
   public @Nullable OverlayMessage poll(Now now, SyncPeer peer, int maxBytes) {
     SnapshotSender sender = senders.get(peer.node());
     return sender == null ? null : sender.poll(now, maxBytes);
-  }
-
-  public void handlePull(Now now, SyncPeer peer, OverlayMessage.Pull asked) {
-    SnapshotSender sender = senders.get(peer.node());
-    if (sender != null && sender.isOutdated(peer, asked.exchange())) {
-      return;
-    }
-    if (sender == null && !makeRoom(peer.isLeaf())) {
-      enqueue(peer, asked);
-      return;
-    }
-    senders.remove(peer.node());
-    boolean fresh = sender == null || sender.exchange != asked.exchange();
-    if (sender == null || fresh) {
-      sender = snapshot(random.nextLong(1, Long.MAX_VALUE), peer);
-    }
-    senders.put(peer.node(), sender);
-    sender.pulled(now, peer, fresh ? 0 : asked.next());
   }
 
   /**
@@ -86,7 +61,7 @@ public final class SnapshotSenders {
     }
     SnapshotSender sender = snapshot(fetch.exchange(), peer);
     // Also for a request that will wait, so that a wrong one fails now.
-    sender.fetched(now, peer, fetch.held());
+    sender.fetched(now, fetch.held());
     if (makeRoom(peer.isLeaf())) {
       senders.put(peer.node(), sender);
     } else {
@@ -118,8 +93,8 @@ public final class SnapshotSenders {
     return ofLeaves ? waitingLeaves : waitingOthers;
   }
 
-  private void enqueue(SyncPeer peer, OverlayMessage request) {
-    queue(peer.isLeaf()).put(new WaitingRequests.Request(peer, request, replica.vector()));
+  private void enqueue(SyncPeer peer, OverlayMessage.Fetch request) {
+    queue(peer.isLeaf()).put(new WaitingRequests.Request(peer, request));
   }
 
   /**
@@ -138,54 +113,18 @@ public final class SnapshotSenders {
       return null;
     }
     WaitingRequests.Request first = queue(forLeaf).takeFirst();
-    if (first.message() instanceof OverlayMessage.Pull pull) {
-      handlePull(now, first.peer(), pull);
-    } else {
-      handleFetch(now, first.peer(), (OverlayMessage.Fetch) first.message());
-    }
+    handleFetch(now, first.peer(), first.message());
     return first.peer();
   }
 
-  /**
-   * Returns whether a place of that sort is free, after dropping a snapshot whose receiver is
-   * disconnected if necessary.
-   */
+  /** Returns whether a place of that sort is free. */
   private boolean makeRoom(boolean forLeaf) {
-    int taken = 0;
-    String idle = null;
-    for (Map.Entry<String, SnapshotSender> each : senders.entrySet()) {
-      if (each.getValue().isForLeaf == forLeaf) {
-        taken++;
-        idle = idle == null && each.getValue().isIdle() ? each.getKey() : idle;
-      }
-    }
-    return taken < MAX_SENDERS || (idle != null && senders.remove(idle) != null);
+    return senders.values().stream().filter(it -> it.isForLeaf == forLeaf).count() < MAX_SENDERS;
   }
 
-  /** Ends the transfer or the wait of a member that pulls, once it has all that it asked for. */
-  public void handleState(SyncPeer peer) {
-    SnapshotSender sender = senders.get(peer.node());
-    if (sender != null && sender.isObsolete(peer.theirVector())) {
-      senders.remove(peer.node());
-      queue(peer.isLeaf()).forget(peer);
-    }
-    WaitingRequests.Request waiting = queue(peer.isLeaf()).of(peer);
-    if (waiting != null
-        && waiting.message() instanceof OverlayMessage.Pull
-        && peer.theirVector().covers(waiting.wanted())) {
-      queue(peer.isLeaf()).withdraw(peer);
-    }
-  }
-
-  /** Only a member that pulls needs the same snapshot to resume. */
   public void handleDisconnected(SyncPeer peer) {
     queue(peer.isLeaf()).forget(peer);
-    SnapshotSender sender = senders.get(peer.node());
-    if (sender != null && sender.isFetched()) {
-      senders.remove(peer.node());
-    } else if (sender != null) {
-      sender.handleDisconnected();
-    }
+    senders.remove(peer.node());
   }
 
   public void advance(Now now) {

@@ -167,16 +167,13 @@ public final class SnapshotTransfer {
       return;
     }
     SnapshotReceiver current = pull;
-    if (current == null || current.fetches || !current.source.equals(from)) {
-      endFetch();
-      if (current != null) {
-        postponed.add(current.source);
-      }
-      long exchange =
-          members.supports(from, Feature.CHECKSUMS) ? random.nextLong(1, Long.MAX_VALUE) : 0;
-      current = new SnapshotReceiver(from, exchange, received, replica.store());
-      pull = current;
+    endFetch();
+    if (current != null) {
+      postponed.add(current.source);
     }
+    current =
+        new SnapshotReceiver(from, random.nextLong(1, Long.MAX_VALUE), received, replica.store());
+    pull = current;
     awaitRanges(now, from);
     output.accept(from, current.request());
   }
@@ -233,9 +230,6 @@ public final class SnapshotTransfer {
   }
 
   private void askForMore(SnapshotReceiver current) {
-    if (!current.fetches) {
-      output.accept(current.source, current.request());
-    }
     for (var next = current.pollInspection(); next != null; next = current.pollInspection()) {
       output.accept(current.source, next);
     }
@@ -263,7 +257,7 @@ public final class SnapshotTransfer {
 
   /** Lets the source stop sending, and drop its snapshot. */
   private void endFetch() {
-    if (pull != null && pull.fetches && members.supports(pull.source, Feature.CHECKSUMS)) {
+    if (pull != null && members.supports(pull.source, Feature.OVERLAY)) {
       output.accept(pull.source, new OverlayMessage.Fetch(pull.exchange(), List.of()));
     }
   }

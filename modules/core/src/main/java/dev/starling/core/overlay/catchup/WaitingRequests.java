@@ -2,11 +2,9 @@ package dev.starling.core.overlay.catchup;
 
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.peer.SyncPeer;
-import dev.starling.crdt.VersionVector;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The requests for a snapshot that wait for a place, at most one for each connection.
@@ -17,12 +15,7 @@ import org.jspecify.annotations.Nullable;
  * places.
  */
 final class WaitingRequests {
-  /**
-   * A fetch or a pull.
-   *
-   * @param wanted the vector of this node when the request arrived
-   */
-  record Request(SyncPeer peer, OverlayMessage message, VersionVector wanted) {}
+  record Request(SyncPeer peer, OverlayMessage.Fetch message) {}
 
   private final Map<SyncPeer, Long> positions = new HashMap<>();
   private final TreeMap<Long, Request> requests = new TreeMap<>();
@@ -35,11 +28,6 @@ final class WaitingRequests {
   /** Replaces an earlier request of the same member. */
   void put(Request request) {
     requests.put(positions.computeIfAbsent(request.peer(), first -> ++lastPosition), request);
-  }
-
-  @Nullable Request of(SyncPeer peer) {
-    Long position = positions.get(peer);
-    return position == null ? null : requests.get(position);
   }
 
   /** Removes and returns the first request. There must be one. */

@@ -7,10 +7,7 @@ import dev.starling.core.port.Now;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What the overlay may read about the members, including this node. The defaults suit one that runs
- * without a node.
- */
+/** What the overlay may read about the members, including this node. The defaults suit a test. */
 public interface OverlayMembers {
   /**
    * Returns whether all Starling nodes in the list of members are connected and support shared
@@ -48,16 +45,8 @@ public interface OverlayMembers {
     return OptionalLong.empty();
   }
 
-  /**
-   * Returns whether a connected member has announced a feature. Implement this only together with
-   * {@link OverlayOutput#wake}: members with the newer features do not answer each message.
-   */
+  /** Returns whether a connected member has announced a feature. */
   default boolean supports(String node, Feature feature) {
-    return false;
-  }
-
-  /** Returns whether a connected member has announced {@link Feature#SUMMARIES}. */
-  default boolean readsSummaries(String node) {
     return false;
   }
 
@@ -69,7 +58,7 @@ public interface OverlayMembers {
     return true;
   }
 
-  /** Returns whether a connected member answers, may write, and has {@link Feature#WILLS}. */
+  /** Returns whether a connected member answers, may write, and is no leaf. */
   default boolean mayInherit(String node) {
     return false;
   }

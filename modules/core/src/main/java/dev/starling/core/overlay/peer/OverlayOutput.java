@@ -4,28 +4,19 @@ import dev.starling.core.message.Message;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
 
-/** What the overlay does to the outside. The defaults suit one that runs without a node. */
+/** What the overlay does to the outside. */
 public interface OverlayOutput extends ProtocolEffects {
   /**
    * There are messages for a member. From now on, the implementation calls {@code
    * TacticalOverlay.poll} whenever the link has room, until that returns null.
    *
    * @param bulk whether they may yield to all other traffic
-   * @return false if it does not poll. The messages are then passed to {@link #send}, as fast as
-   *     the member answers them
    */
-  default boolean wake(String node, boolean bulk) {
-    return false;
-  }
+  void wake(String node, boolean bulk);
 
   /** Sends a small message that may wait for other traffic to that member. */
   default void sendLater(String node, Message message) {
     send(node, message);
-  }
-
-  /** Closes the connection to a member, so that a new one is made. Returns false if it cannot. */
-  default boolean reconnect(String node) {
-    return false;
   }
 
   /** Returns whether the link to a member shares a crowded channel. */

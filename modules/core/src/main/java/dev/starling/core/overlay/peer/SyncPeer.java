@@ -10,7 +10,7 @@ import java.util.List;
 public final class SyncPeer {
   /** What the member is to this node. */
   public enum Relation {
-    /** Neither of the others. Also a base of a release without the feature {@code LEAVES}. */
+    /** Neither of the others. */
     EQUAL,
     /** It is a leaf, and this node one of its bases. */
     LEAF,
@@ -29,8 +29,6 @@ public final class SyncPeer {
 
   private final String node;
   private final Relation relation;
-  private final boolean fetches;
-  private final boolean follows;
   private final boolean durable;
   private final long syncNanos;
 
@@ -42,18 +40,10 @@ public final class SyncPeer {
   private VersionVector confirmedVector = VersionVector.EMPTY;
   private VersionVector syncingVector = VersionVector.EMPTY;
 
-  public SyncPeer(
-      String node,
-      Relation relation,
-      boolean fetches,
-      boolean follows,
-      boolean durable,
-      long syncNanos) {
+  public SyncPeer(String node, Relation relation, boolean durable, long syncNanos) {
     this.durable = durable;
     this.node = node;
     this.relation = relation;
-    this.fetches = fetches;
-    this.follows = follows;
     this.syncNanos = syncNanos;
   }
 
@@ -72,16 +62,6 @@ public final class SyncPeer {
   /** Returns whether the connection is between a leaf and its base. */
   public boolean isLeafLink() {
     return relation != Relation.EQUAL;
-  }
-
-  /** Returns whether it has the feature {@code CHECKSUMS}. */
-  public boolean fetches() {
-    return fetches;
-  }
-
-  /** Returns whether it has the feature {@code FOLLOWS}. */
-  public boolean follows() {
-    return follows;
   }
 
   /** Returns whether it has the feature {@code DURABLE_ACKS}. */

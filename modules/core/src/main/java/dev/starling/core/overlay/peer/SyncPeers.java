@@ -21,9 +21,6 @@ public final class SyncPeers {
   private final OverlayMembers members;
   private final Map<String, SyncPeer> peers = new LinkedHashMap<>();
 
-  /** The members that may rely on a confirmed change without saying so. */
-  private final Set<String> tacit = new HashSet<>();
-
   /** The members other than leaves that confirm only what is on their disks. */
   private final Set<String> durable = new HashSet<>();
 
@@ -39,30 +36,20 @@ public final class SyncPeers {
         new SyncPeer(
             node,
             relationTo(node),
-            members.supports(node, Feature.CHECKSUMS),
-            members.supports(node, Feature.FOLLOWS),
             members.supports(node, Feature.DURABLE_ACKS),
             pace == null ? syncNanos : pace.syncInterval().toNanos());
     peers.put(node, peer);
     if (peer.isDurable() && !peer.isLeaf()) {
       durable.add(node);
     }
-    if (!members.supports(node, Feature.LEAVES)) {
-      tacit.add(node);
-    }
     return peer;
   }
 
   private SyncPeer.Relation relationTo(String node) {
-    if (members.isLeaf() == members.isLeaf(node) || !members.supports(node, Feature.LEAVES)) {
+    if (members.isLeaf() == members.isLeaf(node)) {
       return SyncPeer.Relation.EQUAL;
     }
     return members.isLeaf() ? SyncPeer.Relation.BASE : SyncPeer.Relation.LEAF;
-  }
-
-  /** Returns whether each member says when it begins to rely on changes that this node has. */
-  public boolean allAskToSync() {
-    return tacit.isEmpty();
   }
 
   /** Returns whether a member on which this node may count has {@code durableAcks}. */
@@ -70,20 +57,12 @@ public final class SyncPeers {
     return !durable.isEmpty();
   }
 
-  /** Returns whether a member syncs casual changes late, and takes a request to do it now. */
-  public boolean canAskToSync(SyncPeer peer) {
-    return !tacit.contains(peer.node()) && members.mayWriteItself();
-  }
-
-  /** Returns whether a member, and on a leaf each other base, has {@link Feature#GAPS}. */
-  public boolean notesGaps(SyncPeer peer) {
-    return members.isLeaf()
-        ? peers.keySet().stream().allMatch(base -> members.supports(base, Feature.GAPS))
-        : members.supports(peer.node(), Feature.GAPS);
+  /** Returns whether members take a request of this node to sync casual changes now. */
+  public boolean canAskToSync() {
+    return members.mayWriteItself();
   }
 
   public @Nullable SyncPeer remove(String node) {
-    tacit.remove(node);
     durable.remove(node);
     return peers.remove(node);
   }
@@ -156,7 +135,6 @@ public final class SyncPeers {
 
   private boolean isSyncing(String member, Predicate<VersionVector> suffices) {
     SyncPeer peer = peers.get(member);
-    return peer != null
-        && (!peer.follows() || !canAskToSync(peer) || suffices.test(peer.syncingVector()));
+    return peer != null && (!canAskToSync() || suffices.test(peer.syncingVector()));
   }
 }

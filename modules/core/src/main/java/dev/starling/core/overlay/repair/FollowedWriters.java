@@ -66,7 +66,7 @@ public final class FollowedWriters {
    */
   List<Replica> overdue(Now now, SyncPeer peer) {
     List<Replica> overdue = new ArrayList<>();
-    if (!peer.follows() || !members.isReachable(peer.node())) {
+    if (!members.isReachable(peer.node())) {
       return overdue;
     }
     peer.theirVector()

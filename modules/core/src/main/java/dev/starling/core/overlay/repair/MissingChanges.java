@@ -134,7 +134,7 @@ public final class MissingChanges {
     if (!overdue.isEmpty()) {
       vectors.send(now, peer.node(), false);
       followed.follow(now, peer, overdue);
-    } else if (!transfer.isBusy() && !fanout.isChoosy(peer)) {
+    } else if (!transfer.isBusy() && !fanout.isChoosy()) {
       vectors.send(now, peer.node(), false);
     }
   }

@@ -1,6 +1,5 @@
 package dev.starling.core.overlay.repair;
 
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.overlay.peer.OverlayOutput;
@@ -47,9 +46,6 @@ public final class VectorExchange {
 
   void handleConnected(SyncPeer peer) {
     handleDisconnected(peer.node());
-    if (!members.supports(peer.node(), Feature.OUTLINES)) {
-      return;
-    }
     AbridgedVectors vectors = new AbridgedVectors(replica.node());
     connections.put(peer.node(), vectors);
     if (replica.vector().size() > PLAIN_OPENING) {

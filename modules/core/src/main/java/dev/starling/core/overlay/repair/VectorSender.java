@@ -2,7 +2,6 @@ package dev.starling.core.overlay.repair;
 
 import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.message.Completeness;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.peer.OverlayMembers;
@@ -62,8 +61,6 @@ public final class VectorSender {
 
     /** For each node, the last retired incarnation of which it is known to have all changes. */
     private VersionVector adoptable = VersionVector.EMPTY;
-
-    private boolean hasState;
 
     /** Whether the regular state is due, and leaves with the next ping. */
     private boolean awaitsPing;
@@ -292,11 +289,11 @@ public final class VectorSender {
       return;
     }
     VersionVector vector = replica.vector();
-    if (fanout.isChoosy(peer)) {
+    if (fanout.isChoosy()) {
       vector.forEachNewerThan(
           told.announcedVector, (writer, after, upTo) -> told.announcedWriters.add(writer));
     }
-    if (vector.size() <= SHORT_VECTOR || told.newsDue || !members.readsSummaries(peer.node())) {
+    if (vector.size() <= SHORT_VECTOR || told.newsDue) {
       send(now, peer.node(), told.stateDue);
       return;
     }
@@ -324,7 +321,7 @@ public final class VectorSender {
    */
   private boolean isLookedAfter(SyncPeer peer) {
     VersionVector vector = replica.vector();
-    if (!fanout.isChoosy(peer) || !peer.expectedVector().coversRetired(vector)) {
+    if (!fanout.isChoosy() || !peer.expectedVector().coversRetired(vector)) {
       return false;
     }
     Told told = toldTo(peer);
@@ -364,18 +361,6 @@ public final class VectorSender {
     }
   }
 
-  /**
-   * An earlier release ignores the mark, and adopts from any state but the first of a connection.
-   */
-  private boolean mayAdoptWrongly(SyncPeer peer, Told told) {
-    return told.hasState
-        && !members.supports(peer.node(), Feature.OUTLINES)
-        && !peer.theirVector()
-            .join(told.adoptable)
-            .join(told.sentVector)
-            .coversRetired(replica.vector());
-  }
-
   private void send(Now now, String node, boolean full, long survey) {
     SyncPeer peer = peers.get(node);
     if (peer == null || exchange.isOpening(node)) {
@@ -386,10 +371,6 @@ public final class VectorSender {
     VersionVector news = full ? vector : vector.newerThan(told.sentVector);
     // Any other retirement may cover changes that this node has not reported, as after a merge.
     boolean unadoptable = !peer.theirVector().join(told.adoptable).coversRetired(vector);
-    if (unadoptable && mayAdoptWrongly(peer, told) && output.reconnect(node)) {
-      return;
-    }
-    told.hasState = true;
     if (peer.theirVector().coversRetired(told.adoptable)) {
       told.adoptable = VersionVector.EMPTY;
     }

@@ -1,6 +1,5 @@
 package dev.starling.core.overlay.retirement;
 
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.overlay.peer.OverlayOutput;
@@ -105,9 +104,7 @@ public final class Incarnations {
     if (replica.vector().coversRetired(theirs)) {
       return;
     }
-    // An earlier release does not say when it has retired more changes than it has reported.
-    boolean vouched = members.supports(peer.node(), Feature.OUTLINES) && !state.unadoptable();
-    if (!vouched && !hasStoreOf(peer, state)) {
+    if (state.unadoptable() && !hasStoreOf(peer, state)) {
       return;
     }
     Map<String, Long> incarnations = theirs.retired();

@@ -35,7 +35,6 @@ public final class DeltaSender {
 
   private final OverlayReplica replica;
   private final SyncPeers peers;
-  private final SendWindow window;
   private final Fanout fanout;
   private final MergePause pause;
   private final OverlayOutput output;
@@ -53,18 +52,12 @@ public final class DeltaSender {
   private final LeafTurns turns = new LeafTurns();
   private final CommonDeltas common;
 
-  DeltaSender(
-      OverlayReplica replica,
-      SyncPeers peers,
-      Fanout fanout,
-      SendWindow window,
-      OverlayOutput output) {
+  DeltaSender(OverlayReplica replica, SyncPeers peers, Fanout fanout, OverlayOutput output) {
     this.pause = new MergePause(output, peers.names());
     this.output = output;
     this.replica = replica;
     this.peers = peers;
     this.fanout = fanout;
-    this.window = window;
     this.common = new CommonDeltas(replica);
   }
 
@@ -150,7 +143,7 @@ public final class DeltaSender {
       boolean stuck =
           peer.isLeafLink()
               ? waited
-              : !fanout.isChoosy(peer) && (waited || isStalled(to, expectedBefore));
+              : !fanout.isChoosy() && (waited || isStalled(to, expectedBefore));
       if (isFirst || stuck) {
         to.repair();
       }
@@ -257,7 +250,7 @@ public final class DeltaSender {
     to.history.addUnsent(changes);
     boolean overtakes = to.addNews(origin);
     if (to.isDue() && overtakes) {
-      window.wake(now, to, false);
+      output.wake(to.peer.node(), false);
     } else if (!to.isDue() && addPending(now, to)) {
       pump(now, to);
     }
@@ -301,7 +294,7 @@ public final class DeltaSender {
   }
 
   private boolean mayBeUnsynced(Recipient to, List<Dot> changes) {
-    return !Vectors.containsAll(to.sent.syncedVector(), changes) && peers.canAskToSync(to.peer);
+    return !Vectors.containsAll(to.sent.syncedVector(), changes) && peers.canAskToSync();
   }
 
   /**
@@ -343,14 +336,14 @@ public final class DeltaSender {
 
   /** With {@code durableAcks}, each request to sync is also one to confirm. */
   private boolean isAskedToKeep(Recipient to, VersionVector wanted) {
-    boolean syncs = peers.canAskToSync(to.peer);
+    boolean syncs = peers.canAskToSync();
     return (!syncs || to.sent.syncedVector().covers(wanted))
         && ((syncs && to.peer.isDurable()) || to.sent.confirmedOrPrompted().covers(wanted));
   }
 
   private void prompt(Now now, Recipient to) {
     if (to.requestPrompt()) {
-      window.wake(now, to, false);
+      output.wake(to.peer.node(), false);
     }
   }
 
@@ -393,7 +386,7 @@ public final class DeltaSender {
     } else if (pause.untilSendNanos(now, to) <= 0) {
       pending.remove(to);
       to.endPause();
-      window.wake(now, to, to.isCatchingUp() && !to.hasPressing());
+      output.wake(to.peer.node(), to.isCatchingUp() && !to.hasPressing());
     }
   }
 
@@ -433,7 +426,7 @@ public final class DeltaSender {
     boolean alone =
         to.peer.isLeaf()
             || !origin.node().equals(replica.node())
-            || (peers.notesGaps(to.peer) && replica.lastOwnChanges().size() <= 1);
+            || replica.lastOwnChanges().size() <= 1;
     return alone ? origin::equals : writer -> writer.node().equals(origin.node());
   }
 
@@ -450,7 +443,7 @@ public final class DeltaSender {
                 spans.add(new Delta.Span(writer, sent, sent));
               }
             });
-    return spans.isEmpty() && !peers.canAskToSync(to.peer)
+    return spans.isEmpty() && !peers.canAskToSync()
         ? null
         : changes(to, new Delta<>(spans, List.of()), to.hasMore(), true);
   }
@@ -516,16 +509,15 @@ public final class DeltaSender {
 
   /** A fetch skips replaced writes, but both nodes read their whole store for it. */
   private boolean isFetchCheaper(Recipient to, int maxBytes) {
-    return to.peer.fetches()
-        && (maxBytes < DeltaLog.MAX_BATCH_BYTES
-            || Vectors.changesBeyond(replica.vector(), to.peer.expectedVector())
-                > replica.store().size());
+    return maxBytes < DeltaLog.MAX_BATCH_BYTES
+        || Vectors.changesBeyond(replica.vector(), to.peer.expectedVector())
+            > replica.store().size();
   }
 
   private OverlayMessage.Changes changes(
       Recipient to, Delta<OverlayKey, Value.Dictionary> delta, boolean more, boolean awaited) {
     to.peer.expect(delta, replica.vector());
     return new OverlayMessage.Changes(
-        to.sent.numberFor(delta, awaited), more, delta, false, to.peer.follows() && !awaited);
+        to.sent.numberFor(delta, awaited), more, delta, false, !awaited);
   }
 }

@@ -1,6 +1,5 @@
 package dev.starling.core.overlay.sending;
 
-import dev.starling.core.overlay.peer.SyncPeer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -159,8 +158,8 @@ public final class Fanout {
     return Collections.binarySearch(ring, node);
   }
 
-  /** Returns whether a member asks for the changes that it needs, and gets no others. */
-  public boolean isChoosy(SyncPeer peer) {
-    return peer.follows() && isFlat();
+  /** Returns whether members ask for the changes that they need, and get no others. */
+  public boolean isChoosy() {
+    return isFlat();
   }
 }

@@ -27,16 +27,11 @@ public final class Feed {
 
     /** A message that follows the lives of its entries, which were sent last. */
     private @Nullable OverlayMessage next;
-
-    boolean isUnfinished() {
-      return next != null;
-    }
   }
 
   private final Expiry expiry;
   private final SnapshotSenders snapshots;
   private final OverlayOutput output;
-  private final SendWindow window;
   private final DeltaSender deltas;
 
   public Feed(
@@ -48,12 +43,7 @@ public final class Feed {
     this.expiry = replica.expiry();
     this.snapshots = snapshots;
     this.output = output;
-    this.window =
-        new SendWindow(
-            output,
-            (now, to) -> poll(now, peers.get(to.peer.node()), DeltaLog.MAX_BATCH_BYTES),
-            to -> to.sent.unanswered() + snapshots.unanswered(to.peer));
-    this.deltas = new DeltaSender(replica, peers, fanout, window, output);
+    this.deltas = new DeltaSender(replica, peers, fanout, output);
   }
 
   /** Returns the source of its deltas. */
@@ -66,30 +56,23 @@ public final class Feed {
   }
 
   public void handleDisconnected(SyncPeer peer) {
-    Recipient to = deltas.recipient(peer);
-    window.handleDisconnected(to);
-    deltas.handleDisconnected(to);
+    deltas.handleDisconnected(deltas.recipient(peer));
   }
 
   /** A member has asked for a part of a snapshot. If it gets one, its deltas wait. */
-  public void sendSnapshot(Now now, SyncPeer peer) {
+  public void sendSnapshot(SyncPeer peer) {
     if (snapshots.isRunning(peer)) {
       Recipient to = deltas.recipient(peer);
       to.takeSnapshot();
-      window.wake(now, to, !to.hasPressing());
+      output.wake(peer.node(), !to.hasPressing());
     }
   }
 
   /** A transfer may have ended. Gives its place to a member that waits. */
   public void sendWaitingSnapshots(Now now) {
     for (var next = snapshots.startWaiting(now); next != null; next = snapshots.startWaiting(now)) {
-      sendSnapshot(now, next);
+      sendSnapshot(next);
     }
-  }
-
-  /** A message of a member has arrived, which may have made room for more. */
-  public void sendMore(Now now, SyncPeer peer) {
-    window.send(now, deltas.recipient(peer));
   }
 
   /** Returns the next message for a member; null if there is none, or no such member. */
@@ -147,10 +130,9 @@ public final class Feed {
 
   public void advance(Now now) {
     deltas.advance(now);
-    window.advance(now);
   }
 
   public long untilNextNanos(Now now) {
-    return Math.min(deltas.untilNextNanos(now), window.untilNextNanos(now));
+    return deltas.untilNextNanos(now);
   }
 }

@@ -35,7 +35,6 @@ final class Recipient {
   final SentDeltas sent;
   final MergePause.History history = new MergePause.History();
   final Feed.Turn turn = new Feed.Turn();
-  final SendWindow.Pace pace = new SendWindow.Pace();
 
   /**
    * For a leaf, the changes that were sent to all leaves of its turn; null if it is out of step.
@@ -144,7 +143,7 @@ final class Recipient {
 
   /** Returns whether it takes prompts, and is not known to lack changes of other nodes. */
   boolean keepsUp() {
-    return isStreaming() && peer.follows() && !wantsAll && !hasMore();
+    return isStreaming() && !wantsAll && !hasMore();
   }
 
   /** It has sent its state, which ends any wait but that for a snapshot of this node. */
@@ -225,7 +224,7 @@ final class Recipient {
 
   /** Somebody waits until it confirms what was sent. Returns whether that takes a new prompt. */
   boolean requestPrompt() {
-    if (!peer.follows() || promptDue) {
+    if (promptDue) {
       return false;
     }
     promptDue = true;

@@ -5,7 +5,6 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Value;
 import dev.starling.core.grant.Grants;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Standing;
 import dev.starling.core.overlay.AckCallback;
@@ -179,7 +178,7 @@ public final class FeedClient implements Protocol, Upstream {
 
   @Override
   public void handleGreeted(Now now, Greeting greeting) {
-    if (greeting.introduces(Feature.GRANTS) && parts.peers().mayBeBase(greeting.node())) {
+    if (greeting.isFirst() && parts.peers().mayBeBase(greeting.node())) {
       bases.add(greeting.peer());
     }
   }

@@ -216,9 +216,6 @@ class FetchTest {
       Random random = new Random(seed);
       bench = new OverlayBench(seed, 1);
       nodes.forEach(bench::start);
-      if (seed % 4 == 0) {
-        bench.setAlone("c");
-      }
       String text = "v".repeat(random.nextInt(600));
       fill("a", 0, 1_500, text);
       for (int round = 0; round < 30; round++) {

@@ -10,8 +10,6 @@ import dev.starling.core.overlay.TacticalOverlay;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Members that lack more than the stored deltas receive the whole store, in ranges. */
 class SnapshotTransferTest {
@@ -53,32 +51,6 @@ class SnapshotTransferTest {
     assertEquals(79, bench.overlays.get("c").snapshot().size());
   }
 
-  @ParameterizedTest
-  @CsvSource({"10, true", "90, false"})
-  void anInterruptedPullIsResumedWithinAMinute(int seconds, boolean resumed) {
-    bench.setAlone("b");
-    connectToNodeWithLargeStore();
-    while (bench.countSent(OverlayMessage.Range.class) < 20) {
-      bench.step(1);
-    }
-    bench.disconnect("a", "b");
-    assertEquals(
-        0,
-        bench.overlays.get("b").snapshot().size(),
-        "nothing is merged before the transfer is complete");
-    assertTrue(bench.overlays.get("b").snapshot().vector().isEmpty());
-    bench.advance(Duration.ofSeconds(seconds));
-    bench.overlays.get("a").advance(bench.now("a"));
-    bench.sent.clear();
-    bench.connect("a", "b");
-    assertTrue(bench.converges(SOON));
-    assertEquals(
-        !resumed,
-        bench.sent.stream()
-            .anyMatch(m -> m instanceof OverlayMessage.Range range && range.from() == 0),
-        "whether the transfer starts from the beginning");
-  }
-
   /** Two states sent shortly after each other by a member that is behind lead to two offers. */
   @Test
   void twoOffersLeadToOneSnapshotTransfer() {
@@ -93,21 +65,6 @@ class SnapshotTransferTest {
         bench.sent.stream()
             .filter(m -> m instanceof OverlayMessage.Range range && range.from() == 0)
             .count());
-  }
-
-  @Test
-  void aRequestForAnAbandonedTransferStartsOneNewTransfer() {
-    bench.setAlone("a", "b");
-    connectToNodeWithLargeStore();
-    bench.advance(Duration.ofMillis(20));
-    bench.sent.clear();
-    TacticalOverlay a = bench.overlays.get("a");
-    a.handleMessage(bench.now("a"), "b", new OverlayMessage.Pull(0, 0));
-    for (int i = 0; i < OverlayBench.MAX_UNANSWERED; i++) {
-      a.handleMessage(bench.now("a"), "b", new OverlayMessage.Pull(77, 1 + i));
-    }
-    assertEquals(OverlayBench.MAX_UNANSWERED, bench.countSent(OverlayMessage.Range.class));
-    assertTrue(bench.converges(SOON));
   }
 
   @Test
@@ -134,25 +91,6 @@ class SnapshotTransferTest {
 
     assertTrue(bench.converges(SOON));
     assertEquals("1", bench.text("b", "x"));
-  }
-
-  @Test
-  void aPullContinuesAtTheMissingRangeIfItIsRepeated() {
-    bench.setAlone("b");
-    connectToNodeWithLargeStore();
-    while (bench.countSent(OverlayMessage.Pull.class) < 3) {
-      bench.step(1);
-    }
-    bench.setStopped("b", true);
-    bench.advance(SOON);
-    OverlayMessage.Pull last = bench.sent(OverlayMessage.Pull.class).get(2);
-    bench.sent.clear();
-
-    bench.overlays.get("a").handleMessage(bench.now("a"), "b", last);
-    bench.setStopped("b", false);
-
-    assertTrue(bench.converges(SOON));
-    assertEquals(last.next(), bench.sent(OverlayMessage.Range.class).get(0).from());
   }
 
   @Test

@@ -10,8 +10,6 @@ import dev.starling.core.overlay.OverlayBench;
 import dev.starling.crdt.VersionVector;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members ask for a snapshot while all places are taken by members that make no progress. */
 class WaitingRequestsTest {
@@ -48,11 +46,7 @@ class WaitingRequestsTest {
     receive("stuck" + stuck, new OverlayMessage.Fetch(1, List.of()));
   }
 
-  /** A node that runs alone pulls, like those of the first release. */
-  private void join(String node, boolean pulls) {
-    if (pulls) {
-      bench.setAlone(node);
-    }
+  private void join(String node) {
     bench.start(node);
     bench.connect(HUB, node);
     bench.advance(ofSeconds(2));
@@ -70,26 +64,24 @@ class WaitingRequestsTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aRequestIsServedAsSoonAsAPlaceIsFree(boolean pulls) {
+  @Test
+  void aRequestIsServedAsSoonAsAPlaceIsFree() {
     takeAllPlaces();
-    join("first", pulls);
+    join("first");
     finish(0);
     stepUntilLoaded("first");
     bench.advance(ofSeconds(1));
     receive("stuck0", fetch(0));
 
-    join("second", pulls);
+    join("second");
     bench.disconnect(HUB, "stuck1");
     stepUntilLoaded("second");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aReceiverThatHasTimedOutIsServedWhenTheStuckOnesAreDropped(boolean pulls) {
+  @Test
+  void aReceiverThatHasTimedOutIsServedWhenTheStuckOnesAreDropped() {
     takeAllPlaces();
-    join("late", pulls);
+    join("late");
     bench.advance(ofSeconds(57));
     assertFalse(hasData("late"));
     bench.advance(ofSeconds(3));
@@ -99,8 +91,8 @@ class WaitingRequestsTest {
   @Test
   void aReceiverThatAsksAgainKeepsItsPosition() {
     takeAllPlaces();
-    join("first", false);
-    join("second", false);
+    join("first");
+    join("second");
     bench.sent.clear();
     while (bench.countSent(OverlayMessage.Fetch.class) < 2) {
       bench.step(1);
@@ -111,19 +103,18 @@ class WaitingRequestsTest {
     stepUntilLoaded("first");
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aReceiverThatNeedsAnotherSnapshotGoesToTheEndOfTheQueue(boolean pulls) {
+  @Test
+  void aReceiverThatNeedsAnotherSnapshotGoesToTheEndOfTheQueue() {
     takeAllPlaces();
-    join("first", pulls);
+    join("first");
     finish(0);
     stepUntilLoaded("first");
     bench.advance(ofSeconds(1));
     receive("stuck0", fetch(0));
 
-    join("second", false);
+    join("second");
     bench.setStopped("first", true);
-    receive("first", pulls ? new OverlayMessage.Pull(0, 0) : fetch(0));
+    receive("first", fetch(0));
     finish(1);
     stepUntilLoaded("second");
   }
@@ -131,7 +122,7 @@ class WaitingRequestsTest {
   @Test
   void aWaitingRequestGetsTheStoreOfTheTimeWhenItIsServed() {
     takeAllPlaces();
-    join("first", false);
+    join("first");
     bench.put(HUB, "x0", "new");
     finish(0);
     stepUntilLoaded("first");
@@ -142,24 +133,11 @@ class WaitingRequestsTest {
   void aRequestEndsWithItsConnectionOrWhenItIsWithdrawn() {
     takeAllPlaces();
     for (String node : List.of("gone", "withdrawn", "last")) {
-      join(node, false);
+      join(node);
     }
     bench.disconnect(HUB, "gone");
     bench.setStopped("withdrawn", true);
     receive("withdrawn", new OverlayMessage.Fetch(1, List.of()));
-    finish(0);
-    stepUntilLoaded("last");
-  }
-
-  /** A member that pulls has no message to withdraw its request. */
-  @Test
-  void aPullEndsWhenItsSenderHasGotTheDataElsewhere() {
-    takeAllPlaces();
-    join("served", true);
-    join("last", false);
-    bench.setStopped("served", true);
-    var all = bench.overlays.get(HUB).snapshot();
-    receive("served", new OverlayMessage.State(true, all.vector(), all.store().digest(), 0));
     finish(0);
     stepUntilLoaded("last");
   }
@@ -171,7 +149,7 @@ class WaitingRequestsTest {
     bench.setStopped("wrong", true);
     bench.connect(HUB, "wrong");
     receive("wrong", fetch(7));
-    join("last", false);
+    join("last");
     finish(0);
     stepUntilLoaded("last");
   }

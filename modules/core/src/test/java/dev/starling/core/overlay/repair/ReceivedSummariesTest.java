@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class ReceivedSummariesTest {
   private final ReceivedSummaries summaries = new ReceivedSummaries();
-  private final SyncPeer peer =
-      new SyncPeer("b", SyncPeer.Relation.EQUAL, false, false, false, 500_000_000);
+  private final SyncPeer peer = new SyncPeer("b", SyncPeer.Relation.EQUAL, false, 500_000_000);
 
   @Test
   void onlyRecentVectorsAreRecognized() {

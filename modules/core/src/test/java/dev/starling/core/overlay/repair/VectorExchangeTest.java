@@ -74,18 +74,4 @@ class VectorExchangeTest {
       assertTrue(bench.converges(Duration.ofMinutes(3)));
     }
   }
-
-  @Test
-  void aNodeThatReturnsWithoutTheFeatureGetsPlainVectors() {
-    OverlayBench bench = withLongHistory("a", "b");
-    bench.connectAll();
-    bench.advance(Duration.ofSeconds(3));
-    bench.disconnect("a", "b");
-    bench.setAlone("b");
-    bench.start("b");
-    bench.sent.clear();
-    bench.connectAll();
-    assertTrue(bench.converges(Duration.ofMinutes(1)));
-    assertEquals(0, bench.countSent(OverlayMessage.Abridged.class));
-  }
 }

@@ -18,12 +18,11 @@ import dev.starling.crdt.VersionVector;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
 class IncarnationRetirementTest {
@@ -142,25 +141,6 @@ class IncarnationRetirementTest {
     }
 
     assertTrue(isRetired("a", "c", 100));
-  }
-
-  @Test
-  void anEarlierReleaseGetsTheStartsOfANodeInOrder() {
-    bench.setAlone("a");
-    for (int life = 101; life <= 102; life++) {
-      cutOff("c");
-      for (int i = 0; i < 500; i++) {
-        bench.put("c", life + " record " + i, "x".repeat(1_000));
-      }
-      bench.setIncarnation("c", life);
-      bench.start("c", store("c"));
-      bench.connect("a", "c");
-      for (int i = 0; i < 1_000 && bench.text("a", "position " + life) == null; i++) {
-        bench.put("c", "position " + life, "at " + i);
-        bench.advance(Duration.ofMillis(1));
-      }
-      assertTrue(vector("a").isSameUpTo(vector("c"), "c", life - 1));
-    }
   }
 
   @Test
@@ -310,22 +290,18 @@ class IncarnationRetirementTest {
    * Both have reported the same counter, but the snapshot that one then merges has more changes.
    */
   @ParameterizedTest
-  @CsvSource({"false, false", "true, false", "false, true"})
-  void aMergedRetirementIsNotAdopted(boolean empty, boolean earlierRelease) {
+  @ValueSource(booleans = {false, true})
+  void aMergedRetirementIsNotAdopted(boolean empty) {
     bench.put("c", "early", "of 100");
     assertTrue(bench.converges(SOON));
     CausalStore<OverlayKey, Value.Dictionary> copy = empty ? CausalStore.empty() : store("a");
     retireIncarnationOfC();
-    if (earlierRelease) {
-      bench.setAlone("restored");
-    }
     bench.start("restored", copy);
     bench.start("parked", copy);
     bench.connect("restored", "parked");
     bench.advance(SOON);
     bench.connect("restored", "a");
     assertTrue(bench.converges(SLACK));
-    assertEquals(earlierRelease ? Set.of("restored>parked") : Set.of(), bench.reconnects);
     for (String node : bench.overlays.keySet()) {
       assertEquals("of 100", bench.text(node, "x"), node);
     }

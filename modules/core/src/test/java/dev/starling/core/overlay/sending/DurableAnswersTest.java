@@ -32,13 +32,16 @@ class DurableAnswersTest implements OverlayOutput, StateJournal {
   private static final Replica WRITER = Replica.of("a", 1);
   private static final Replica OTHER = Replica.of("c", 1);
 
-  private final SyncPeer peer = new SyncPeer("b", SyncPeer.Relation.EQUAL, true, true, true, 1);
+  private final SyncPeer peer = new SyncPeer("b", SyncPeer.Relation.EQUAL, true, 1);
   private final Durability disk = new Durability(this, () -> StateJournal.Image.EMPTY, true);
   private final List<Message> answers = new ArrayList<>();
   private final SentDeltas sent = new SentDeltas(peer);
   private boolean postponed;
   private final AckSender acks = new AckSender(this, 1, disk, node -> postponed);
   private long journaled;
+
+  @Override
+  public void wake(String node, boolean bulk) {}
 
   @Override
   public void send(String node, Message message) {

@@ -8,12 +8,12 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
-import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.OverlayMessage.RemainingLife;
 import dev.starling.core.overlay.Durability;
+import dev.starling.core.overlay.Surroundings;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.port.Now;
@@ -49,24 +49,14 @@ class ExpiryTest {
       long incarnation,
       CausalStore<OverlayKey, Value.Dictionary> kept,
       Durability durability) {
-    TacticalOverlay.Effects effects =
-        new TacticalOverlay.Effects() {
+    TacticalOverlay overlay =
+        new Surroundings() {
           @Override
           public void send(String to, Message message) {
             sent.add(message);
           }
-
-          @Override
-          public void emit(SwarmEvent event) {}
-        };
-    TacticalOverlay overlay =
-        new TacticalOverlay(
-            OverlayConfig.DEFAULT,
-            Replica.of(node, incarnation),
-            kept,
-            durability,
-            new Random(1),
-            effects);
+        }.overlay(
+            OverlayConfig.DEFAULT, Replica.of(node, incarnation), kept, durability, new Random(1));
     overlay.advance(now());
     return overlay;
   }

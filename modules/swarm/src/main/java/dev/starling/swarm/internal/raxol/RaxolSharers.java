@@ -17,7 +17,6 @@ import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.beam.LocalSwarm;
 import dev.starling.swarm.internal.beam.Requests;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,9 +38,6 @@ final class RaxolSharers {
 
   /** The most nodes that are asked about one overlay. */
   private static final int MAX_WATCHERS = 32;
-
-  /** The most members of a swarm in which an older node is asked for its links. */
-  private static final int MAX_MEMBERS = 128;
 
   /** The most neighbors that are asked whether they take the writes of this node. */
   private static final int MAX_NEIGHBORS = 8;
@@ -205,7 +201,7 @@ final class RaxolSharers {
             answer ->
                 answer instanceof Atom way
                     ? CompletableFuture.completedFuture(outranks(beam, other.name, way))
-                    : olderShares(beam, other, isFirst));
+                    : CompletableFuture.completedFuture(false));
   }
 
   private boolean outranks(String beam, String other, Atom way) {
@@ -214,41 +210,6 @@ final class RaxolSharers {
     }
     boolean isBothWays = way.equals(BOTH_WAYS);
     return isBothWays == isBothWays(beam) ? other.compareTo(swarm.self()) < 0 : isBothWays;
-  }
-
-  /**
-   * A node of an earlier release shares unless it is connected to a Starling node with a smaller
-   * name. It keeps its monitor when it stops sharing, so it must be asked for those links. A large
-   * swarm would make its answer long, so this node then decides as it did in that release.
-   */
-  private CompletableFuture<Boolean> olderShares(String beam, Watcher older, boolean isFirst) {
-    if (node.connection(older.name) != null && swarm.self().compareTo(older.name) < 0) {
-      return CompletableFuture.completedFuture(false);
-    }
-    return withMembers((members, now) -> members.size() > MAX_MEMBERS)
-        .thenCompose(
-            isLarge ->
-                isLarge
-                    ? CompletableFuture.completedFuture(!isFirst)
-                    : call(beam, older.name, STARLING, Atom.of("nodes"))
-                        .thenCompose(
-                            nodes -> hasNoSmallerLink(beam, older.name, (ListTerm) nodes)));
-  }
-
-  private CompletableFuture<Boolean> hasNoSmallerLink(String beam, String older, ListTerm nodes) {
-    List<CompletableFuture<Term>> qualities = new ArrayList<>();
-    for (Term each : nodes.elements()) {
-      if (each instanceof MapTerm member
-          && member.get("kind") instanceof Atom kind
-          && kind.name().equals("starling")
-          && member.get("node") instanceof Atom name
-          && name.name().compareTo(older) < 0
-          && !swarm.permissions().screens(name.name())
-          && qualities.size() < MAX_MEMBERS) {
-        qualities.add(call(beam, older, COMMS, TupleTerm.of(Atom.of("get_link_quality"), name)));
-      }
-    }
-    return all(qualities).thenApply(links -> links.stream().allMatch(DISCONNECTED::equals));
   }
 
   /** Two leaves, or nodes of a partial mesh, have no connection. But both have one to the BEAM. */

@@ -129,14 +129,6 @@ final class OverlayCodec {
               (offer, out) -> {},
               in -> new OverlayMessage.Offer()),
           MessageType.of(
-              OverlayMessage.Pull.class,
-              "overlay_pull",
-              (pull, out) -> {
-                out.put("exchange", pull.exchange());
-                out.put("next", Integer.toUnsignedLong(pull.next()));
-              },
-              in -> new OverlayMessage.Pull(in.integer("exchange"), hash(in, "next"))),
-          MessageType.of(
               OverlayMessage.Range.class,
               "overlay_range",
               OverlayCodec::putRange,

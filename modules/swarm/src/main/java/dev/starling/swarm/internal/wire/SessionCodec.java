@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.wire;
 
 import dev.starling.core.message.LabelRecord;
 import dev.starling.core.message.LeafPace;
+import dev.starling.core.message.ProtocolNumber;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.message.SessionMessage.Hello;
 import dev.starling.core.message.SessionMessage.Leave;
@@ -88,6 +89,9 @@ final class SessionCodec {
   private static void encodeHello(Hello hello, FieldWriter out) {
     out.put("incarnation", hello.incarnation());
     hello.seen().ifPresent(seen -> out.put("seen", seen));
+    if (hello.protocol() != ProtocolNumber.FIRST) {
+      out.put("protocol", hello.protocol());
+    }
     out.put("release", hello.release());
     out.put("features", hello.features());
     if (!hello.swarm().isEmpty()) {
@@ -129,7 +133,9 @@ final class SessionCodec {
     String swarm = in.get("swarm") == null ? "" : in.text("swarm");
     Term labels = in.get("labels");
     Term leaf = in.get("leaf");
+    long protocol = in.get("protocol") == null ? ProtocolNumber.FIRST : in.integer("protocol");
     return new Hello(
+        (int) Math.max(0, Math.min(protocol, Integer.MAX_VALUE)),
         in.integer("incarnation"),
         seen,
         in.text("release"),

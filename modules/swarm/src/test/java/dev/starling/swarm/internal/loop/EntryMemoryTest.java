@@ -12,9 +12,15 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.Message;
+import dev.starling.core.overlay.Durability;
+import dev.starling.core.overlay.Majority;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.WriteCallback;
+import dev.starling.core.overlay.peer.OverlayMembers;
+import dev.starling.core.overlay.peer.OverlayOutput;
 import dev.starling.core.port.Now;
+import dev.starling.core.time.SwarmTime;
+import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Replica;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.lang.ref.Reference;
@@ -151,11 +157,11 @@ class EntryMemoryTest {
   }
 
   private static TacticalOverlay start(SharedIndex index) {
-    return new TacticalOverlay(
-        OverlayConfig.DEFAULT.withRecords(1, 1),
-        Replica.of("a@h", 1),
-        new Random(1),
-        new TacticalOverlay.Effects() {
+    OverlayOutput output =
+        new OverlayOutput() {
+          @Override
+          public void wake(String to, boolean bulk) {}
+
           @Override
           public void send(String to, Message message) {}
 
@@ -163,7 +169,17 @@ class EntryMemoryTest {
           public void emit(SwarmEvent event) {
             index.apply(event);
           }
-        });
+        };
+    return new TacticalOverlay(
+        OverlayConfig.DEFAULT.withRecords(1, 1),
+        Replica.of("a@h", 1),
+        CausalStore.empty(),
+        Durability.none(),
+        new Random(1),
+        new SwarmTime(false),
+        output,
+        new OverlayMembers() {},
+        new Majority() {});
   }
 
   /** Waits until garbage collections free no more memory, since earlier tests may release some. */

@@ -110,7 +110,8 @@ class MessageCodecTest {
     fields.put("release", BinaryTerm.utf8("9.0"));
     fields.put("versions", ListTerm.of(IntegerTerm.of(1), IntegerTerm.of(9)));
     assertEquals(
-        new MessageCodec.Known(new SessionMessage.Hello(5, OptionalLong.empty(), "9.0", List.of())),
+        new MessageCodec.Known(
+            new SessionMessage.Hello(1, 5, OptionalLong.empty(), "9.0", List.of(), "", null, null)),
         MessageCodec.decode(envelope(9, "hello", map(fields))));
 
     fields.put("versions", ListTerm.of(IntegerTerm.of(8), IntegerTerm.of(9)));

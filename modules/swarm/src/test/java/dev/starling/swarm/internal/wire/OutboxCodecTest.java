@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.CommsMessage;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.MessageCheck;
 import dev.starling.core.message.StoredMessage;
@@ -102,11 +101,10 @@ class OutboxCodecTest {
   }
 
   @Test
-  void aRelayNeedsOnlyTopics() {
+  void aRelayGetsThemAsMessagesOfTopics() {
     for (Message example : EXAMPLES.values()) {
       StoredMessage message = (StoredMessage) example;
       Message relayed = relayed(message);
-      assertEquals(Feature.TOPICS, relayed.feature());
       assertEquals(new MessageCodec.Known(relayed), receive(relayed));
       assertInstanceOf(CommsMessage.Topical.class, OutboxCodec.wrap(message));
     }

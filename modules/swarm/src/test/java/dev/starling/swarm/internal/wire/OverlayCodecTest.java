@@ -117,7 +117,6 @@ class OverlayCodecTest {
                   99, 16, Collections.nCopies(16, new OverlayMessage.Checksum(1, 7)))),
           Map.entry("overlay_supplier", new OverlayMessage.Supplier(B.node())),
           Map.entry("overlay_follow", new OverlayMessage.Follow(List.of(B), List.of())),
-          Map.entry("overlay_pull", new OverlayMessage.Pull(0, 0)),
           Map.entry(
               "overlay_range",
               new OverlayMessage.Range(
@@ -240,7 +239,7 @@ class OverlayCodecTest {
     assertChange("counter", fields("overlay_state"), "vector", tuple(new byte[] {97}, 1, -1));
     assertMalformed(
         "next is not a 32-bit hash",
-        envelope(1, "overlay_pull", map(Map.of("exchange", 1, "next", -1))));
+        envelope(1, "overlay_inspect", map(Map.of("exchange", 1, "from", 0, "next", -1))));
     assertMalformed("full is no boolean", envelope(1, "overlay_state", MapTerm.EMPTY));
   }
 

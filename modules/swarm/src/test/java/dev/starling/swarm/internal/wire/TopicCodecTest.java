@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.CommsMessage.CriticalAck;
 import dev.starling.core.message.CommsMessage.Topical;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
 import java.util.Map;
 import java.util.Set;
@@ -25,10 +24,9 @@ class TopicCodecTest {
   }
 
   @Test
-  void aRelayedMessageOfATopicNeedsTheFeature() {
+  void aRelayedMessageOfATopicIsDecodedAsItWasSent() {
     Message relayed = new CommsMessage.Relayed("a@h", 7, 1, "b@h", 1, ACK);
     assertEquals(new MessageCodec.Known(relayed), receive(relayed));
-    assertEquals(Feature.TOPICS, relayed.feature());
   }
 
   @Test

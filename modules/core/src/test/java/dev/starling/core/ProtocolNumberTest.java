@@ -1,0 +1,130 @@
+package dev.starling.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Problem;
+import dev.starling.core.api.Readiness;
+import dev.starling.core.message.SessionMessage;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+class ProtocolNumberTest {
+  private static final String B = "b@127.0.0.1";
+  private static final List<String> OF_RELEASE_0_5 = List.of("overlay", "comms", "bundles");
+
+  /** What release 0.10 must find in a hello, as it spells them. */
+  private static final List<String> NAMES =
+      List.of(
+          "batches",
+          "bundles",
+          "checksums",
+          "comms",
+          "compact",
+          "dated",
+          "early_release",
+          "expiry",
+          "fleets",
+          "follows",
+          "forced_release",
+          "gaps",
+          "grants",
+          "labels",
+          "large_tables",
+          "leaves",
+          "outlines",
+          "pace",
+          "packed",
+          "packed_ranges",
+          "problems",
+          "relabel",
+          "renewals",
+          "summaries",
+          "surveys",
+          "topics",
+          "topology",
+          "twins",
+          "wills");
+
+  private final CoreBench bench = new CoreBench();
+
+  private void greet(int protocol, List<String> features) {
+    bench.connect(B, 1);
+    bench.receive(
+        B,
+        new SessionMessage.Hello(
+            protocol, 1, OptionalLong.empty(), "0.1.0+9843b2c", features, "", null, null));
+  }
+
+  private List<String> problemCodes() {
+    return bench.core.problems().all().stream().map(Problem::code).toList();
+  }
+
+  private Readiness readiness() {
+    return bench.core.lifecycle().readiness(bench.now());
+  }
+
+  @Test
+  void theHelloHasTheNumberAndTheNamesThatProtocolOneNeeds() {
+    bench.connect(B, 1);
+
+    SessionMessage.Hello hello = (SessionMessage.Hello) bench.sentTo(B).get(0);
+    assertEquals(2, hello.protocol());
+    assertEquals(29, NAMES.size());
+    assertTrue(hello.features().containsAll(NAMES), hello.features().toString());
+  }
+
+  @Test
+  void theReleaseBeforeIsAcceptedWithoutANumber() {
+    assertEquals(0, bench.core.peers().protocolOf(B));
+    greet(1, List.of("compact"));
+
+    assertEquals(1, bench.core.peers().protocolOf(B));
+    assertEquals(List.of(), problemCodes());
+  }
+
+  @Test
+  void theNextReleaseIsAcceptedWithoutThoseNames() {
+    greet(3, List.of());
+
+    assertEquals(3, bench.core.peers().protocolOf(B));
+    assertEquals(List.of(), problemCodes());
+  }
+
+  @Test
+  void anOlderReleaseIsRefusedWithItsCommitUntilItIsUpgraded() {
+    greet(1, OF_RELEASE_0_5);
+
+    assertFalse(bench.core.peers().isConnected(B));
+    assertEquals(List.of("too-old"), problemCodes());
+    String text = bench.core.problems().all().get(0).text();
+    assertTrue(text.contains("0.1.0+9843b2c") && text.contains("0.10 first"), text);
+    bench.advance(Duration.ofSeconds(2));
+    assertEquals(List.of(B), bench.disconnects);
+
+    greet(1, NAMES);
+    assertEquals(List.of(), problemCodes());
+  }
+
+  @Test
+  void aNodeThatStartsAmongOlderOnesIsNotReadyUntilTheyAreGone() {
+    greet(1, OF_RELEASE_0_5);
+    bench.advance(Duration.ofMinutes(1));
+    assertTrue(readiness().waitingFor().get(0).contains("is too old"), readiness().toString());
+
+    bench.advance(Duration.ofSeconds(61));
+    assertEquals(Readiness.READY, readiness());
+  }
+
+  @Test
+  void anOlderNodeDoesNotTakeARunningOneOutOfService() {
+    bench.advance(Duration.ofMinutes(1));
+    greet(1, OF_RELEASE_0_5);
+
+    assertEquals(List.of("too-old"), problemCodes());
+    assertEquals(Readiness.READY, readiness());
+  }
+}
