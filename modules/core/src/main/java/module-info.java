@@ -16,6 +16,10 @@ module dev.starling.core {
   exports dev.starling.core.comms to
       dev.starling.swarm,
       dev.starling.testkit;
+  exports dev.starling.core.config to
+      dev.starling.server,
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.core.dial to
       dev.starling.swarm,
       dev.starling.testkit;
@@ -105,6 +109,11 @@ module dev.starling.core {
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.topology to
+      dev.starling.swarm,
+      dev.starling.testkit;
+  exports dev.starling.core.value to
+      dev.starling.bucket4j,
+      dev.starling.server,
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.view to

@@ -1,9 +1,9 @@
-import dev.starling.discovery.dns.DnsProvider;
-import dev.starling.discovery.epmd.EpmdProvider;
-import dev.starling.discovery.epmd.LocalEpmdProvider;
-import dev.starling.discovery.gossip.GossipProvider;
-import dev.starling.discovery.kubernetes.KubernetesProvider;
-import dev.starling.discovery.tailscale.TailscaleProvider;
+import dev.starling.discovery.provider.DnsProvider;
+import dev.starling.discovery.provider.EpmdProvider;
+import dev.starling.discovery.provider.GossipProvider;
+import dev.starling.discovery.provider.KubernetesProvider;
+import dev.starling.discovery.provider.LocalEpmdProvider;
+import dev.starling.discovery.provider.TailscaleProvider;
 import dev.starling.swarm.discovery.DiscoveryProvider;
 import org.jspecify.annotations.NullMarked;
 

@@ -2,7 +2,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** An implementation of the Erlang distribution protocol for the JVM. Independent of the swarm. */
 @NullMarked
-@SuppressWarnings("module") // The exports name a module that is compiled later.
+@SuppressWarnings("module") // The exports name modules that are compiled later.
 module dev.starling.erldist {
   requires transitive io.netty.buffer;
   requires transitive io.netty.common;
@@ -25,9 +25,33 @@ module dev.starling.erldist {
       dev.starling.spring,
       dev.starling.swarm,
       dev.starling.testkit;
-  exports dev.starling.erldist.codec;
+  exports dev.starling.erldist.certificate to
+      dev.starling.discovery,
+      dev.starling.server,
+      dev.starling.spring,
+      dev.starling.swarm,
+      dev.starling.testkit;
+  exports dev.starling.erldist.codec to
+      dev.starling.discovery,
+      dev.starling.server,
+      dev.starling.spring,
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.erldist.connection;
-  exports dev.starling.erldist.epmd;
+  exports dev.starling.erldist.connection.contract to
+      dev.starling.discovery,
+      dev.starling.server,
+      dev.starling.spring,
+      dev.starling.swarm,
+      dev.starling.testkit;
+  exports dev.starling.erldist.endpoint to
+      dev.starling.swarm;
+  exports dev.starling.erldist.epmd to
+      dev.starling.discovery,
+      dev.starling.server,
+      dev.starling.spring,
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.erldist.input to
       dev.starling.discovery,
       dev.starling.server,
@@ -38,7 +62,17 @@ module dev.starling.erldist {
       dev.starling.server,
       dev.starling.spring,
       dev.starling.swarm;
-  exports dev.starling.erldist.node;
-  exports dev.starling.erldist.term;
+  exports dev.starling.erldist.node to
+      dev.starling.discovery,
+      dev.starling.server,
+      dev.starling.spring,
+      dev.starling.swarm,
+      dev.starling.testkit;
+  exports dev.starling.erldist.term to
+      dev.starling.discovery,
+      dev.starling.server,
+      dev.starling.spring,
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.erldist.tls;
 }

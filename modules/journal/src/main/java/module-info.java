@@ -5,8 +5,11 @@ import org.jspecify.annotations.NullMarked;
  * the other modules.
  */
 @NullMarked
+@SuppressWarnings("module") // The exports name modules that are compiled later.
 module dev.starling.journal {
   requires static transitive org.jspecify;
 
-  exports dev.starling.journal;
+  exports dev.starling.journal to
+      dev.starling.swarm,
+      dev.starling.testkit;
 }

@@ -20,7 +20,6 @@ module dev.starling.server {
 
   exports dev.starling.server;
   exports dev.starling.server.backup;
-  exports dev.starling.server.json;
   exports dev.starling.server.metrics;
 
   // Records of these packages are converted to values.

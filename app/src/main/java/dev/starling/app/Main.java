@@ -4,7 +4,7 @@ import dev.starling.app.cli.Cli;
 import dev.starling.app.cli.log.LastingLogManager;
 import dev.starling.app.cli.text.StandardOutput;
 import dev.starling.app.demo.NodeWithParent;
-import dev.starling.erldist.connection.NettyDefaults;
+import dev.starling.erldist.internal.NettyDefaults;
 import java.io.PrintWriter;
 import java.util.Locale;
 
@@ -12,7 +12,6 @@ import java.util.Locale;
 public final class Main {
   private Main() {}
 
-  @SuppressWarnings("deprecation") // Unlike a library, this program owns its JVM.
   public static void main(String[] arguments) {
     // Digits, case and the texts of libraries are the same on each machine.
     Locale.setDefault(Locale.ROOT);

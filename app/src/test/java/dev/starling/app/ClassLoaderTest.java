@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.certificate.PrivateAuthority;
 import dev.starling.erldist.support.Ports;
-import dev.starling.erldist.tls.PrivateAuthority;
 import java.io.File;
 import java.lang.ref.WeakReference;
 import java.net.URL;

@@ -18,7 +18,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PackageCyclesTest {
   @ParameterizedTest
   @ValueSource(
-      strings = {"dev.starling.swarm.internal", "dev.starling.app", "dev.starling.server.http"})
+      strings = {
+        "dev.starling.swarm.internal",
+        "dev.starling.app",
+        "dev.starling.server.http",
+        "dev.starling.erldist"
+      })
   void partsFormNoCircle(String parent) {
     slices()
         .matching("dev.starling.(**)")
@@ -27,14 +32,14 @@ class PackageCyclesTest {
         .check(
             new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
+                .withImportOption(location -> !location.contains("-tests.jar"))
                 .importPackages(parent));
   }
 
-  /** All of them use the public types in the package above, whose endpoint assembles them. */
   @Test
   void thePartsOfAConnectionUseOnlyLaterOnes() {
     List<String> parts =
-        Stream.of("peer", "handshake", "frame", "socket", "loop")
+        Stream.of("peer", "handshake", "frame", "contract", "socket", "loop")
             .map(part -> "dev.starling.erldist.connection." + part)
             .toList();
     JavaClasses classes =

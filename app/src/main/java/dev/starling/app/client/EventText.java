@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Describes events in one line of text. */
-@SuppressWarnings("deprecation") // Json is deprecated only for applications.
 public final class EventText {
   private static final int MAX_VALUE_CHARS = 100;
 

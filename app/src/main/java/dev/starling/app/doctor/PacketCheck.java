@@ -1,7 +1,7 @@
 package dev.starling.app.doctor;
 
-import dev.starling.erldist.connection.ConnectException;
-import dev.starling.erldist.connection.ConnectFailure;
+import dev.starling.erldist.connection.contract.ConnectException;
+import dev.starling.erldist.connection.contract.ConnectFailure;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.HostPort;
 import dev.starling.erldist.node.ErlNode;

@@ -9,9 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.starling.erldist.certificate.KeyPairWithChain;
+import dev.starling.erldist.certificate.NodeCertificates;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.tls.PemFiles;
-import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.server.SwarmServer;
 import dev.starling.testkit.support.FakeSwarm;
 import java.io.IOException;
@@ -76,7 +77,7 @@ class CertificateFormsTest {
     Path all = write(name + ".pem", text("middle.crt") + text(name + ".key") + text(name + ".crt"));
     Path root = Files.write(file("utf16.crt"), ("\uFEFF" + text("root.crt")).getBytes(UTF_16LE));
 
-    TlsFiles node = new TlsFiles(NodeName.parse("a@127.0.0.1"), all, all, root);
+    NodeCertificates node = new NodeCertificates(NodeName.parse("a@127.0.0.1"), all, all, root);
     assertEquals("CN=" + name, Handshake.between(node, node).getPeerPrincipal().getName());
     try (SwarmServer https =
         SwarmServer.builder(new FakeSwarm()).http("127.0.0.1:0").tls(all, all).start()) {
@@ -104,7 +105,8 @@ class CertificateFormsTest {
   @Test
   void orderTextAndEncodingDoNotMatter() throws Exception {
     var expected =
-        PemFiles.keyPair(write("chain", text("node.crt") + text("middle.crt")), file("node.key"));
+        KeyPairWithChain.read(
+            write("chain", text("node.crt") + text("middle.crt")), file("node.key"));
     assertEquals(2, expected.chain().size());
     List<String> parts = List.of(text("node.key"), text("node.crt"), text("middle.crt"));
     String disabled = text("root.crt").replaceAll("(?m)^", "# ");
@@ -123,7 +125,7 @@ class CertificateFormsTest {
           assertEquals(2, PemFiles.certificates(all).size(), order + between);
         }
         Path all = write("all", text);
-        assertEquals(expected, PemFiles.keyPair(all, all), order + between);
+        assertEquals(expected, KeyPairWithChain.read(all, all), order + between);
       }
     }
   }
@@ -154,7 +156,7 @@ class CertificateFormsTest {
     String message = failure("node.crt", name);
     assertTrue(message.startsWith(file(name) + " " + problem), message);
     run(message.substring(message.indexOf("openssl ")) + " -passin pass:secret");
-    assertEquals(1, PemFiles.keyPair(file("node.crt"), file(name + ".pem")).chain().size());
+    assertEquals(1, KeyPairWithChain.read(file("node.crt"), file(name + ".pem")).chain().size());
   }
 
   @Test
@@ -192,7 +194,8 @@ class CertificateFormsTest {
   }
 
   private static String failure(String certificate, String key) {
-    return assertThrows(IOException.class, () -> PemFiles.keyPair(file(certificate), file(key)))
+    return assertThrows(
+            IOException.class, () -> KeyPairWithChain.read(file(certificate), file(key)))
         .getMessage();
   }
 

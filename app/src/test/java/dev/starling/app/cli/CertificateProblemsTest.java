@@ -7,15 +7,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Rights;
+import dev.starling.erldist.certificate.CertifiedNames;
+import dev.starling.erldist.certificate.NodeCertificates;
+import dev.starling.erldist.certificate.PrivateAuthority;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.internal.CertifiedNames;
 import dev.starling.erldist.internal.RefusedCertificate;
 import dev.starling.erldist.internal.RefusedCertificate.Fault;
-import dev.starling.erldist.internal.TlsAccess;
 import dev.starling.erldist.support.Ports;
 import dev.starling.erldist.tls.PemFiles;
-import dev.starling.erldist.tls.PrivateAuthority;
-import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
@@ -286,9 +285,9 @@ class CertificateProblemsTest {
     return Files.writeString(Files.createTempFile(folder, "joined", ""), text);
   }
 
-  private TlsFiles load(String node, String issuers, String trusted, boolean atAnyDate)
+  private NodeCertificates load(String node, String issuers, String trusted, boolean atAnyDate)
       throws IOException {
-    return new TlsFiles(
+    return new NodeCertificates(
         NodeName.parse(node),
         joined(node + " " + issuers),
         folder.resolve(node + ".key"),
@@ -298,7 +297,7 @@ class CertificateProblemsTest {
 
   private String firstToEnd(String issuers, String trusted) throws IOException {
     X509Certificate issuer =
-        TlsAccess.ownPath(load("a@" + HOST, issuers, trusted, false)).stream()
+        load("a@" + HOST, issuers, trusted, false).ownPath().stream()
             .skip(1)
             .min(Comparator.comparing(X509Certificate::getNotAfter))
             .orElseThrow();
@@ -433,11 +432,11 @@ class CertificateProblemsTest {
     openssl(base, base, "root", 300);
     openssl(member, member, "middle", 300);
     openssl(invented, invented, base, -3);
-    TlsFiles accepting = load(base, "root", "root", false);
+    NodeCertificates accepting = load(base, "root", "root", false);
     List<RefusedCertificate> refused = new ArrayList<>();
-    TlsAccess.watchRefusals(accepting, refused::add);
+    accepting.watchRefusals(refused::add);
 
-    for (TlsFiles caller :
+    for (NodeCertificates caller :
         List.of(
             load(member, "middle", "root", true), load(invented, base, invented + " root", true))) {
       assertThrows(SSLException.class, () -> Handshake.between(caller, accepting));

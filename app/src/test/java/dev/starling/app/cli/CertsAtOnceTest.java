@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.app.Main;
+import dev.starling.erldist.certificate.PrivateAuthority;
 import dev.starling.erldist.internal.DirectoryLock;
 import dev.starling.erldist.tls.PemFiles;
-import dev.starling.erldist.tls.PrivateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,9 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.certificate.KeyPairWithChain;
+import dev.starling.erldist.certificate.NodeCertificates;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.tls.PemFiles;
-import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.server.SwarmServer;
 import dev.starling.testkit.support.FakeSwarm;
 import java.io.IOException;
@@ -37,7 +38,7 @@ class CertsCommandTest {
   private static final String B = "b@127.0.0.1";
 
   @TempDir Path directory;
-  private final Map<TlsFiles, Path> trustedFiles = new HashMap<>();
+  private final Map<NodeCertificates, Path> trustedFiles = new HashMap<>();
 
   @Test
   void laterCallsUseTheSameAuthority() throws IOException {
@@ -51,12 +52,12 @@ class CertsCommandTest {
     assertEquals(0, Run.of("certs", "*.example.org", "--dir=" + certs).exitCode());
     Path authority = certs.resolve("ca.pem");
     // The constructor checks that the authority has issued the certificate, and the name.
-    new TlsFiles(
+    new NodeCertificates(
         NodeName.parse("a@10.0.0.5"),
         certs.resolve("a@10.0.0.5.pem"),
         certs.resolve("a@10.0.0.5-key.pem"),
         authority);
-    new TlsFiles(
+    new NodeCertificates(
         NodeName.parse("any@db.example.org"),
         certs.resolve("_.example.org.pem"),
         certs.resolve("_.example.org-key.pem"),
@@ -77,9 +78,9 @@ class CertsCommandTest {
     Path old = directory.resolve("old");
     Path next = directory.resolve("next");
     certs(old, A, B);
-    TlsFiles a = install(A, old, "a");
-    TlsFiles b = install(B, old, "b");
-    TlsFiles stolen = install(B, old, "stolen");
+    NodeCertificates a = install(A, old, "a");
+    NodeCertificates b = install(B, old, "b");
+    NodeCertificates stolen = install(B, old, "stolen");
     SSLSession open = Handshake.between(stolen, a);
 
     certs(next, A);
@@ -176,12 +177,13 @@ class CertsCommandTest {
   }
 
   /** Copies the files of a node to a folder, and loads them. */
-  private TlsFiles install(String node, Path authority, String folder) throws IOException {
+  private NodeCertificates install(String node, Path authority, String folder) throws IOException {
     Path host = Files.createDirectory(directory.resolve(folder));
     copy(node, authority, folder);
     Path trusted = Files.copy(authority.resolve("ca.pem"), host.resolve("ca.pem"));
-    TlsFiles files =
-        new TlsFiles(NodeName.parse(node), host.resolve("cert"), host.resolve("key"), trusted);
+    NodeCertificates files =
+        new NodeCertificates(
+            NodeName.parse(node), host.resolve("cert"), host.resolve("key"), trusted);
     trustedFiles.put(files, trusted);
     return files;
   }
@@ -192,8 +194,8 @@ class CertsCommandTest {
     Files.copy(authority.resolve(node + "-key.pem"), host.resolve("key"), REPLACE_EXISTING);
   }
 
-  private void distribute(String authorities, TlsFiles... nodes) throws IOException {
-    for (TlsFiles node : nodes) {
+  private void distribute(String authorities, NodeCertificates... nodes) throws IOException {
+    for (NodeCertificates node : nodes) {
       Files.writeString(trustedFiles.get(node), authorities);
       node.refresh();
     }
@@ -282,7 +284,7 @@ class CertsCommandTest {
   }
 
   private String listFor90Days(X509Certificate revoked) throws Exception {
-    var own = PemFiles.keyPair(directory.resolve("ca.pem"), directory.resolve("ca-key.pem"));
+    var own = KeyPairWithChain.read(directory.resolve("ca.pem"), directory.resolve("ca-key.pem"));
     char[] password = "unused".toCharArray();
     KeyStore store = KeyStore.getInstance("PKCS12");
     store.load(null, null);

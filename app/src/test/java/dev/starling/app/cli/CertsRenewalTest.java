@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.app.cli.options.ExitCode;
+import dev.starling.erldist.certificate.NodeCertificates;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.tls.PemFiles;
-import dev.starling.erldist.tls.TlsFiles;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -59,8 +59,8 @@ class CertsRenewalTest {
     return PemFiles.certificates(certs.resolve(name + ".pem")).get(0);
   }
 
-  private TlsFiles load(Path key) throws IOException {
-    return new TlsFiles(
+  private NodeCertificates load(Path key) throws IOException {
+    return new NodeCertificates(
         NodeName.parse(TRUCK), certs.resolve(TRUCK + ".pem"), key, certs.resolve("ca.pem"));
   }
 

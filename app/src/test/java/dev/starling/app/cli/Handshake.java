@@ -1,6 +1,6 @@
 package dev.starling.app.cli;
 
-import dev.starling.erldist.tls.TlsFiles;
+import dev.starling.erldist.certificate.NodeCertificates;
 import java.nio.ByteBuffer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -15,7 +15,8 @@ final class Handshake {
   private Handshake() {}
 
   /** Returns the session of the node that accepts. */
-  static SSLSession between(TlsFiles dialing, TlsFiles accepting) throws SSLException {
+  static SSLSession between(NodeCertificates dialing, NodeCertificates accepting)
+      throws SSLException {
     SSLEngine client = dialing.dial();
     SSLEngine server = accepting.accept();
     client.beginHandshake();

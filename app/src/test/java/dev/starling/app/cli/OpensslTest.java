@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.starling.erldist.certificate.NodeCertificates;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.tls.PemFiles;
-import dev.starling.erldist.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -63,7 +63,7 @@ class OpensslTest {
   }
 
   private void load(String node) throws IOException {
-    new TlsFiles(
+    new NodeCertificates(
         NodeName.parse(node),
         folder.resolve("truck2.pem"),
         folder.resolve("truck2-key.pem"),

@@ -8,7 +8,7 @@ import dev.starling.app.cli.options.Secret;
 import dev.starling.app.cli.options.SizeText;
 import dev.starling.app.cli.options.Word;
 import dev.starling.app.cli.options.WordList;
-import dev.starling.discovery.StrategyOptions;
+import dev.starling.discovery.provider.StrategyOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,6 +1,6 @@
 package dev.starling.bucket4j;
 
-import dev.starling.core.api.SharedEntry;
+import dev.starling.core.value.SharedEntry;
 import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
 import io.github.bucket4j.distributed.expiration.FixedTtlExpirationAfterWriteStrategy;
 import io.github.bucket4j.distributed.remote.RemoteBucketState;

@@ -1,6 +1,6 @@
 package dev.starling.bucket4j;
 
-import dev.starling.core.api.SharedKey;
+import dev.starling.core.value.SharedKey;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

@@ -1,16 +1,16 @@
 package dev.starling.core;
 
-import dev.starling.core.api.CommsConfig;
-import dev.starling.core.api.HealthConfig;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
-import dev.starling.core.api.TopologyConfig;
-import dev.starling.core.comms.WaitForAbsent;
+import dev.starling.core.config.CommsConfig;
+import dev.starling.core.config.HealthConfig;
+import dev.starling.core.config.OverlayConfig;
+import dev.starling.core.config.WaitForAbsent;
 import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.topology.ElectionOptions;
+import dev.starling.core.topology.TopologyConfig;
 import dev.starling.core.view.PartialView;
 import dev.starling.core.view.ViewConfig;
 import java.util.List;

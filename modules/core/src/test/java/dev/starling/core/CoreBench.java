@@ -1,14 +1,13 @@
 package dev.starling.core;
 
-import dev.starling.core.api.CommsConfig;
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeHealth;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.SwarmEvent;
-import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.api.Value;
-import dev.starling.core.comms.WaitForAbsent;
+import dev.starling.core.config.CommsConfig;
+import dev.starling.core.config.HealthConfig;
+import dev.starling.core.config.OverlayConfig;
+import dev.starling.core.config.WaitForAbsent;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
@@ -21,6 +20,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
 import dev.starling.core.topology.ElectionOptions;
+import dev.starling.core.topology.TopologyConfig;
 import dev.starling.core.view.ViewConfig;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package dev.starling.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.OverlayMessage.Changes;

@@ -74,18 +74,6 @@ public final class OrSet<E> {
   }
 
   /**
-   * Returns an empty set that a node without incarnations changes.
-   *
-   * @deprecated Merges lose elements if the name is used again, as after a restart. Use {@link
-   *     #empty()}.
-   */
-  @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // Inlining would keep the fault.
-  public static <E> OrSet<E> empty(String node) {
-    return empty(Replica.of(node));
-  }
-
-  /**
    * Restores a set that was sent or stored. It has no replica, because adding to it under the
    * replica of the original would use dots twice. Merge it with your own set or with {@link
    * #empty()}, or call {@link #withReplica}; until then additions throw an {@link

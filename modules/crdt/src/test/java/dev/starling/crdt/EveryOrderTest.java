@@ -112,7 +112,7 @@ class EveryOrderTest {
 
     Sets(int additions) {
       super(additions);
-      OrSet<String> start = OrSet.empty("before");
+      OrSet<String> start = OrSet.empty(Replica.of("before"));
       if (isPresentAtStart()) {
         start = start.add(KEY);
       }

@@ -37,7 +37,7 @@ class OrSetTest {
 
   @Test
   void anElementIsPresentUntilItIsRemoved() {
-    OrSet<String> set = OrSet.<String>empty("a").add("x").add("y");
+    OrSet<String> set = OrSet.<String>empty(Replica.of("a")).add("x").add("y");
     assertTrue(set.contains("x"));
     assertEquals(Set.of("x", "y"), set.elements());
     OrSet<String> less = set.remove("x");
@@ -49,8 +49,8 @@ class OrSetTest {
 
   @Test
   void aConcurrentAdditionSurvivesARemoval() {
-    OrSet<String> a = OrSet.<String>empty("a").add("x");
-    OrSet<String> b = OrSet.<String>empty("b").merge(a);
+    OrSet<String> a = OrSet.<String>empty(Replica.of("a")).add("x");
+    OrSet<String> b = OrSet.<String>empty(Replica.of("b")).merge(a);
     OrSet<String> removed = b.remove("x");
     OrSet<String> added = a.add("x");
     assertEquals(Set.of("x"), removed.merge(added).elements());
@@ -59,7 +59,7 @@ class OrSetTest {
 
   @Test
   void elementsWithEqualHashesAreDistinguished() {
-    OrSet<Clashing> set = OrSet.empty("a");
+    OrSet<Clashing> set = OrSet.empty(Replica.of("a"));
     Set<Clashing> expected = new HashSet<>();
     for (int i = 0; i < 40; i++) {
       Clashing element = new Clashing("e".repeat(i % 7) + i);
@@ -114,7 +114,7 @@ class OrSetTest {
       this.random = random;
       this.elements = elements;
       for (int i = 0; i < replicas; i++) {
-        sets.add(OrSet.empty("replica" + i));
+        sets.add(OrSet.empty(Replica.of("replica" + i)));
         oracles.add(new OrSetOracle());
       }
     }
@@ -190,7 +190,7 @@ class OrSetTest {
         assertEquals(sets.get(0), sets.get(i));
       }
       // Merging all deltas in random order, each twice, gives the same set.
-      OrSet<Clashing> fromDeltas = OrSet.empty("late");
+      OrSet<Clashing> fromDeltas = OrSet.empty(Replica.of("late"));
       List<Change> all = new ArrayList<>(changes);
       all.addAll(changes);
       Collections.shuffle(all, random);
@@ -203,20 +203,20 @@ class OrSetTest {
 
   @Test
   void mergingIntoAnEmptySetKeepsItsReplica() {
-    OrSet<String> some = OrSet.<String>empty("a").add("x").add("y").remove("x");
-    OrSet<String> merged = OrSet.<String>empty("b").merge(some);
+    OrSet<String> some = OrSet.<String>empty(Replica.of("a")).add("x").add("y").remove("x");
+    OrSet<String> merged = OrSet.<String>empty(Replica.of("b")).merge(some);
     assertEquals(some, merged);
     assertEquals(Replica.of("b"), merged.replica());
-    assertSame(some, some.merge(OrSet.empty("b")));
+    assertSame(some, some.merge(OrSet.empty(Replica.of("b"))));
     OrSet<String> removed = some.remove("y");
-    assertEquals(removed, OrSet.<String>empty("b").merge(removed).merge(some));
+    assertEquals(removed, OrSet.<String>empty(Replica.of("b")).merge(removed).merge(some));
   }
 
   @ParameterizedTest
   @ValueSource(ints = {10, 1_000, 30_000})
   void largeSetsWithoutSharedNodesMerge(int size) {
-    OrSet<String> a = OrSet.empty("a");
-    OrSet<String> b = OrSet.empty("b");
+    OrSet<String> a = OrSet.empty(Replica.of("a"));
+    OrSet<String> b = OrSet.empty(Replica.of("b"));
     Set<String> expected = new HashSet<>();
     for (int i = 0; i < size; i++) {
       OrSet.Delta<String> delta = (i % 2 == 0 ? a : b).addDelta("element" + i);

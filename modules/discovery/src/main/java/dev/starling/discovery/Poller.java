@@ -1,5 +1,6 @@
 package dev.starling.discovery;
 
+import dev.starling.discovery.internal.Options;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.swarm.discovery.DiscoveryContext;
@@ -37,11 +38,6 @@ public final class Poller implements DiscoveryStrategy.Running {
 
   /** The name of the option for the poll interval, without leading dashes. */
   public static final String INTERVAL_OPTION = "poll-interval";
-
-  static final String ACCEPTED_INTERVALS = "a duration from 100ms to 24h, such as 5s,";
-
-  private static final Duration SHORTEST_INTERVAL = Duration.ofMillis(100);
-  private static final Duration LONGEST_INTERVAL = Duration.ofHours(24);
 
   private static final Logger LOG = System.getLogger(Poller.class.getName());
   private static final Duration SOURCE_GRACE = Duration.ofSeconds(1);
@@ -138,14 +134,10 @@ public final class Poller implements DiscoveryStrategy.Running {
    * @throws IllegalArgumentException if it is shorter than 100 ms or longer than 24 h
    */
   public static Duration requireValidInterval(Duration interval) {
-    if (!isAccepted(interval)) {
-      throw StrategyOptions.invalidValue(INTERVAL_OPTION, interval, ACCEPTED_INTERVALS);
+    if (!Options.isAccepted(interval)) {
+      throw Options.invalidValue(INTERVAL_OPTION, interval, Options.ACCEPTED_INTERVALS);
     }
     return interval;
-  }
-
-  static boolean isAccepted(Duration interval) {
-    return interval.compareTo(SHORTEST_INTERVAL) >= 0 && interval.compareTo(LONGEST_INTERVAL) <= 0;
   }
 
   private static Thread daemon(String name, Runnable task) {

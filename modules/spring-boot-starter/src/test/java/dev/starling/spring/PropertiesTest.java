@@ -7,10 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.springframework.core.NestedExceptionUtils.getMostSpecificCause;
 
 import dev.starling.core.api.NodeStatus;
+import dev.starling.erldist.certificate.KeyPairWithChain;
+import dev.starling.erldist.certificate.NodeCertificates;
+import dev.starling.erldist.certificate.PrivateAuthority;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.tls.PemFiles;
-import dev.starling.erldist.tls.PrivateAuthority;
-import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.server.SwarmServerBuilder;
 import dev.starling.spring.internal.settings.BundleKeys;
 import dev.starling.spring.internal.settings.DiscoverySettings;
@@ -355,7 +356,8 @@ class PropertiesTest {
     PrivateAuthority authority = PrivateAuthority.open(folder.resolve("ca"));
     DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry("swarm", issue(authority));
     BundleKeys keys = new BundleKeys(bundles, "swarm", new StandardEnvironment());
-    TlsFiles identity = new TlsFiles(NodeName.parse("a@127.0.0.1"), keys::own, keys);
+    NodeCertificates identity =
+        new NodeCertificates(NodeName.parse("a@127.0.0.1"), keys::own, keys);
 
     bundles.updateBundle("swarm", issue(authority));
     X509Certificate renewed = PemFiles.certificates(authority.certificate("127.0.0.1")).get(0);
@@ -437,7 +439,7 @@ class PropertiesTest {
   private static SslBundle issue(PrivateAuthority authority)
       throws IOException, GeneralSecurityException {
     authority.issue("127.0.0.1", List.of(), Duration.ofDays(30));
-    var own = PemFiles.keyPair(authority.certificate("127.0.0.1"), authority.key("127.0.0.1"));
+    var own = KeyPairWithChain.read(authority.certificate("127.0.0.1"), authority.key("127.0.0.1"));
     KeyStore keys = KeyStore.getInstance("JKS");
     keys.load(null, null);
     keys.setKeyEntry(

@@ -70,10 +70,8 @@ public interface Beam {
   /**
    * Same as {@link #register(String, Consumer)}; calls {@code missed} in place of lost messages.
    */
-  default Subscription register(
-      String name, Consumer<? super Value> handler, Consumer<? super EventsMissed> missed) {
-    return register(name, handler);
-  }
+  Subscription register(
+      String name, Consumer<? super Value> handler, Consumer<? super EventsMissed> missed);
 
   /**
    * Joins a process group of {@code pg}. The handler receives each message that any node sends to
@@ -82,10 +80,8 @@ public interface Beam {
   Subscription join(String group, Consumer<? super Value> handler);
 
   /** Same as {@link #join(String, Consumer)}; calls {@code missed} in place of lost messages. */
-  default Subscription join(
-      String group, Consumer<? super Value> handler, Consumer<? super EventsMissed> missed) {
-    return join(group, handler);
-  }
+  Subscription join(
+      String group, Consumer<? super Value> handler, Consumer<? super EventsMissed> missed);
 
   /**
    * Returns the node of each member of a process group, in no particular order. Like all methods
@@ -108,29 +104,19 @@ public interface Beam {
    *
    * @param timeout for the look-up of a name, and again for the answer
    */
-  default CompletionStage<Value> call(BeamAddress server, Value request, Duration timeout) {
-    throw new UnsupportedOperationException(getClass().getName() + " cannot call servers");
-  }
+  CompletionStage<Value> call(BeamAddress server, Value request, Duration timeout);
 
   /** Same as {@link #send(BeamAddress, Value)}, like {@code GenServer.cast}. */
-  default CompletionStage<Void> cast(BeamAddress server, Value request) {
-    throw new UnsupportedOperationException(getClass().getName() + " cannot cast to servers");
-  }
+  CompletionStage<Void> cast(BeamAddress server, Value request);
 
   /** Sends a message to a pid or a name. Fails if a look-up finds nothing in five seconds. */
-  default CompletionStage<Void> send(BeamAddress process, Value message) {
-    throw new UnsupportedOperationException(getClass().getName() + " cannot send to processes");
-  }
+  CompletionStage<Void> send(BeamAddress process, Value message);
 
   /** Returns the pid that has a name, like {@code GenServer.whereis}. Waits up to five seconds. */
-  default CompletionStage<Optional<BeamPid>> whereis(BeamAddress process) {
-    throw new UnsupportedOperationException(getClass().getName() + " cannot look up processes");
-  }
+  CompletionStage<Optional<BeamPid>> whereis(BeamAddress process);
 
   /** Same as {@link #monitor(String, String, Consumer)}, for a pid. */
-  default Subscription monitor(BeamPid process, Consumer<? super Value> ended) {
-    throw new UnsupportedOperationException(getClass().getName() + " cannot monitor processes");
-  }
+  Subscription monitor(BeamPid process, Consumer<? super Value> ended);
 
   /**
    * Starts a server on this node. BEAM nodes call it with {@code GenServer.call({name, node},
@@ -138,9 +124,7 @@ public interface Beam {
    *
    * @throws IllegalArgumentException if the name is taken
    */
-  default BeamServer.Running serve(String name, BeamServer server) {
-    throw new UnsupportedOperationException(getClass().getName() + " cannot run servers");
-  }
+  BeamServer.Running serve(String name, BeamServer server);
 
   /**
    * Returns a {@code Phoenix.Presence} as an Elixir node sees it.
@@ -148,7 +132,5 @@ public interface Beam {
    * @param module such as {@code ShopWeb.Presence}
    * @param pubSub its option {@code pubsub_server}, such as {@code Shop.PubSub}
    */
-  default Presence presence(String node, String module, String pubSub) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no presence");
-  }
+  Presence presence(String node, String module, String pubSub);
 }

@@ -50,9 +50,7 @@ public interface Comms {
    * @throws IllegalArgumentException if the lifetime is not positive, or the priority is {@link
    *     Priority#CRITICAL}, whose messages have {@link SwarmBuilder#criticalDeadline} instead
    */
-  default Dispatch send(String node, Value message, Priority priority, Duration lifetime) {
-    return send(node, message, priority);
-  }
+  Dispatch send(String node, Value message, Priority priority, Duration lifetime);
 
   /**
    * Same as {@link #send(String, Value, Priority)} for an object, such as a record or a {@code
@@ -89,9 +87,7 @@ public interface Comms {
   List<Link> links();
 
   /** Returns the rate and the queue delay of each connection, ordered by node name. */
-  default List<LinkTraffic> traffic() {
-    return List.of();
-  }
+  List<LinkTraffic> traffic();
 
   /** Returns how many messages of a priority this node has sent, dropped and queued. */
   MessageCounts counts(Priority priority);

@@ -74,9 +74,7 @@ public interface Lease extends AutoCloseable {
    *     false if the node has written. Also false if a guarded write came too late for this lease
    *     or another one. Never fails
    */
-  default CompletionStage<Boolean> handedOver() {
-    throw new UnsupportedOperationException(getClass().getName() + " does not follow its writes");
-  }
+  CompletionStage<Boolean> handedOver();
 
   /**
    * Ends this lease, and frees the lock once its minimum holding time has passed. Waits for the

@@ -46,9 +46,7 @@ public interface Monitor {
    * Returns whether a node, which may be this one, is known to be a {@linkplain SwarmBuilder#leaf
    * leaf}.
    */
-  default boolean isLeaf(String node) {
-    return false;
-  }
+  boolean isLeaf(String node);
 
   /**
    * Calls {@code listener} for every health event from now on. A listener that is too slow loses
@@ -64,19 +62,13 @@ public interface Monitor {
    *     node lacks the right {@code lead}; with an {@link IllegalArgumentException} if the name is
    *     empty or too long
    */
-  default CompletionStage<Void> forget(String node) {
-    throw new UnsupportedOperationException(getClass().getName() + " cannot forget a member");
-  }
+  CompletionStage<Void> forget(String node);
 
   /** Returns the tags of a node, sorted by key; empty if it has none, is down or is unknown. */
-  default Map<String, String> tags(String node) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no tags");
-  }
+  Map<String, String> tags(String node);
 
   /** Returns the nodes that are not down, have tags, and whose tags match a filter. */
-  default List<TaggedMember> withTags(Predicate<Map<String, String>> filter) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no tags");
-  }
+  List<TaggedMember> withTags(Predicate<Map<String, String>> filter);
 
   /** Returns the nodes that are not down and have this tag. */
   default List<TaggedMember> withTag(String key, String value) {
@@ -88,10 +80,8 @@ public interface Monitor {
    * then whenever it has changed. Changes that happen while the listener is busy are combined in
    * one update, so it never falls behind.
    */
-  default Subscription watchTags(
-      Predicate<Map<String, String>> filter, Consumer<? super TagUpdate> listener) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no tags");
-  }
+  Subscription watchTags(
+      Predicate<Map<String, String>> filter, Consumer<? super TagUpdate> listener);
 
   /** Same as {@link #watchTags} for the nodes that have this tag. */
   default Subscription watchTag(String key, String value, Consumer<? super TagUpdate> listener) {

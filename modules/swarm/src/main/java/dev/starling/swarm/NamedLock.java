@@ -71,9 +71,7 @@ public interface NamedLock {
    * database. It does not wait for the writes of earlier holders, and its release does not wait for
    * its own.
    */
-  default NamedLock withoutSharedData() {
-    return this;
-  }
+  NamedLock withoutSharedData();
 
   /**
    * Takes the lock if it is free. Waits only for the answer of the commander, and during an
@@ -127,18 +125,14 @@ public interface NamedLock {
    * that it has read or written under the lock, for at most a minute. While the node leaves, the
    * thread can finish and unlock as usual.
    */
-  default Lock asLock() {
-    throw new UnsupportedOperationException(getClass().getName() + " has no view as a Lock");
-  }
+  Lock asLock();
 
   /**
    * Returns the lease with which the calling thread holds this lock through {@link #asLock}, even
    * if it is lost. Use it for the token and to learn of a loss, and leave its end to {@code
    * unlock}.
    */
-  default Optional<Lease> leaseOfThread() {
-    return Optional.empty();
-  }
+  Optional<Lease> leaseOfThread();
 
   /**
    * Frees the lock of a holder that is gone, whatever its holding times. <b>A holder that still
@@ -148,7 +142,5 @@ public interface NamedLock {
    * @return false if the lock is not taken with that token, or not any more; fails with a {@link
    *     LockException} as {@link #tryAcquire} does
    */
-  default CompletionStage<Boolean> forceRelease(Token token) {
-    throw new UnsupportedOperationException(getClass().getName() + " cannot free a lock");
-  }
+  CompletionStage<Boolean> forceRelease(Token token);
 }

@@ -57,9 +57,7 @@ public interface Outbox {
    *     with another receiver or body
    * @throws IllegalArgumentException if {@code node}, {@code lifetime} or {@code key} is not usable
    */
-  default CompletionStage<String> send(String node, Value message, Duration lifetime, String key) {
-    throw new UnsupportedOperationException("this outbox has no idempotency keys");
-  }
+  CompletionStage<String> send(String node, Value message, Duration lifetime, String key);
 
   /**
    * Same as {@link #send(String, Value, Duration)} for an object, such as a record or a {@code

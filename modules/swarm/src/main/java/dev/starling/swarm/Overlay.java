@@ -61,21 +61,15 @@ public interface Overlay {
    *
    * @throws IllegalArgumentException if {@code timeout} is below 1 ms
    */
-  default Overlay withAck(Ack ack, Duration timeout) {
-    return SharedData.onlyLocal(this, ack);
-  }
+  Overlay withAck(Ack ack, Duration timeout);
 
   /** Returns a view whose writes are under a lease, see {@link SharedMap#guardedBy(Lease)}. */
-  default Overlay guardedBy(Lease lease) {
-    throw SharedData.unsupported(this, "guarded writes");
-  }
+  Overlay guardedBy(Lease lease);
 
   /**
    * Same as {@link #guardedBy(Lease)} for a job or a shard, on other threads than that of its task.
    */
-  default Overlay guardedBy(TaskTerm term) {
-    throw SharedData.unsupported(this, "guarded writes");
-  }
+  Overlay guardedBy(TaskTerm term);
 
   /** Adds or replaces an entity. */
   CompletionStage<Void> updateEntity(String id, Value.Dictionary entity);
@@ -150,14 +144,8 @@ public interface Overlay {
     return all(kind).size();
   }
 
-  /**
-   * Returns access to all shared data as it is stored, for backups.
-   *
-   * @throws UnsupportedOperationException if this is not the overlay of a node
-   */
-  default RawStore raw() {
-    throw new UnsupportedOperationException("this overlay has no store");
-  }
+  /** Returns access to all shared data as it is stored, for backups. */
+  RawStore raw();
 
   private static Value.Dictionary dictionary(Object object, Function<Object, Value> convert) {
     if (convert.apply(Objects.requireNonNull(object, "the value is null"))

@@ -18,10 +18,8 @@ public interface PubSub {
    * fails, and when that node connects again: the number of lost messages is unknown then, and
    * counts as 0.
    */
-  default Subscription subscribe(
-      String topic, Consumer<? super Value> handler, Consumer<? super EventsMissed> missed) {
-    return subscribe(topic, handler);
-  }
+  Subscription subscribe(
+      String topic, Consumer<? super Value> handler, Consumer<? super EventsMissed> missed);
 
   /**
    * Sends a message to the subscribers of a topic on all connected nodes. Waits as {@link
@@ -38,7 +36,5 @@ public interface PubSub {
    * @throws IllegalArgumentException if {@code payload} has a part that Phoenix cannot encode as
    *     JSON, such as a tuple, bytes, or a struct other than a date, time or decimal
    */
-  default void broadcast(String topic, String event, Value.Dictionary payload) {
-    throw new UnsupportedOperationException("this PubSub has no channels");
-  }
+  void broadcast(String topic, String event, Value.Dictionary payload);
 }

@@ -39,9 +39,7 @@ public interface SharedCounter {
    * Returns a view of this counter whose writes wait for other nodes, as {@link
    * Overlay#withAck(Ack, Duration)} describes.
    */
-  default SharedCounter withAck(Ack ack, Duration timeout) {
-    return SharedData.onlyLocal(this, ack);
-  }
+  SharedCounter withAck(Ack ack, Duration timeout);
 
   /** Returns the current value, as far as this node knows; 0 if nobody has counted. */
   long value();
@@ -57,12 +55,8 @@ public interface SharedCounter {
   /**
    * Removes the counter, so that its value is 0 and its name is no longer listed. What other nodes
    * add concurrently is kept. Completes with false if there is no such counter.
-   *
-   * @throws UnsupportedOperationException if this is no counter of a node
    */
-  default CompletionStage<Boolean> remove() {
-    throw new UnsupportedOperationException(getClass().getName() + " cannot be removed");
-  }
+  CompletionStage<Boolean> remove();
 
   /** Calls {@code listener} with the current value after each change, including local ones. */
   Subscription subscribe(LongConsumer listener);

@@ -1,8 +1,8 @@
 package dev.starling.swarm;
 
 import dev.starling.core.api.Ack;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
+import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.internal.notes.ReadableText;
 import dev.starling.swarm.internal.state.JavaViews;
 import dev.starling.swarm.internal.state.Pages;
@@ -41,21 +41,15 @@ public interface SharedSet<E> {
    * Returns a view of this set whose writes wait for other nodes, as {@link Overlay#withAck(Ack,
    * Duration)} describes.
    */
-  default SharedSet<E> withAck(Ack ack, Duration timeout) {
-    return SharedData.onlyLocal(this, ack);
-  }
+  SharedSet<E> withAck(Ack ack, Duration timeout);
 
   /** Returns a view whose writes are under a lease, see {@link SharedMap#guardedBy(Lease)}. */
-  default SharedSet<E> guardedBy(Lease lease) {
-    throw SharedData.unsupported(this, "guarded writes");
-  }
+  SharedSet<E> guardedBy(Lease lease);
 
   /**
    * Same as {@link #guardedBy(Lease)} for a job or a shard, on other threads than that of its task.
    */
-  default SharedSet<E> guardedBy(TaskTerm term) {
-    throw SharedData.unsupported(this, "guarded writes");
-  }
+  SharedSet<E> guardedBy(TaskTerm term);
 
   /** Returns whether the set contains an element. */
   boolean contains(E element);
@@ -95,9 +89,7 @@ public interface SharedSet<E> {
    * {@link #elements} returns. The additions and removals of one element alternate, unless the
    * listener throws.
    */
-  default Watch watch(Consumer<? super Change<E>> listener) {
-    throw SharedData.unsupported(this, "watches");
-  }
+  Watch watch(Consumer<? super Change<E>> listener);
 
   /**
    * Calls {@code listener} for the changes from now on, as {@link SharedMap#subscribe(Consumer)}

@@ -87,18 +87,14 @@ public interface Swarm extends AutoCloseable {
    *     64 tags or 32 KiB of them; nothing changes then
    * @throws SwarmException if the swarm is closed
    */
-  default void setTag(String key, String value) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no tags");
-  }
+  void setTag(String key, String value);
 
   /**
    * Removes a tag of this node, if it has one with this key.
    *
    * @throws SwarmException if the swarm is closed
    */
-  default void removeTag(String key) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no tags");
-  }
+  void removeTag(String key);
 
   /** Returns the elected commander and the role of each node. */
   Topology topology();
@@ -152,9 +148,7 @@ public interface Swarm extends AutoCloseable {
    * @param name 1 to 128 bytes of UTF-8 without control characters
    * @throws IllegalArgumentException if {@code name} is not usable
    */
-  default NamedLock lock(String name) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no locks");
-  }
+  NamedLock lock(String name);
 
   /**
    * Asks the commander for all locks of the swarm that are not free. A long list is read in pages,
@@ -163,9 +157,7 @@ public interface Swarm extends AutoCloseable {
    * @return sorted by name; fails with a {@link dev.starling.core.api.LockException} as {@link
    *     NamedLock#tryAcquire} does
    */
-  default CompletionStage<List<HeldLock>> locks() {
-    throw new UnsupportedOperationException(getClass().getName() + " has no locks");
-  }
+  CompletionStage<List<HeldLock>> locks();
 
   /**
    * Returns a group of shards. This node takes part only once it calls {@link Shards#whileOwner}.
@@ -175,9 +167,7 @@ public interface Swarm extends AutoCloseable {
    * @param count 1 to 1,024, and the same on all nodes
    * @throws IllegalArgumentException if {@code name} or {@code count} is not usable
    */
-  default Shards shards(String name, int count) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no shards");
-  }
+  Shards shards(String name, int count);
 
   /**
    * Runs {@code task} on one of the nodes that call this method with the same name. Unlike {@link
@@ -202,17 +192,13 @@ public interface Swarm extends AutoCloseable {
    *
    * @return sorted by name; fails as {@link #locks} does
    */
-  default CompletionStage<List<ShardGroup>> shardGroups() {
-    throw new UnsupportedOperationException(getClass().getName() + " has no shards");
-  }
+  CompletionStage<List<ShardGroup>> shardGroups();
 
   /** Returns the message service, which sends and receives messages by priority. */
   Comms comms();
 
   /** Returns the messages that wait on this node's disk for their receivers. */
-  default Outbox outbox() {
-    throw new UnsupportedOperationException(getClass().getName() + " has no outbox");
-  }
+  Outbox outbox();
 
   /**
    * Returns the topic with this name. Sends nothing yet.
@@ -229,23 +215,17 @@ public interface Swarm extends AutoCloseable {
    * Same as {@link #topic(String, Class)} for values of a generic type, given by a {@link
    * dev.starling.core.api.TypeRef}, or of any class that a codec converts.
    */
-  default <T> Topic<T> topic(String name, Codec<T> values) {
-    throw new UnsupportedOperationException(getClass().getName() + " has no topics");
-  }
+  <T> Topic<T> topic(String name, Codec<T> values);
 
   /** Returns the topics that have a subscriber, each with the names of the subscribing nodes. */
-  default SortedMap<String, SortedSet<String>> topics() {
-    throw new UnsupportedOperationException(getClass().getName() + " has no topics");
-  }
+  SortedMap<String, SortedSet<String>> topics();
 
   /**
    * Returns access to the processes of BEAM nodes.
    *
    * @throws UnsupportedOperationException if this node is simulated
    */
-  default Beam beam() {
-    throw new UnsupportedOperationException("a simulated node has no BEAM nodes");
-  }
+  Beam beam();
 
   /**
    * Connects to a node that discovery does not find. A leaf takes that node as a base. If this call
@@ -303,9 +283,7 @@ public interface Swarm extends AutoCloseable {
    *
    * @return empty unless this node is a restricted leaf
    */
-  default OptionalLong unsentWrites() {
-    return OptionalLong.empty();
-  }
+  OptionalLong unsentWrites();
 
   /** Returns the counters since the start, by metric name. */
   Map<String, Long> counters();
@@ -327,9 +305,7 @@ public interface Swarm extends AutoCloseable {
    * for the readiness probe of an orchestrator. The first nodes of a new swarm are ready after
    * {@link SwarmBuilder#discoveryGrace}, even without a quorum.
    */
-  default Readiness readiness() {
-    return Readiness.READY;
-  }
+  Readiness readiness();
 
   /**
    * Waits until this node is {@linkplain #readiness ready}.
@@ -373,10 +349,7 @@ public interface Swarm extends AutoCloseable {
    * Same as {@link #close}, and returns what could not be handed over. If the node is being closed,
    * or is closed, waits for that result.
    */
-  default Handover leave() {
-    close();
-    return Handover.COMPLETE;
-  }
+  Handover leave();
 
   /**
    * Leaves the swarm: withdraws its tags, lets handlers, subscribers and functions finish what has

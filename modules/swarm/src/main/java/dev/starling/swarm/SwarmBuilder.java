@@ -1,22 +1,22 @@
 package dev.starling.swarm;
 
-import dev.starling.core.api.CommsConfig;
-import dev.starling.core.api.HealthConfig;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayException;
-import dev.starling.core.api.OverlayMemory;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
-import dev.starling.core.api.SharedKey;
-import dev.starling.core.api.TopologyConfig;
-import dev.starling.core.comms.WaitForAbsent;
+import dev.starling.core.config.CommsConfig;
+import dev.starling.core.config.HealthConfig;
+import dev.starling.core.config.OverlayConfig;
+import dev.starling.core.config.OverlayMemory;
+import dev.starling.core.config.WaitForAbsent;
 import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LeafPace;
+import dev.starling.core.topology.TopologyConfig;
+import dev.starling.core.value.SharedKey;
+import dev.starling.erldist.certificate.NodeCertificates;
 import dev.starling.erldist.internal.HostPort;
 import dev.starling.erldist.internal.NettyVersion;
-import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import dev.starling.swarm.internal.BuilderAccess;
 import dev.starling.swarm.internal.SwarmNode;
@@ -235,7 +235,8 @@ public final class SwarmBuilder {
   public SwarmBuilder tls(Path certificate, Path key, Path authorities, TlsMode mode) {
     this.tls =
         new SwarmSettings.Tls(
-            (self, atAnyDate) -> new TlsFiles(self, certificate, key, authorities, atAnyDate),
+            (self, atAnyDate) ->
+                new NodeCertificates(self, certificate, key, authorities, atAnyDate),
             mode);
     return this;
   }
@@ -253,7 +254,7 @@ public final class SwarmBuilder {
       TlsMode mode) {
     this.tls =
         new SwarmSettings.Tls(
-            (self, atAnyDate) -> new TlsFiles(self, own, authorities, atAnyDate), mode);
+            (self, atAnyDate) -> new NodeCertificates(self, own, authorities, atAnyDate), mode);
     return this;
   }
 

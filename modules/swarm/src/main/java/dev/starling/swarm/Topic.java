@@ -66,9 +66,7 @@ public interface Topic<T> {
    *
    * @throws IllegalArgumentException if the lifetime is not positive
    */
-  default Topic<T> withLifetime(Duration lifetime) {
-    return this;
-  }
+  Topic<T> withLifetime(Duration lifetime);
 
   /**
    * Same as {@link #subscribe(Consumer, Consumer)}, and only logs and counts the missed messages.

@@ -8,7 +8,6 @@ import dev.starling.core.api.TopologyNode;
 import dev.starling.core.api.Voters;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -60,9 +59,7 @@ public interface Topology {
   QuorumState quorum();
 
   /** Returns who votes, and why nobody commands. */
-  default Voters voters() {
-    return Voters.NONE;
-  }
+  Voters voters();
 
   /**
    * Changes the number of voters of a swarm with {@link dev.starling.core.api.Quorum#majorityOf}.
@@ -73,9 +70,7 @@ public interface Topology {
    *     IllegalArgumentException} unless it is 1 to 64, and with an {@link IllegalStateException}
    *     if the swarm has no voters or no commander
    */
-  default CompletionStage<Void> setVoters(int voters) {
-    return CompletableFuture.failedStage(new IllegalStateException("this topology has no voters"));
-  }
+  CompletionStage<Void> setVoters(int voters);
 
   /**
    * Recovers from the loss of a majority: makes this node the only voter, so that it commands and
@@ -88,9 +83,7 @@ public interface Topology {
    * @return completes when this node has reset the voters; fails with an {@link
    *     IllegalStateException} if it knows a commander, or can reach a majority
    */
-  default CompletionStage<Void> resetVoters() {
-    return CompletableFuture.failedStage(new IllegalStateException("this topology has no voters"));
-  }
+  CompletionStage<Void> resetVoters();
 
   /**
    * Assigns a role to a node until that node restarts. {@code AUTO} removes the assignment. {@code

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Quorum;
+import dev.starling.erldist.certificate.PrivateAuthority;
 import dev.starling.erldist.connection.Await;
 import dev.starling.erldist.support.Ports;
-import dev.starling.erldist.tls.PrivateAuthority;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -10,6 +10,7 @@ import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.LabelKind;
+import dev.starling.swarm.Beam;
 import dev.starling.swarm.Comms;
 import dev.starling.swarm.Handover;
 import dev.starling.swarm.Monitor;
@@ -227,6 +228,12 @@ public final class VirtualNode implements Swarm {
   @Override
   public Outbox outbox() {
     return hubs.outboxOf(process());
+  }
+
+  /** Throws, because a simulated swarm has no BEAM nodes. */
+  @Override
+  public Beam beam() {
+    throw new UnsupportedOperationException("a simulated node reaches no BEAM node");
   }
 
   @Override

@@ -1,10 +1,10 @@
 package dev.starling.testkit;
 
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
-import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.LabelKind;
+import dev.starling.core.topology.TopologyConfig;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.swarm.SwarmException;
 import dev.starling.testkit.check.HealthChecker;

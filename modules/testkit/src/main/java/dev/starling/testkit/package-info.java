@@ -23,8 +23,8 @@
  * {@code AssertionError}. Let it collect what it receives, and assert on that after {@code
  * advance}.
  *
- * <p>{@link dev.starling.testkit.Simulation} is a test of Starling itself. It writes to the shared
- * state under random faults, and compares each node with a log of all operations.
+ * <p>{@link dev.starling.testkit.scenario.Simulation} is a test of Starling itself. It writes to
+ * the shared state under random faults, and compares each node with a log of all operations.
  *
  * <p>A swarm and its nodes must be used by one thread only.
  */

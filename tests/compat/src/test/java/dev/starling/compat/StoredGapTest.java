@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.swarm.Fsync;
-import dev.starling.swarm.SetAside;
 import dev.starling.swarm.internal.disk.DiskJournal;
+import dev.starling.swarm.internal.host.SetAside;
 import dev.starling.testkit.VirtualSwarm;
 import java.io.IOException;
 import java.nio.file.Files;

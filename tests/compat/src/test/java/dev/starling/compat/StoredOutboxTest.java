@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OutboxMessage;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.outbox.Handlers;
 import dev.starling.journal.DirectoryStorage;
 import dev.starling.journal.Journal;

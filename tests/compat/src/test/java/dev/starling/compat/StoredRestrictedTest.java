@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Rights;
 import dev.starling.server.SwarmServer;
-import dev.starling.swarm.SetAside;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.SetAside;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

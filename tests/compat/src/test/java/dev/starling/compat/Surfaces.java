@@ -10,7 +10,7 @@ import dev.starling.server.SwarmServer;
 import dev.starling.shedlock.SwarmLockProvider;
 import dev.starling.spring.SwarmProperties;
 import dev.starling.swarm.Swarm;
-import dev.starling.testkit.Simulation;
+import dev.starling.testkit.scenario.Simulation;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Matcher;

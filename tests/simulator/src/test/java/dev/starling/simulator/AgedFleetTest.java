@@ -9,13 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import dev.starling.core.api.Ack;
-import dev.starling.core.api.HealthConfig;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.HealthConfig;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.simulator.scenario.CommsScenario;
-import dev.starling.testkit.Fault;
+import dev.starling.testkit.scenario.Fault;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;

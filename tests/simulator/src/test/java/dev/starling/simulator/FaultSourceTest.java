@@ -3,8 +3,8 @@ package dev.starling.simulator;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.OverlayConfig;
-import dev.starling.testkit.Fault;
+import dev.starling.core.config.OverlayConfig;
+import dev.starling.testkit.scenario.Fault;
 import dev.starling.testkit.scenario.FaultSource;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.World;

@@ -2,7 +2,7 @@ package dev.starling.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.SessionMessage;

@@ -3,8 +3,8 @@ package dev.starling.simulator;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.testkit.Fault;
-import dev.starling.testkit.Simulation;
+import dev.starling.testkit.scenario.Fault;
+import dev.starling.testkit.scenario.Simulation;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;

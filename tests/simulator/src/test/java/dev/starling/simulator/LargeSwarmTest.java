@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
-import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.view.ViewConfig;
 import dev.starling.testkit.check.HealthChecker;
 import dev.starling.testkit.world.CoreInput;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Ack;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Quorum;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.port.Now;

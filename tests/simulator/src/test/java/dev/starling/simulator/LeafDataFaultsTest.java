@@ -2,8 +2,8 @@ package dev.starling.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.testkit.Simulation;
 import dev.starling.testkit.scenario.OverlayScenario;
+import dev.starling.testkit.scenario.Simulation;
 import dev.starling.testkit.world.FleetMode;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;

@@ -2,7 +2,7 @@ package dev.starling.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
-import dev.starling.testkit.Fault;
+import dev.starling.testkit.scenario.Fault;
 import dev.starling.testkit.scenario.OverlayScenario;
 import java.time.Duration;
 import java.util.EnumSet;

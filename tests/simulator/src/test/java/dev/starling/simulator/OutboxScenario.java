@@ -2,14 +2,14 @@ package dev.starling.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.OutboxException;
 import dev.starling.core.api.OutboxMessage;
-import dev.starling.core.api.OverlayConfig;
-import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.CommsConfig;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.StoredMessage;
+import dev.starling.core.topology.TopologyConfig;
 import dev.starling.journal.JournalException;
 import dev.starling.simulator.OutboxChecker.Order;
 import dev.starling.swarm.Outbox;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.testkit.Fault;
-import dev.starling.testkit.Simulation;
+import dev.starling.testkit.scenario.Fault;
+import dev.starling.testkit.scenario.Simulation;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.EnumSet;

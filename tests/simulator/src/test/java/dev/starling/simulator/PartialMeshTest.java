@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Commander;
-import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.NodeStatus;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.CommsConfig;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.view.ViewConfig;
 import dev.starling.testkit.check.HealthChecker;

@@ -1,9 +1,9 @@
 package dev.starling.simulator;
 
 import dev.starling.simulator.scenario.SharedScenario;
-import dev.starling.testkit.Fault;
-import dev.starling.testkit.Simulation;
+import dev.starling.testkit.scenario.Fault;
 import dev.starling.testkit.scenario.OverlayScenario;
+import dev.starling.testkit.scenario.Simulation;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;

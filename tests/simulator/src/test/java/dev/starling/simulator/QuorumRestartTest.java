@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.NodeHealth;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Token;
-import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.config.OverlayConfig;
+import dev.starling.core.topology.TopologyConfig;
 import dev.starling.simulator.check.CommanderChecker;
 import dev.starling.testkit.VirtualSwarm;
 import dev.starling.testkit.world.World;

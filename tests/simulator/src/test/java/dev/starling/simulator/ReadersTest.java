@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Commander;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.World;
 import dev.starling.testkit.world.WorldSettings;

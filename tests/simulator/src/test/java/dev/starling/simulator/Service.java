@@ -3,13 +3,13 @@ package dev.starling.simulator;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.SwarmCore;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
-import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.api.Voters;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.port.Now;
+import dev.starling.core.topology.TopologyConfig;
 import dev.starling.simulator.check.TermChecker;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.Shutdown;

@@ -3,9 +3,9 @@ package dev.starling.simulator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.overlay.counter.CounterShare;
 import dev.starling.crdt.CausalStore;

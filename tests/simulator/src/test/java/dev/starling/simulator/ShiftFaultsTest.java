@@ -4,11 +4,11 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.core.api.HealthConfig;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.HealthConfig;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.testkit.world.World;

@@ -3,9 +3,9 @@ package dev.starling.simulator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Quorum;
-import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.config.OverlayConfig;
+import dev.starling.core.topology.TopologyConfig;
 import dev.starling.simulator.check.TermChecker;
 import dev.starling.simulator.scenario.Orchestrator;
 import dev.starling.testkit.world.World;

@@ -3,8 +3,8 @@ package dev.starling.simulator;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.OverlayConfig;
-import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.config.OverlayConfig;
+import dev.starling.core.topology.TopologyConfig;
 import dev.starling.core.view.ViewConfig;
 import dev.starling.testkit.check.HealthChecker;
 import dev.starling.testkit.world.Observer;

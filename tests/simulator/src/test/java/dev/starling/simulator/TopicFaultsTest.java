@@ -2,11 +2,11 @@ package dev.starling.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.CommsConfig;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Priority;
+import dev.starling.core.config.CommsConfig;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.view.ViewConfig;
-import dev.starling.testkit.Fault;
+import dev.starling.testkit.scenario.Fault;
 import dev.starling.testkit.scenario.FaultSource;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.SimulatedProcess;

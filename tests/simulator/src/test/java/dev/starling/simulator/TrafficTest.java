@@ -3,10 +3,10 @@ package dev.starling.simulator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.view.ViewConfig;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.World;

@@ -7,7 +7,7 @@ import dev.starling.simulator.scenario.CommsScenario;
 import dev.starling.simulator.scenario.RandomFaults;
 import dev.starling.simulator.scenario.SharedScenario;
 import dev.starling.simulator.scenario.TopologyScenario;
-import dev.starling.testkit.Fault;
+import dev.starling.testkit.scenario.Fault;
 import dev.starling.testkit.scenario.OverlayScenario;
 import dev.starling.testkit.world.ElectionBug;
 import dev.starling.testkit.world.World;

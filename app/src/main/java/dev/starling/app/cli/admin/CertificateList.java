@@ -1,9 +1,9 @@
 package dev.starling.app.cli.admin;
 
 import dev.starling.app.cli.text.TextTable;
-import dev.starling.erldist.internal.CertificateSubject;
-import dev.starling.erldist.internal.CertifiedNames;
-import dev.starling.erldist.internal.Revocations;
+import dev.starling.erldist.certificate.CertificateSubject;
+import dev.starling.erldist.certificate.CertifiedNames;
+import dev.starling.erldist.certificate.Revocations;
 import dev.starling.erldist.tls.PemFiles;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -4,12 +4,11 @@ import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.cli.options.WordList;
 import dev.starling.app.cli.text.ProgressLine;
-import dev.starling.erldist.internal.AuthorityAccess;
-import dev.starling.erldist.internal.CertificateSubject;
-import dev.starling.erldist.internal.CertifiedNames;
+import dev.starling.erldist.certificate.CertificateSubject;
+import dev.starling.erldist.certificate.CertifiedNames;
+import dev.starling.erldist.certificate.PrivateAuthority;
 import dev.starling.erldist.internal.DirectoryLock;
 import dev.starling.erldist.tls.PemFiles;
-import dev.starling.erldist.tls.PrivateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,7 +155,7 @@ public final class CertsCommand extends AppCommand {
   private void revokeAll() throws IOException {
     PrivateAuthority authority = PrivateAuthority.open(directory);
     if (namesFile != null) {
-      AuthorityAccess.of(authority).revoke(names);
+      authority.revoke(names);
     }
     ProgressLine progress = new ProgressLine(err(), System::nanoTime);
     for (int i = 0; i < names.size(); i++) {
@@ -175,7 +174,7 @@ public final class CertsCommand extends AppCommand {
     names.forEach(name -> CertificateSubject.of(name, hostsFor(name)));
     PrivateAuthority authority = PrivateAuthority.open(directory);
     if (keepKey) {
-      given.requireRenewable(AuthorityAccess.of(authority));
+      given.requireRenewable(authority);
     }
     Lifetimes lifetimes = new Lifetimes(days);
     // Whoever names the days has chosen them.
@@ -192,9 +191,7 @@ public final class CertsCommand extends AppCommand {
       progress.report(() -> "made " + done + " of " + names.size());
     }
     out().flush();
-    lifetimes
-        .warnings(AuthorityAccess.of(authority).firstToEnd(), Instant.now())
-        .forEach(this::tell);
+    lifetimes.warnings(authority.firstToEnd(), Instant.now()).forEach(this::tell);
     if (!lists.equals(PemFiles.revocationLists(authority.certificate()))) {
       tell(
           "the revocation list was extended; copy "
@@ -214,8 +211,7 @@ public final class CertsCommand extends AppCommand {
   private String issue(PrivateAuthority authority, String name) throws IOException {
     List<String> before = earlierHosts(name);
     List<String> hosts = hostsFor(name);
-    AuthorityAccess.Missing missing =
-        AuthorityAccess.of(authority).issue(name, hosts, Duration.ofDays(days), keepKey);
+    PrivateAuthority.Missing missing = authority.issue(name, hosts, Duration.ofDays(days), keepKey);
     FilesToCopy files = new FilesToCopy(authority, name, keepKey, missing);
     files.warnings().forEach(this::tell);
     explainHosts(name, before, hosts.isEmpty() ? hosts : furtherHosts(name));

@@ -1,8 +1,8 @@
 package dev.starling.app.cli.admin;
 
-import dev.starling.erldist.internal.AuthorityAccess.Missing;
-import dev.starling.erldist.tls.PemFiles;
-import dev.starling.erldist.tls.PrivateAuthority;
+import dev.starling.erldist.certificate.KeyPairWithChain;
+import dev.starling.erldist.certificate.PrivateAuthority;
+import dev.starling.erldist.certificate.PrivateAuthority.Missing;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,7 +29,7 @@ final class FilesToCopy {
   /** The key may be only on the node, and a file of its name may hold another one. */
   private boolean keyFileFits() {
     try {
-      PemFiles.keyPair(authority.certificate(name), authority.key(name));
+      KeyPairWithChain.read(authority.certificate(name), authority.key(name));
       return true;
     } catch (IOException e) {
       return false;

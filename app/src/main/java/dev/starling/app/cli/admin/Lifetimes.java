@@ -1,9 +1,9 @@
 package dev.starling.app.cli.admin;
 
-import dev.starling.erldist.internal.CertifiedNames;
+import dev.starling.erldist.certificate.CertifiedNames;
+import dev.starling.erldist.certificate.PrivateAuthority;
 import dev.starling.erldist.internal.NominalStart;
 import dev.starling.erldist.tls.PemFiles;
-import dev.starling.erldist.tls.PrivateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,9 +2,9 @@ package dev.starling.app.cli.admin;
 
 import dev.starling.app.cli.text.Printable;
 import dev.starling.erldist.bytes.Addresses;
+import dev.starling.erldist.certificate.CertificateSubject;
+import dev.starling.erldist.certificate.PrivateAuthority;
 import dev.starling.erldist.input.TextFile;
-import dev.starling.erldist.internal.AuthorityAccess;
-import dev.starling.erldist.internal.CertificateSubject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,7 +127,7 @@ final class NameList {
   }
 
   /** Checks that each name can keep its key. */
-  void requireRenewable(AuthorityAccess authority) throws IOException {
+  void requireRenewable(PrivateAuthority authority) throws IOException {
     check(authority::requireRenewable);
   }
 

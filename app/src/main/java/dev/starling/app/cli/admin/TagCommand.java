@@ -36,7 +36,6 @@ import tools.jackson.databind.node.ObjectNode;
       TagCommand.Set.class,
       TagCommand.Remove.class
     })
-@SuppressWarnings("deprecation") // Json is deprecated only for applications.
 public final class TagCommand extends CommandGroup {
   static final String PATH = "/api/v1/tags";
   static final String FEATURE = "tags";

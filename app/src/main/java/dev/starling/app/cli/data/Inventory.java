@@ -2,9 +2,9 @@ package dev.starling.app.cli.data;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.SharedKey;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.SwarmException;
 import java.util.Comparator;

@@ -13,7 +13,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.problem.Plural;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.server.backup.BackupException;
-import dev.starling.server.backup.BackupReader;
+import dev.starling.server.internal.BackupReader;
 import dev.starling.server.internal.KeySelection;
 import dev.starling.server.json.PathId;
 import java.io.IOException;

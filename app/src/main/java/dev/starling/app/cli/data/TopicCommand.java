@@ -13,7 +13,7 @@ import dev.starling.app.client.ApiException;
 import dev.starling.app.client.EventStream;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.core.api.Priority;
-import dev.starling.core.api.SharedKey;
+import dev.starling.core.value.SharedKey;
 import dev.starling.server.internal.JsonNames;
 import java.io.IOException;
 import java.util.stream.Collectors;

@@ -22,7 +22,6 @@ import java.util.function.LongSupplier;
  * invent node names that discovery fails to resolve, and a peer can connect and disconnect
  * endlessly. The next line gives the number of omitted lines, which are logged at level debug.
  */
-@SuppressWarnings("deprecation") // EventJson is deprecated only for applications.
 public final class SwarmLog implements Consumer<SwarmEvent> {
   private static final System.Logger LOG = System.getLogger("dev.starling.swarm");
   private static final int MAX_REMEMBERED = 1_024;

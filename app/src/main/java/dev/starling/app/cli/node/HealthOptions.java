@@ -2,7 +2,7 @@ package dev.starling.app.cli.node;
 
 import dev.starling.app.cli.options.DurationText;
 import dev.starling.app.cli.options.EnumNames;
-import dev.starling.core.api.HealthConfig;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.swarm.SwarmBuilder;
 import java.time.Duration;
 import java.util.Objects;

@@ -2,7 +2,7 @@ package dev.starling.app.cli.node;
 
 import dev.starling.app.cli.options.DurationText;
 import dev.starling.app.cli.options.SizeText;
-import dev.starling.core.api.CommsConfig;
+import dev.starling.core.config.CommsConfig;
 import dev.starling.swarm.SwarmBuilder;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

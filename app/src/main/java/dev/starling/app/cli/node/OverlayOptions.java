@@ -3,7 +3,7 @@ package dev.starling.app.cli.node;
 import dev.starling.app.cli.options.DurationText;
 import dev.starling.app.cli.options.EnumNames;
 import dev.starling.app.cli.options.SizeText;
-import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.swarm.Fsync;
 import dev.starling.swarm.SwarmBuilder;
 import java.nio.file.Path;

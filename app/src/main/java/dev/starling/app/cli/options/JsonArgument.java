@@ -1,6 +1,6 @@
 package dev.starling.app.cli.options;
 
-import dev.starling.core.api.OverlayLimits;
+import dev.starling.core.value.OverlayLimits;
 import dev.starling.erldist.input.Encodings;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.server.json.JsonValueReader;

@@ -1,13 +1,13 @@
 package dev.starling.benchmarks.fleet;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.SharedEntry;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.restricted.EntryHash;
+import dev.starling.core.value.SharedEntry;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.Write;

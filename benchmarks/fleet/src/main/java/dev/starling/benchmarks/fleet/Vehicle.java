@@ -2,8 +2,6 @@ package dev.starling.benchmarks.fleet;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
-import dev.starling.core.api.SharedEntry;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.Feature;
@@ -15,6 +13,8 @@ import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.LongList;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.restricted.EntryHash;
+import dev.starling.core.value.SharedEntry;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.HybridClock;
 import io.netty.channel.ChannelPipeline;
 import java.time.Duration;

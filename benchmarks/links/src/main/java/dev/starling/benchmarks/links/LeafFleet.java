@@ -2,7 +2,7 @@ package dev.starling.benchmarks.links;
 
 import dev.starling.benchmarks.links.StarlingNode.Position;
 import dev.starling.core.api.Value;
-import dev.starling.erldist.tls.PrivateAuthority;
+import dev.starling.erldist.certificate.PrivateAuthority;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import java.io.File;

@@ -1,6 +1,6 @@
 package dev.starling.benchmarks.links;
 
-import dev.starling.erldist.tls.PrivateAuthority;
+import dev.starling.erldist.certificate.PrivateAuthority;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;

@@ -1,6 +1,6 @@
 package dev.starling.benchmarks.links;
 
-import dev.starling.erldist.tls.PrivateAuthority;
+import dev.starling.erldist.certificate.PrivateAuthority;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

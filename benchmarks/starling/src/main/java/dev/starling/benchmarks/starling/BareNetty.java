@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.starling.benchmarks.workload.Messenger;
 import dev.starling.benchmarks.workload.Role;
 import dev.starling.benchmarks.workload.Settings;
-import dev.starling.erldist.connection.SocketTransport;
+import dev.starling.erldist.connection.contract.SocketTransport;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;

@@ -6,14 +6,14 @@ import dev.starling.benchmarks.workload.Messenger;
 import dev.starling.benchmarks.workload.MessengerProcess;
 import dev.starling.benchmarks.workload.Role;
 import dev.starling.benchmarks.workload.Settings;
-import dev.starling.erldist.connection.Cookie;
+import dev.starling.erldist.certificate.NodeCertificates;
+import dev.starling.erldist.certificate.PrivateAuthority;
+import dev.starling.erldist.connection.contract.Cookie;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.ErlNodeBuilder;
 import dev.starling.erldist.node.LocalProcess;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.Pid;
-import dev.starling.erldist.tls.PrivateAuthority;
-import dev.starling.erldist.tls.TlsFiles;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -45,8 +45,8 @@ public final class StarlingMessenger implements Messenger {
     String certificates = System.getProperty("starling.certificates");
     if (certificates != null) {
       PrivateAuthority authority = PrivateAuthority.open(Path.of(certificates));
-      TlsFiles identity =
-          new TlsFiles(
+      NodeCertificates identity =
+          new NodeCertificates(
               builder.name(),
               authority.certificate(StarlingCertificates.HOST),
               authority.key(StarlingCertificates.HOST),

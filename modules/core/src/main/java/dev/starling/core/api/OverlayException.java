@@ -15,7 +15,7 @@ public final class OverlayException extends IllegalArgumentException {
     BAD_ID,
     /** The value contains text that is not valid Unicode. */
     BAD_VALUE,
-    /** The value is larger or deeper than {@link OverlayLimits} allows. */
+    /** The value has more than 65,536 bytes on the wire, or is nested more than 32 deep. */
     TOO_LARGE,
     /**
      * The memory or the number of ids has reached its limit. Writes that need no more memory are

@@ -1,12 +1,13 @@
 package dev.starling.core.api;
 
+import dev.starling.core.mapping.Texts;
 import dev.starling.crdt.Sized;
 
 /**
  * The key of an entry in the shared state.
  *
  * @param kind the kind of entry; each kind has its own ids
- * @param id 1 to 255 bytes of UTF-8, see {@link OverlayLimits#checkId}
+ * @param id 1 to 255 bytes of UTF-8
  */
 public record OverlayKey(OverlayKind kind, String id) implements Comparable<OverlayKey>, Sized {
   /** This object, and the share of an entry in the store. */
@@ -25,7 +26,12 @@ public record OverlayKey(OverlayKind kind, String id) implements Comparable<Over
   @Override
   public long heapBytes() {
     long idBytes = ValueSize.heapBytes(id);
-    return ENTRY_BYTES + idBytes + (SharedKey.isShared(this) ? INDEX_BYTES + idBytes : 0);
+    return ENTRY_BYTES + idBytes + (isShared() ? INDEX_BYTES + idBytes : 0);
+  }
+
+  /** Returns whether the entry belongs to a named map, set or counter. */
+  boolean isShared() {
+    return kind == OverlayKind.ANNOTATION && !id.isEmpty() && id.charAt(0) == Texts.SHARED_MARK;
   }
 
   /**

@@ -65,7 +65,7 @@ public final class OverlaySnapshot {
   /** Returns the entry of that kind and id, or null if there is none. */
   public Value.@Nullable Dictionary get(OverlayKind kind, String id) {
     OverlayKey key = new OverlayKey(kind, id);
-    return index == null || SharedKey.isShared(key) ? store.get(key) : index.apply(kind).get(id);
+    return index == null || key.isShared() ? store.get(key) : index.apply(kind).get(id);
   }
 
   /** Returns a copy of all entities by id, in no particular order. */
@@ -107,7 +107,7 @@ public final class OverlaySnapshot {
     }
     store.forEach(
         (Write<OverlayKey, Value.Dictionary> write) -> {
-          if (!SharedKey.isShared(write.key())) {
+          if (!write.key().isShared()) {
             action.accept(write.key(), write.value());
           }
         });

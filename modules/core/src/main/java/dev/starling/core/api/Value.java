@@ -1,6 +1,7 @@
 package dev.starling.core.api;
 
 import dev.starling.core.mapping.Tagged;
+import dev.starling.core.mapping.ValueAccess;
 import dev.starling.crdt.Sized;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -331,6 +332,10 @@ public sealed interface Value extends ValueReader {
    * time, even if keys were chosen to collide.
    */
   record Dictionary(Map<Value, Value> entries) implements Value, Sized {
+    static {
+      ValueAccess.grant(new ValueInternals());
+    }
+
     public Dictionary {
       entries = SortedEntries.copyOf(entries);
     }

@@ -1,5 +1,6 @@
 package dev.starling.core.api;
 
+import dev.starling.core.mapping.ValueAccess;
 import java.lang.reflect.Array;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Converts values to Java objects. {@link ValueWriter} converts them back. */
 final class ValueMapper {
   /** Also ends the conversion of an object that contains itself. */
-  static final int MAX_DEPTH = OverlayLimits.DEFAULT.maxDepth();
+  static final int MAX_DEPTH = ValueAccess.MAX_DEPTH;
 
   private static final String TYPES =
       "records, enums, text, numbers, booleans, java.time types, UUID, URI, Value, and sealed"

@@ -1,5 +1,6 @@
 package dev.starling.core.api;
 
+import dev.starling.core.mapping.Texts;
 import java.util.List;
 import java.util.Objects;
 
@@ -143,7 +144,7 @@ final class ValueSize {
   }
 
   private void addText(long headerBytes, String text) {
-    int bytes = OverlayLimits.utf8Length(text);
+    int bytes = Texts.utf8Length(text);
     invalidText |= bytes < 0;
     wireBytes += headerBytes + bytes;
     boolean ascii = bytes == text.length();

@@ -1,5 +1,6 @@
 package dev.starling.core.comms;
 
+import dev.starling.core.config.WaitForAbsent;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.SwarmSize;
 import java.util.LinkedHashSet;

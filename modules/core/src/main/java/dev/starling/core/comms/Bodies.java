@@ -1,8 +1,8 @@
 package dev.starling.core.comms;
 
 import dev.starling.core.api.OverlayException;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.OverlayLimits;
 
 /** Checks what the application sends. */
 public final class Bodies {

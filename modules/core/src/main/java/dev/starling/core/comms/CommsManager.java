@@ -1,6 +1,5 @@
 package dev.starling.core.comms;
 
-import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.Link;
 import dev.starling.core.api.LinkQuality;
 import dev.starling.core.api.MessageCounts;
@@ -10,6 +9,8 @@ import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SendOutcome.Reason;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.CommsConfig;
+import dev.starling.core.config.WaitForAbsent;
 import dev.starling.core.link.Links;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Lane;

@@ -1,12 +1,12 @@
 package dev.starling.core.comms;
 
-import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.Link;
 import dev.starling.core.api.LinkQuality;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SendOutcome.Reason;
+import dev.starling.core.config.CommsConfig;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.slice.Listing;
 import java.util.ArrayDeque;

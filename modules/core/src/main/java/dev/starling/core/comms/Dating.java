@@ -1,6 +1,5 @@
 package dev.starling.core.comms;
 
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.link.Links;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.CommsMessage.Dated;
@@ -8,6 +7,7 @@ import dev.starling.core.message.CommsMessage.Relayable;
 import dev.starling.core.message.CommsMessage.Relayed;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
+import dev.starling.core.value.OverlayLimits;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,5 @@
 package dev.starling.core.comms;
 
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.link.Links;
 import dev.starling.core.link.Passing;
 import dev.starling.core.message.CommsMessage;
@@ -8,6 +7,7 @@ import dev.starling.core.message.CommsMessage.Relayed;
 import dev.starling.core.message.Lane;
 import dev.starling.core.message.StoredMessage;
 import dev.starling.core.port.Now;
+import dev.starling.core.value.OverlayLimits;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumMap;

@@ -1,15 +1,15 @@
 package dev.starling.core.comms;
 
-import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SendOutcome.Reason;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
-import dev.starling.core.api.ValueMemory;
+import dev.starling.core.config.CommsConfig;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.SwarmSize;
+import dev.starling.core.value.ValueMemory;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
  * Received messages, and messages of this node to itself. Tracks critical ones until they are
  * handled.
  */
-@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 final class Inbound {
   static final int MAX_SENDERS = SwarmSize.NODES;
 

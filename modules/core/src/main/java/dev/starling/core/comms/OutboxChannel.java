@@ -1,11 +1,10 @@
 package dev.starling.core.comms;
 
-import dev.starling.core.api.CommsConfig;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.CommsConfig;
 import dev.starling.core.link.Links;
 import dev.starling.core.link.Passing;
 import dev.starling.core.link.Source;
@@ -14,6 +13,7 @@ import dev.starling.core.message.Message;
 import dev.starling.core.message.StoredMessage;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
+import dev.starling.core.value.OverlayLimits;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package dev.starling.core.comms;
 
-import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.OverlayException;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SendOutcome.Reason;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.CommsConfig;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
+import dev.starling.core.value.OverlayLimits;
 import org.jspecify.annotations.Nullable;
 
 /** Rejects, drops or queues each message that the application sends. */

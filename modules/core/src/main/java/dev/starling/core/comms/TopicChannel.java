@@ -2,11 +2,11 @@ package dev.starling.core.comms;
 
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
-import dev.starling.core.api.ValueMemory;
 import dev.starling.core.link.Links;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Lane;
 import dev.starling.core.port.Now;
+import dev.starling.core.value.ValueMemory;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -147,7 +147,6 @@ public final class TopicChannel {
     }
   }
 
-  @SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
   private void handleCritical(String from, @Nullable String via, CommsMessage.Critical critical) {
     boolean firstOfTurn = !unacknowledged.containsKey(from);
     CriticalReceiver session =

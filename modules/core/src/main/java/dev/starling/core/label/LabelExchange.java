@@ -1,7 +1,7 @@
 package dev.starling.core.label;
 
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelMessage;

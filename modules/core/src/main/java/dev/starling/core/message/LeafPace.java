@@ -1,7 +1,7 @@
 package dev.starling.core.message;
 
-import dev.starling.core.api.HealthConfig;
-import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.config.HealthConfig;
+import dev.starling.core.config.OverlayConfig;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

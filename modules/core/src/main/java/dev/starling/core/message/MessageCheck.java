@@ -1,11 +1,11 @@
 package dev.starling.core.message;
 
-import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Token;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.CommsConfig;
+import dev.starling.core.value.OverlayLimits;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.HybridClock;

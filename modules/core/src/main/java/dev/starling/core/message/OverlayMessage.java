@@ -2,8 +2,8 @@ package dev.starling.core.message;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Right;
-import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.SharedEntry;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;

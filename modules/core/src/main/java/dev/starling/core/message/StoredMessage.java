@@ -1,8 +1,8 @@
 package dev.starling.core.message;
 
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.OverlayLimits;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

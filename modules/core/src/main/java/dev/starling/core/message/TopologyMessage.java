@@ -3,7 +3,6 @@ package dev.starling.core.message;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Role;
-import dev.starling.core.api.RoleAssignment;
 import dev.starling.core.api.Token;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.starling.core.monitor;
 
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeStatus;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.port.Contact;
 import dev.starling.core.port.Pace;

@@ -1,9 +1,9 @@
 package dev.starling.core.monitor;
 
 import dev.starling.core.api.DownReason;
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.message.MemberRecord;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;

@@ -1,10 +1,10 @@
 package dev.starling.core.monitor;
 
 import dev.starling.core.api.DownReason;
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Contact;

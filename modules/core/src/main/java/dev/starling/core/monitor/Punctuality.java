@@ -1,7 +1,7 @@
 package dev.starling.core.monitor;
 
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.Problem;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.SlownessView;
 import dev.starling.core.problem.Problems;

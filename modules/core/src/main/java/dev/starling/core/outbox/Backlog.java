@@ -1,11 +1,11 @@
 package dev.starling.core.outbox;
 
 import dev.starling.core.api.OutboxMessage.State;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
 import dev.starling.core.grant.Glob;
 import dev.starling.core.outbox.OutboxStore.ClockMark;
 import dev.starling.core.port.Now;
+import dev.starling.core.value.OverlayLimits;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,15 +1,14 @@
 package dev.starling.core.outbox;
 
-import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.OutboxException;
 import dev.starling.core.api.OutboxException.Reason;
 import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.OverlayException;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Value;
 import dev.starling.core.comms.OutboxChannel;
 import dev.starling.core.comms.OutboxChannel.Path;
+import dev.starling.core.config.CommsConfig;
 import dev.starling.core.grant.Glob;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.message.StoredMessage;
@@ -22,6 +21,7 @@ import dev.starling.core.port.SwarmSize;
 import dev.starling.core.port.Timed;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.time.SwarmTime;
+import dev.starling.core.value.OverlayLimits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -2,12 +2,12 @@ package dev.starling.core.outbox;
 
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
-import dev.starling.core.api.ValueMemory;
 import dev.starling.core.comms.OutboxChannel;
 import dev.starling.core.message.StoredMessage;
 import dev.starling.core.message.StoredMessage.Verdict;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.SwarmSize;
+import dev.starling.core.value.ValueMemory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -22,7 +22,6 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Receives from the outboxes of all nodes, and gives handlers what they have not had yet. */
-@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 final class Receptions {
   static final int MAX_SENDERS = SwarmSize.NODES;
 

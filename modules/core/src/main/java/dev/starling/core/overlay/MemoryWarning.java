@@ -1,7 +1,7 @@
 package dev.starling.core.overlay;
 
-import dev.starling.core.api.OverlayMemory;
 import dev.starling.core.api.Problem;
+import dev.starling.core.config.OverlayMemory;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
 import org.jspecify.annotations.Nullable;

@@ -2,14 +2,14 @@ package dev.starling.core.overlay;
 
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.SharedEntry;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.OverlayMessage.RemainingLife;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
+import dev.starling.core.value.SharedEntry;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.HybridClock;

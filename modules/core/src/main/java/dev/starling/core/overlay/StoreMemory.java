@@ -1,6 +1,6 @@
 package dev.starling.core.overlay;
 
-import dev.starling.core.api.OverlayMemory;
+import dev.starling.core.config.OverlayMemory;
 
 /**
  * The memory of the store.

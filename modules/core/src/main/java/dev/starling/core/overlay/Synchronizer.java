@@ -1,8 +1,8 @@
 package dev.starling.core.overlay;
 
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.catchup.SnapshotSenders;
 import dev.starling.core.overlay.catchup.SnapshotTransfer;

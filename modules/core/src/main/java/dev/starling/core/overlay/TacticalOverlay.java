@@ -1,16 +1,14 @@
 package dev.starling.core.overlay;
 
 import dev.starling.core.api.Ack;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.PeerKind;
-import dev.starling.core.api.SharedEntry;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.mapping.RecordForm;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.FeedMessage.Item;
@@ -32,6 +30,8 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.time.SwarmTime;
+import dev.starling.core.value.SharedEntry;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;

@@ -1,9 +1,9 @@
 package dev.starling.core.register;
 
-import dev.starling.core.api.OverlayLimits;
-import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueException;
+import dev.starling.core.value.OverlayLimits;
+import dev.starling.core.value.SharedEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

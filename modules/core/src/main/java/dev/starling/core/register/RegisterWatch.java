@@ -2,7 +2,6 @@ package dev.starling.core.register;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Problem;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.core.leaf.PlainLine;
@@ -11,6 +10,7 @@ import dev.starling.core.port.SwarmSize;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.slice.Walk;
+import dev.starling.core.value.SharedKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;

@@ -2,10 +2,10 @@ package dev.starling.core.restricted;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.grant.Glob;
 import dev.starling.core.grant.Grants;
+import dev.starling.core.value.SharedKey;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,14 +2,14 @@ package dev.starling.core.restricted;
 
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.OverlayLimits;
-import dev.starling.core.api.SharedEntry;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.grant.Glob;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.Room.Part;
+import dev.starling.core.value.OverlayLimits;
+import dev.starling.core.value.SharedEntry;
+import dev.starling.core.value.SharedKey;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

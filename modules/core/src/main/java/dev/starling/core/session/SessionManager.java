@@ -1,10 +1,10 @@
 package dev.starling.core.session;
 
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.link.LinkScheduler;

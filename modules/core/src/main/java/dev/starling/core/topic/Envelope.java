@@ -1,8 +1,8 @@
 package dev.starling.core.topic;
 
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.MessageCheck;
+import dev.starling.core.value.OverlayLimits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

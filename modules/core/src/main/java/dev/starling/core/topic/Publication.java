@@ -1,10 +1,10 @@
 package dev.starling.core.topic;
 
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
 import dev.starling.core.comms.Completion;
+import dev.starling.core.value.OverlayLimits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;

@@ -1,6 +1,5 @@
 package dev.starling.core.topic;
 
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
@@ -12,6 +11,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
 import dev.starling.core.slice.Slices;
 import dev.starling.core.topic.Audience.Subscriber;
+import dev.starling.core.value.OverlayLimits;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

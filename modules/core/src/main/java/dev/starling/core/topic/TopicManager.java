@@ -1,8 +1,6 @@
 package dev.starling.core.topic;
 
-import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.DownReason;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.SendOutcome;
@@ -10,6 +8,7 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.comms.TopicChannel;
+import dev.starling.core.config.CommsConfig;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.monitor.Membership;
@@ -17,6 +16,7 @@ import dev.starling.core.port.Ending;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Protocol;
+import dev.starling.core.value.OverlayLimits;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,6 +1,6 @@
 package dev.starling.core.topology;
 
-import dev.starling.core.api.RoleAssignment;
+import dev.starling.core.message.RoleAssignment;
 import dev.starling.core.message.VoteMemory;
 import java.util.Comparator;
 import java.util.function.Predicate;

@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of the election beyond {@link dev.starling.core.api.TopologyConfig}.
+ * Settings of the election beyond {@link dev.starling.core.topology.TopologyConfig}.
  *
  * @param lease how long a commander counts on a vote; null for the time until a node is suspect
  * @param joinOnly whether this node refuses to help found a swarm

@@ -1,10 +1,9 @@
 package dev.starling.core.topology;
 
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.Token;
-import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.message.MessageCheck;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.Vote;

@@ -2,7 +2,7 @@ package dev.starling.core.topology;
 
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Role;
-import dev.starling.core.api.RoleAssignment;
+import dev.starling.core.message.RoleAssignment;
 import dev.starling.core.port.Now;
 import java.util.ArrayList;
 import java.util.List;

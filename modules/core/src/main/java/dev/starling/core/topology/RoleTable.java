@@ -1,7 +1,7 @@
 package dev.starling.core.topology;
 
 import dev.starling.core.api.Role;
-import dev.starling.core.api.RoleAssignment;
+import dev.starling.core.message.RoleAssignment;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.HybridClock;
 import java.util.ArrayList;

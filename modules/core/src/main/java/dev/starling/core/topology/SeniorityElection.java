@@ -1,12 +1,12 @@
 package dev.starling.core.topology;
 
 import dev.starling.core.api.Commander;
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Token;
 import dev.starling.core.api.Voters;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.port.Now;

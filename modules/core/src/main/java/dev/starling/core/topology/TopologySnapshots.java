@@ -1,12 +1,11 @@
 package dev.starling.core.topology;
 
 import dev.starling.core.api.Commander;
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.TopologyNode;
-import dev.starling.core.api.TopologySnapshot;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
 import dev.starling.core.slice.LazyList;

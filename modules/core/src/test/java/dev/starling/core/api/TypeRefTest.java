@@ -211,10 +211,12 @@ class TypeRefTest {
     TypeRef<OrSet.Delta<Price>> deltas = new TypeRef<>() {};
     Price one = new Price("EUR", 1);
     Price two = new Price("EUR", 2);
-    OrSet<Price> a = OrSet.<Price>empty("a").add(one).add(two);
-    OrSet<Price> b = OrSet.<Price>empty("b").merge(sets.decode(Value.from(a)));
+    OrSet<Price> a = OrSet.<Price>empty(dev.starling.crdt.Replica.of("a")).add(one).add(two);
+    OrSet<Price> b =
+        OrSet.<Price>empty(dev.starling.crdt.Replica.of("b")).merge(sets.decode(Value.from(a)));
     OrSet.Delta<Price> change = a.addDelta(one).and(a.removeDelta(two));
-    OrSet<Price> withGap = OrSet.<Price>empty("c").merge(a.addDelta(one));
+    OrSet<Price> withGap =
+        OrSet.<Price>empty(dev.starling.crdt.Replica.of("c")).merge(a.addDelta(one));
 
     assertEquals(a, b);
     assertEquals(a.merge(change), b.merge(deltas.decode(deltas.encode(change))));
@@ -229,7 +231,8 @@ class TypeRefTest {
 
   @Test
   void aSetThatContradictsItselfIsRefused() {
-    Value.Dictionary set = (Value.Dictionary) Value.from(OrSet.empty("a").add("x"));
+    Value.Dictionary set =
+        (Value.Dictionary) Value.from(OrSet.empty(dev.starling.crdt.Replica.of("a")).add("x"));
     record Seen(List<Value> seen) {}
 
     assertThrows(ValueException.class, () -> set.with(new Seen(List.of())).as(OrSet.class));

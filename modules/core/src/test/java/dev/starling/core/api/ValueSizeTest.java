@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.starling.core.api.OverlayException.Reason;
+import dev.starling.core.value.OverlayLimits;
+import dev.starling.core.value.ValueMemory;
 import java.math.BigInteger;
 import java.util.Collections;
 import java.util.List;
@@ -12,7 +14,6 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 class ValueSizeTest {
   private static final List<UnaryOperator<Value>> CONTAINERS =
       List.of(

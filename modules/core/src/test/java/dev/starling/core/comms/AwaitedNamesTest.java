@@ -3,6 +3,7 @@ package dev.starling.core.comms;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.config.WaitForAbsent;
 import dev.starling.core.port.FakePeers;
 import org.junit.jupiter.api.Test;
 

@@ -2,9 +2,9 @@ package dev.starling.core.comms;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.CommsConfig;
 import dev.starling.core.message.CommsMessage.Dated;
 import dev.starling.core.message.CommsMessage.Relayed;
 import org.junit.jupiter.api.Test;

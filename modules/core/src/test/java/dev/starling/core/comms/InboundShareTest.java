@@ -3,9 +3,9 @@ package dev.starling.core.comms;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.CommsConfig;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.port.Now;
 import org.junit.jupiter.api.Tag;

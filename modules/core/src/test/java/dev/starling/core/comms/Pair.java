@@ -1,8 +1,8 @@
 package dev.starling.core.comms;
 
-import dev.starling.core.api.CommsConfig;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.config.CommsConfig;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Message;

@@ -2,7 +2,7 @@ package dev.starling.core.comms;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.core.api.CommsConfig;
+import dev.starling.core.config.CommsConfig;
 import dev.starling.core.port.Contact;
 import org.junit.jupiter.api.Test;
 

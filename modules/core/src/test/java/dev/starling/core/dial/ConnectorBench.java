@@ -2,10 +2,10 @@ package dev.starling.core.dial;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.monitor.FakeMembers;

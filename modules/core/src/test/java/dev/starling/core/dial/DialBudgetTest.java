@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.HealthConfig;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.dial.DialBudget.Need;
 import dev.starling.core.monitor.Punctuality;
 import dev.starling.core.port.Now;

@@ -2,7 +2,7 @@ package dev.starling.core.dial;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.core.api.HealthConfig;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.dial.DialBudget.Need;
 import dev.starling.core.monitor.FakeMembers;
 import dev.starling.core.monitor.Punctuality;

@@ -1,10 +1,10 @@
 package dev.starling.core.lock;
 
-import dev.starling.core.api.HealthConfig;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.config.HealthConfig;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockMessage;

@@ -2,8 +2,8 @@ package dev.starling.core.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.PeerKind;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.port.Now;
 import dev.starling.core.slice.Slices;
 import java.util.ArrayList;

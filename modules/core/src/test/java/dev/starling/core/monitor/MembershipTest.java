@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.DownReason;
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
@@ -15,6 +14,7 @@ import dev.starling.core.api.SwarmEvent.NodeDown;
 import dev.starling.core.api.SwarmEvent.NodeForgotten;
 import dev.starling.core.api.SwarmEvent.NodeUp;
 import dev.starling.core.api.SwarmEvent.StatusChange;
+import dev.starling.core.config.HealthConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;

@@ -2,11 +2,11 @@ package dev.starling.core.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.ConnectedPeer;

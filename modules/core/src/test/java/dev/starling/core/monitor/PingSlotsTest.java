@@ -3,7 +3,7 @@ package dev.starling.core.monitor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.HealthConfig;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.message.LongList;
 import dev.starling.core.message.MemberRecord;
 import java.time.Duration;

@@ -3,8 +3,8 @@ package dev.starling.core.monitor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeStatus;
+import dev.starling.core.config.HealthConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;

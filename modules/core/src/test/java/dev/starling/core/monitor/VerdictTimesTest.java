@@ -2,7 +2,7 @@ package dev.starling.core.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.core.api.HealthConfig;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.port.Now;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,15 +3,15 @@ package dev.starling.core.overlay;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.port.Now;
+import dev.starling.core.value.OverlayLimits;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.store.DeltaLog;
 import java.time.Duration;

@@ -3,8 +3,8 @@ package dev.starling.core.overlay;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.OverlayMemory;
 import dev.starling.core.api.Problem;
+import dev.starling.core.config.OverlayMemory;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
 import java.util.List;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKind;
-import dev.starling.core.api.OverlayMemory;
+import dev.starling.core.config.OverlayConfig;
+import dev.starling.core.config.OverlayMemory;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Replica;
 import java.time.Duration;

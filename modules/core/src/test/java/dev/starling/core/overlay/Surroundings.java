@@ -1,9 +1,9 @@
 package dev.starling.core.overlay;
 
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.Message;
 import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.overlay.peer.OverlayOutput;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
 import dev.starling.core.register.RegisterEntry.Connection;
 import dev.starling.core.register.RegisterEntry.Contact;
+import dev.starling.core.value.OverlayLimits;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;

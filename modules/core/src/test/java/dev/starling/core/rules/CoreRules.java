@@ -27,6 +27,8 @@ final class CoreRules {
           "dev.starling.core.grant",
           "dev.starling.core.mapping",
           "dev.starling.core.api",
+          "dev.starling.core.value",
+          "dev.starling.core.config",
           "dev.starling.core.message",
           "dev.starling.core.port",
           "dev.starling.core.problem",

@@ -2,7 +2,7 @@ package dev.starling.core.topic;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.core.api.OverlayLimits;
+import dev.starling.core.value.OverlayLimits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

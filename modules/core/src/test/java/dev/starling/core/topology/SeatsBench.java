@@ -2,9 +2,9 @@ package dev.starling.core.topology;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.message.JoinState;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.TopologyMessage;

@@ -2,7 +2,6 @@ package dev.starling.core.topology;
 
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.DownReason;
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
@@ -10,7 +9,7 @@ import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.Rtt;
 import dev.starling.core.api.SwarmEvent;
-import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.message.JoinState;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.TopologyMessage;

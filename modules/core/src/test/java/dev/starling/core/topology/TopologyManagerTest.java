@@ -9,15 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Commander;
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent.CommanderChanged;
 import dev.starling.core.api.SwarmEvent.RoleChanged;
 import dev.starling.core.api.SwarmEvent.StatusChange;
 import dev.starling.core.api.Token;
-import dev.starling.core.api.TopologyConfig;
-import dev.starling.core.api.TopologySnapshot;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.message.JoinState;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.Vote;

@@ -1,8 +1,8 @@
 package dev.starling.discovery.dns;
 
 import dev.starling.discovery.Poller;
-import dev.starling.discovery.StrategyOptions;
 import dev.starling.discovery.internal.Basename;
+import dev.starling.discovery.internal.Options;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import java.time.Duration;
@@ -25,8 +25,6 @@ public final class Dns implements DiscoveryStrategy {
   /** Maximum number of names that one strategy looks up. */
   public static final int MAX_QUERIES = 32;
 
-  static final String NAME = "dns";
-
   /** Timeout of one question to one server, as in glibc. */
   private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(5);
 
@@ -42,8 +40,8 @@ public final class Dns implements DiscoveryStrategy {
 
   private Dns(Builder builder) {
     if (builder.queries.isEmpty() || builder.queries.size() > MAX_QUERIES) {
-      throw StrategyOptions.invalidValue(
-          DnsQuery.OPTION,
+      throw Options.invalidValue(
+          Options.QUERY,
           builder.queries.isEmpty() ? "" : builder.queries.size() + " names",
           "a list of 1 to " + MAX_QUERIES + " DNS names such as app.internal");
     }
@@ -65,7 +63,7 @@ public final class Dns implements DiscoveryStrategy {
 
   @Override
   public String name() {
-    return NAME;
+    return Options.DNS;
   }
 
   @Override
@@ -79,7 +77,7 @@ public final class Dns implements DiscoveryStrategy {
             queries,
             QUESTION_TIMEOUT,
             System::nanoTime);
-    return Poller.start(NAME, Poller.Timing.of(pollInterval, POLL_TIMEOUT), context, poll);
+    return Poller.start(Options.DNS, Poller.Timing.of(pollInterval, POLL_TIMEOUT), context, poll);
   }
 
   @Override
@@ -97,11 +95,11 @@ public final class Dns implements DiscoveryStrategy {
     private Builder() {}
 
     /**
-     * Adds a name to look up: {@code NAME} for its IPv4 and IPv6 addresses, {@code a:NAME} for IPv4
-     * only, {@code aaaa:NAME} for IPv6 only, or {@code srv:NAME} for SRV records. The prefix {@code
-     * srv:} is optional if the name starts with an underscore. Unless the name ends with a dot, the
-     * search domains of {@code /etc/resolv.conf} apply, and its addresses in {@code /etc/hosts} are
-     * added.
+     * Adds a name to look up: {@code Options.DNS} for its IPv4 and IPv6 addresses, {@code
+     * a:Options.DNS} for IPv4 only, {@code aaaa:Options.DNS} for IPv6 only, or {@code
+     * srv:Options.DNS} for SRV records. The prefix {@code srv:} is optional if the name starts with
+     * an underscore. Unless the name ends with a dot, the search domains of {@code
+     * /etc/resolv.conf} apply, and its addresses in {@code /etc/hosts} are added.
      */
     public Builder query(String query) {
       queries.add(DnsQuery.parse(query));

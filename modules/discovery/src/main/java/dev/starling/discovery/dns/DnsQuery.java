@@ -1,6 +1,6 @@
 package dev.starling.discovery.dns;
 
-import dev.starling.discovery.StrategyOptions;
+import dev.starling.discovery.internal.Options;
 import io.netty.handler.codec.dns.DnsRecordType;
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +15,6 @@ import java.util.regex.Pattern;
  * @param types the record types, each of which is a separate question
  */
 record DnsQuery(String name, boolean isAbsolute, List<DnsRecordType> types) {
-  static final String OPTION = "query";
 
   private static final int MAX_NAME = 253;
   private static final Pattern NAME =
@@ -39,8 +38,10 @@ record DnsQuery(String name, boolean isAbsolute, List<DnsRecordType> types) {
     boolean isAbsolute = written.endsWith(".");
     String name = isAbsolute ? written.substring(0, written.length() - 1) : written;
     if (!isName(name) || (colon >= 0 && !PREFIXES.containsKey(prefix))) {
-      throw StrategyOptions.invalidValue(
-          OPTION, text, "a DNS name such as app.internal, or a:NAME, aaaa:NAME or srv:NAME,");
+      throw Options.invalidValue(
+          Options.QUERY,
+          text,
+          "a DNS name such as app.internal, or a:NAME, aaaa:NAME or srv:NAME,");
     }
     if (colon >= 0) {
       return new DnsQuery(name, isAbsolute, PREFIXES.getOrDefault(prefix, ADDRESSES));

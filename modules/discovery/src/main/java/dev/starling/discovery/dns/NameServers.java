@@ -1,6 +1,6 @@
 package dev.starling.discovery.dns;
 
-import dev.starling.discovery.StrategyOptions;
+import dev.starling.discovery.internal.Options;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,7 +11,6 @@ import java.util.regex.Pattern;
 
 /** The name servers to query: a configured one, or those of the system. */
 sealed interface NameServers {
-  String OPTION = "resolver";
   int PORT = 53;
 
   /** Same limit as in resolv.conf(5). */
@@ -46,8 +45,8 @@ sealed interface NameServers {
   }
 
   private static IllegalArgumentException refused(String text) {
-    return StrategyOptions.invalidValue(
-        OPTION, text, "HOST:PORT such as 10.0.0.2:53, or [fd00::2]:53,");
+    return Options.invalidValue(
+        Options.RESOLVER, text, "HOST:PORT such as 10.0.0.2:53, or [fd00::2]:53,");
   }
 
   /** A configured server. It may not know the search domains, so they are tried last. */

@@ -1,7 +1,7 @@
 package dev.starling.discovery.epmd;
 
 import dev.starling.discovery.Poller;
-import dev.starling.discovery.StrategyOptions;
+import dev.starling.discovery.internal.Options;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
@@ -24,9 +24,6 @@ public final class Epmd implements DiscoveryStrategy {
   /** Maximum number of nodes in a list. */
   public static final int MAX_HOSTS = Poller.MAX_NAMES;
 
-  static final String NAME = "epmd";
-  static final String HOSTS = "hosts";
-
   private static final Poller.Timing TIMING =
       new Poller.Timing(
           Poller.Timing.DEFAULT_INTERVAL, Duration.ofSeconds(5), DiscoveryContext.FOREVER);
@@ -44,15 +41,15 @@ public final class Epmd implements DiscoveryStrategy {
       throw refused("");
     }
     if (distinct.size() > MAX_HOSTS) {
-      throw StrategyOptions.invalidValue(
-          HOSTS, distinct.size() + " names", "a list of at most " + MAX_HOSTS);
+      throw Options.invalidValue(
+          Options.HOSTS, distinct.size() + " names", "a list of at most " + MAX_HOSTS);
     }
     this.nodes = distinct;
   }
 
   private static IllegalArgumentException refused(String node) {
-    return StrategyOptions.invalidValue(
-        HOSTS, node, "a list of full node names such as a@10.0.0.1,b@10.0.0.2");
+    return Options.invalidValue(
+        Options.HOSTS, node, "a list of full node names such as a@10.0.0.1,b@10.0.0.2");
   }
 
   /**
@@ -79,12 +76,12 @@ public final class Epmd implements DiscoveryStrategy {
 
   @Override
   public String name() {
-    return NAME;
+    return Options.EPMD;
   }
 
   /** Reports the nodes repeatedly, in case there were too many candidates the first time. */
   @Override
   public Running start(DiscoveryContext context) {
-    return Poller.start(NAME, TIMING, context, nodes::forEach);
+    return Poller.start(Options.EPMD, TIMING, context, nodes::forEach);
   }
 }

@@ -1,6 +1,7 @@
 package dev.starling.discovery.epmd;
 
 import dev.starling.discovery.Poller;
+import dev.starling.discovery.internal.Options;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
@@ -13,7 +14,6 @@ import java.time.Duration;
  * number of times.
  */
 public final class LocalEpmd implements DiscoveryStrategy {
-  static final String NAME = "local-epmd";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -44,7 +44,7 @@ public final class LocalEpmd implements DiscoveryStrategy {
 
   @Override
   public String name() {
-    return NAME;
+    return Options.LOCAL_EPMD;
   }
 
   @Override
@@ -55,6 +55,7 @@ public final class LocalEpmd implements DiscoveryStrategy {
             context.epmdPort(),
             NodeName.parse(context.localNode()),
             TIMEOUT);
-    return Poller.start(NAME, Poller.Timing.of(pollInterval, TIMEOUT), context, names);
+    return Poller.start(
+        Options.LOCAL_EPMD, Poller.Timing.of(pollInterval, TIMEOUT), context, names);
   }
 }

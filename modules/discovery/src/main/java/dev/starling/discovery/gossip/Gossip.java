@@ -1,6 +1,6 @@
 package dev.starling.discovery.gossip;
 
-import dev.starling.discovery.StrategyOptions;
+import dev.starling.discovery.internal.Options;
 import dev.starling.erldist.input.Doubts;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryException;
@@ -28,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 public final class Gossip implements DiscoveryStrategy {
   public static final int DEFAULT_PORT = 45892;
   public static final String DEFAULT_MULTICAST_ADDRESS = "233.252.1.32";
-
-  static final String NAME = "gossip";
 
   private static final String LIMITED_BROADCAST = "255.255.255.255";
 
@@ -77,7 +75,7 @@ public final class Gossip implements DiscoveryStrategy {
 
   @Override
   public String name() {
-    return NAME;
+    return Options.GOSSIP;
   }
 
   @Override
@@ -246,7 +244,7 @@ public final class Gossip implements DiscoveryStrategy {
     }
 
     private static IllegalArgumentException invalidAddress(String text) {
-      return StrategyOptions.invalidValue(
+      return Options.invalidValue(
           "multicast-addr",
           text,
           "an IPv4 address from 224.0.0.0 to 239.255.255.255, or a broadcast address with broadcast-only,");
@@ -254,7 +252,7 @@ public final class Gossip implements DiscoveryStrategy {
 
     private static void check(boolean fits, String option, Object value, String accepted) {
       if (!fits) {
-        throw StrategyOptions.invalidValue(option, value, accepted);
+        throw Options.invalidValue(option, value, accepted);
       }
     }
   }

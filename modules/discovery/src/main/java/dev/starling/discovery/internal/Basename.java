@@ -1,6 +1,5 @@
 package dev.starling.discovery.internal;
 
-import dev.starling.discovery.StrategyOptions;
 import dev.starling.erldist.connection.NodeName;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +16,7 @@ public final class Basename {
    */
   public static String requireValid(String basename) {
     if (!NodeName.isValid(basename + "@host")) {
-      throw StrategyOptions.invalidValue(OPTION, basename, "the part of a node name before the @");
+      throw Options.invalidValue(OPTION, basename, "the part of a node name before the @");
     }
     return basename;
   }

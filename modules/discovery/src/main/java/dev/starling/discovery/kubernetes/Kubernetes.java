@@ -1,9 +1,9 @@
 package dev.starling.discovery.kubernetes;
 
 import dev.starling.discovery.Poller;
-import dev.starling.discovery.StrategyOptions;
 import dev.starling.discovery.dns.Dns;
 import dev.starling.discovery.internal.Basename;
+import dev.starling.discovery.internal.Options;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryException;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
@@ -29,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 public final class Kubernetes implements DiscoveryStrategy {
   /** The default timeout of one poll, which may take several requests. */
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
-
-  static final String NAME = "kubernetes";
 
   /** Queries for the Kubernetes API. */
   private final List<PodQuery> queries;
@@ -67,7 +65,7 @@ public final class Kubernetes implements DiscoveryStrategy {
 
   @Override
   public String name() {
-    return NAME;
+    return Options.KUBERNETES;
   }
 
   /**
@@ -85,7 +83,7 @@ public final class Kubernetes implements DiscoveryStrategy {
     }
     Poller.Timing timing = Poller.Timing.forSourceWithTimeout(pollInterval, timeout);
     PodPoll poll = new PodPoll(this, server, context.localNode());
-    DiscoveryStrategy.Running questions = Poller.start(NAME, timing, context, poll);
+    DiscoveryStrategy.Running questions = Poller.start(Options.KUBERNETES, timing, context, poll);
     return () -> {
       lookups.close();
       questions.close();
@@ -188,7 +186,7 @@ public final class Kubernetes implements DiscoveryStrategy {
     }
 
     /**
-     * Adds a query in the syntax of the command line: {@code service:NAME}, {@code
+     * Adds a query in the syntax of the command line: {@code service:Options.KUBERNETES}, {@code
      * pods:KEY=VALUE+KEY=VALUE}, or a DNS name as in {@link Dns.Builder#query}, such as that of a
      * headless service. DNS queries need no permissions.
      */
@@ -224,7 +222,7 @@ public final class Kubernetes implements DiscoveryStrategy {
     /** The namespace of services and pods. Default: that of this pod. */
     public Builder namespace(String namespace) {
       if (!ServiceAccount.isNamespace(namespace)) {
-        throw StrategyOptions.invalidValue("namespace", namespace, "the name of a namespace");
+        throw Options.invalidValue("namespace", namespace, "the name of a namespace");
       }
       this.namespace = namespace;
       return this;
@@ -270,7 +268,7 @@ public final class Kubernetes implements DiscoveryStrategy {
      */
     public Kubernetes build() {
       if (queries.isEmpty()) {
-        throw StrategyOptions.invalidValue(PodQuery.OPTION, "", PodQuery.ACCEPTED);
+        throw Options.invalidValue(Options.QUERY, "", PodQuery.ACCEPTED);
       }
       Poller.Timing.of(pollInterval, timeout);
       return new Kubernetes(this);

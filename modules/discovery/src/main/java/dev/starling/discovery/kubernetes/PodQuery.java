@@ -1,11 +1,10 @@
 package dev.starling.discovery.kubernetes;
 
-import dev.starling.discovery.StrategyOptions;
+import dev.starling.discovery.internal.Options;
 import java.util.regex.Pattern;
 
 /** Selects the pods that run nodes. */
 sealed interface PodQuery {
-  String OPTION = "query";
 
   String ACCEPTED =
       "service:NAME, pods:LABEL=VALUE (+LABEL=VALUE for more labels), or what the strategy dns"
@@ -52,7 +51,7 @@ sealed interface PodQuery {
 
   private static void check(Pattern pattern, String value, String query) {
     if (!pattern.matcher(value).matches()) {
-      throw StrategyOptions.invalidValue(OPTION, query, ACCEPTED);
+      throw Options.invalidValue(Options.QUERY, query, ACCEPTED);
     }
   }
 }

@@ -1,9 +1,9 @@
 package dev.starling.discovery.tailscale;
 
 import dev.starling.discovery.Poller;
-import dev.starling.discovery.StrategyOptions;
 import dev.starling.discovery.internal.Basename;
 import dev.starling.discovery.internal.Hosts;
+import dev.starling.discovery.internal.Options;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import java.io.IOException;
@@ -35,8 +35,6 @@ public final class Tailscale implements DiscoveryStrategy {
 
   /** The default timeout of one poll. */
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
-
-  static final String NAME = "tailscale";
 
   private static final String DEFAULT_COMMAND = "tailscale";
 
@@ -73,7 +71,7 @@ public final class Tailscale implements DiscoveryStrategy {
 
   @Override
   public String name() {
-    return NAME;
+    return Options.TAILSCALE;
   }
 
   @Override
@@ -188,7 +186,7 @@ public final class Tailscale implements DiscoveryStrategy {
      */
     public Builder cli(String executable) {
       if (executable.isBlank()) {
-        throw StrategyOptions.invalidValue(
+        throw Options.invalidValue(
             "tailscale-cli", executable, "the path of the executable tailscale");
       }
       this.cli = executable;
@@ -210,7 +208,7 @@ public final class Tailscale implements DiscoveryStrategy {
     public Builder tagFilter(String tag) {
       String name = tag.startsWith(TAG_PREFIX) ? tag.substring(TAG_PREFIX.length()) : tag;
       if (!name.matches("[a-zA-Z][a-zA-Z0-9-]*")) {
-        throw StrategyOptions.invalidValue(
+        throw Options.invalidValue(
             "tag-filter", tag, "a tag such as tag:starling, or several with commas between them");
       }
       tags.add(TAG_PREFIX + name);

@@ -1,6 +1,7 @@
 package dev.starling.discovery.tailscale;
 
 import dev.starling.discovery.Poller;
+import dev.starling.discovery.internal.Options;
 import dev.starling.discovery.tailscale.TailscaleStatus.Peer;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
@@ -35,7 +36,7 @@ final class TailscaleSearch implements DiscoveryStrategy.Running, NetworkDiagnos
   TailscaleSearch(Tailscale strategy, Poller.Timing timing, DiscoveryContext context) {
     this.strategy = strategy;
     this.localNode = context.localNode();
-    this.poller = Poller.start(Tailscale.NAME, timing, context, this::poll);
+    this.poller = Poller.start(Options.TAILSCALE, timing, context, this::poll);
   }
 
   private void poll(Consumer<String> found) throws IOException, InterruptedException {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.discovery.provider.DnsProvider;
 import dev.starling.swarm.discovery.DiscoveryProvider;
 import io.netty.handler.codec.dns.DnsRecordType;
 import java.net.InetSocketAddress;

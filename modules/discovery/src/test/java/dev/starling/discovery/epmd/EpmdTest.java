@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.discovery.DiscoveryRecorder;
+import dev.starling.discovery.provider.EpmdProvider;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryProvider;
 import dev.starling.swarm.discovery.DiscoveryStrategy;

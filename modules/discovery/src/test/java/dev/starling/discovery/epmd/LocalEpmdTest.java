@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.discovery.DiscoveryRecorder;
+import dev.starling.discovery.provider.LocalEpmdProvider;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import java.io.IOException;
 import java.io.OutputStream;

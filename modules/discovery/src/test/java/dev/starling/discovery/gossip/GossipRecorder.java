@@ -1,6 +1,6 @@
 package dev.starling.discovery.gossip;
 
-import dev.starling.erldist.connection.Cookie;
+import dev.starling.erldist.connection.contract.Cookie;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.discovery.provider.KubernetesProvider;
 import dev.starling.swarm.discovery.DiscoveryProvider;
 import java.time.Duration;
 import java.util.List;

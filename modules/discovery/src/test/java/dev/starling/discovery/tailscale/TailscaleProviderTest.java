@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.discovery.provider.TailscaleProvider;
 import dev.starling.swarm.discovery.DiscoveryProvider;
 import java.time.Duration;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.starling.erldist.epmd;
 
 import dev.starling.erldist.bytes.Addresses;
-import dev.starling.erldist.connection.SocketTransport;
+import dev.starling.erldist.connection.contract.SocketTransport;
 import dev.starling.erldist.epmd.EpmdException.Kind;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.PatientTimeout;

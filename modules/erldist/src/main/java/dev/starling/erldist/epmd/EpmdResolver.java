@@ -2,10 +2,10 @@ package dev.starling.erldist.epmd;
 
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.bytes.BoundedMap;
-import dev.starling.erldist.connection.ConnectException;
-import dev.starling.erldist.connection.ConnectFailure;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.connection.NodeResolver;
+import dev.starling.erldist.connection.contract.ConnectException;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.NodeResolver;
 import dev.starling.erldist.internal.Causes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package dev.starling.erldist.epmd;
 
-import dev.starling.erldist.connection.SocketTransport;
+import dev.starling.erldist.connection.contract.SocketTransport;
 import dev.starling.erldist.internal.Eviction;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;

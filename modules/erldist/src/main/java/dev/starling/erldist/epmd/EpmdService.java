@@ -2,7 +2,7 @@ package dev.starling.erldist.epmd;
 
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.connection.NodeResolver;
+import dev.starling.erldist.connection.contract.NodeResolver;
 import dev.starling.erldist.internal.ThisHost;
 import io.netty.channel.EventLoop;
 import java.net.InetAddress;

@@ -1,9 +1,9 @@
 package dev.starling.erldist.epmd;
 
-import dev.starling.erldist.connection.ConnectException;
-import dev.starling.erldist.connection.ConnectFailure;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.connection.NodeResolver;
+import dev.starling.erldist.connection.contract.ConnectException;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.NodeResolver;
 import dev.starling.erldist.internal.Causes;
 import java.net.InetSocketAddress;
 import java.util.List;

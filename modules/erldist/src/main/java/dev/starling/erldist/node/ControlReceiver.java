@@ -1,6 +1,6 @@
 package dev.starling.erldist.node;
 
-import dev.starling.erldist.connection.Connection;
+import dev.starling.erldist.connection.contract.Connection;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;

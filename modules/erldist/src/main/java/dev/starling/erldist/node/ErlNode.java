@@ -2,10 +2,10 @@ package dev.starling.erldist.node;
 
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.callback.OffloadedFuture;
-import dev.starling.erldist.connection.ConnectException;
-import dev.starling.erldist.connection.Connection;
-import dev.starling.erldist.connection.Cookie;
-import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.connection.contract.ConnectException;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.Cookie;
+import dev.starling.erldist.connection.contract.PeerInfo;
 import dev.starling.erldist.internal.NettyVersion;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.Pid;
@@ -177,7 +177,7 @@ public final class ErlNode implements AutoCloseable {
   /**
    * Connects to whichever node answers at {@code host:port}.
    *
-   * @see dev.starling.erldist.connection.DistEndpoint#connectAt
+   * @see dev.starling.erldist.endpoint.DistEndpoint#connectAt
    */
   public CompletionStage<PeerInfo> connectAt(String address) {
     return OffloadedFuture.of(
@@ -188,7 +188,7 @@ public final class ErlNode implements AutoCloseable {
    * Replaces the connection to a node if it has stalled and a new one works. Links and monitors end
    * with the old one, as after any lost connection.
    *
-   * @see dev.starling.erldist.connection.DistEndpoint#reconnect
+   * @see dev.starling.erldist.endpoint.DistEndpoint#reconnect
    */
   public CompletionStage<PeerInfo> reconnect(String node, Duration quiet) {
     return OffloadedFuture.of(

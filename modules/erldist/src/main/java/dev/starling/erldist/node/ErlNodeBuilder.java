@@ -1,9 +1,9 @@
 package dev.starling.erldist.node;
 
 import dev.starling.erldist.callback.Advice;
-import dev.starling.erldist.connection.Cookie;
-import dev.starling.erldist.connection.DistEndpointBuilder;
 import dev.starling.erldist.connection.NodeName;
+import dev.starling.erldist.connection.contract.Cookie;
+import dev.starling.erldist.endpoint.DistEndpointBuilder;
 import dev.starling.erldist.epmd.EpmdPolicy;
 import dev.starling.erldist.epmd.EpmdService;
 import dev.starling.erldist.epmd.FixedPorts;

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * Calls registered functions. A call of an unregistered function raises {@code undef}, as on a BEAM
  * node without that function. Must be used on the event loop.
  */
-@SuppressWarnings("deprecation") // TermMemory is deprecated only for applications.
 final class FunctionCalls {
   private final NodeContext context;
   private final FunctionTable functions;

@@ -1,9 +1,9 @@
 package dev.starling.erldist.node;
 
-import dev.starling.erldist.connection.Connection;
-import dev.starling.erldist.connection.DistHandler;
-import dev.starling.erldist.connection.EncodedTerm;
-import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.DistHandler;
+import dev.starling.erldist.connection.contract.EncodedTerm;
+import dev.starling.erldist.connection.contract.PeerInfo;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;

@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * the memory of all mailboxes together. Messages beyond these limits are dropped and counted. To
  * handle messages in callbacks, use a {@link ProcessHandler} instead.
  */
-@SuppressWarnings("deprecation") // TermMemory is deprecated only for applications.
 public final class Mailbox implements AutoCloseable {
   private final NodeContext context;
   private final LocalProcess process;

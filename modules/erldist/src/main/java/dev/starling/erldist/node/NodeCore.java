@@ -1,15 +1,15 @@
 package dev.starling.erldist.node;
 
-import dev.starling.erldist.connection.CloseReason;
-import dev.starling.erldist.connection.ConnectFailure;
-import dev.starling.erldist.connection.Connection;
-import dev.starling.erldist.connection.DistHandler;
-import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.connection.contract.CloseReason;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.DistHandler;
+import dev.starling.erldist.connection.contract.Doorkeeper;
+import dev.starling.erldist.connection.contract.PacedConnection;
+import dev.starling.erldist.connection.contract.PeerInfo;
 import dev.starling.erldist.internal.BusyListener;
 import dev.starling.erldist.internal.Callers;
-import dev.starling.erldist.internal.Doorkeeper;
 import dev.starling.erldist.internal.Listening;
-import dev.starling.erldist.internal.PacedConnection;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Reference;

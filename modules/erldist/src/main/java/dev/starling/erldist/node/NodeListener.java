@@ -1,8 +1,8 @@
 package dev.starling.erldist.node;
 
-import dev.starling.erldist.connection.CloseReason;
-import dev.starling.erldist.connection.ConnectFailure;
-import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.connection.contract.CloseReason;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.PeerInfo;
 
 /** Notified when nodes connect and disconnect. Called on the event loop, so it must not block. */
 public interface NodeListener {

@@ -1,6 +1,6 @@
 package dev.starling.erldist.node;
 
-import dev.starling.erldist.connection.SocketTransport;
+import dev.starling.erldist.connection.contract.SocketTransport;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.util.concurrent.TimeUnit;

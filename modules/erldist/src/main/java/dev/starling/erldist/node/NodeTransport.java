@@ -1,11 +1,11 @@
 package dev.starling.erldist.node;
 
 import dev.starling.erldist.callback.BackgroundLogger;
-import dev.starling.erldist.connection.ConnectException;
-import dev.starling.erldist.connection.ConnectFailure;
-import dev.starling.erldist.connection.Connection;
-import dev.starling.erldist.connection.DistEndpoint;
-import dev.starling.erldist.connection.DistEndpointBuilder;
+import dev.starling.erldist.connection.contract.ConnectException;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.endpoint.DistEndpoint;
+import dev.starling.erldist.endpoint.DistEndpointBuilder;
 import dev.starling.erldist.epmd.EpmdService;
 import io.netty.channel.EventLoop;
 import java.io.IOException;

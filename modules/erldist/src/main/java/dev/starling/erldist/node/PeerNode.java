@@ -1,8 +1,8 @@
 package dev.starling.erldist.node;
 
-import dev.starling.erldist.connection.Connection;
-import dev.starling.erldist.connection.DistFlags;
-import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.DistFlags;
+import dev.starling.erldist.connection.contract.PeerInfo;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.Pid;

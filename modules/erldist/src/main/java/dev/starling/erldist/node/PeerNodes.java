@@ -1,7 +1,7 @@
 package dev.starling.erldist.node;
 
-import dev.starling.erldist.connection.Connection;
-import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.PeerInfo;
 import dev.starling.erldist.term.Atom;
 import java.util.Collection;
 import java.util.IdentityHashMap;

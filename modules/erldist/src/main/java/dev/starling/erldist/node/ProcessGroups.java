@@ -1,7 +1,7 @@
 package dev.starling.erldist.node;
 
-import dev.starling.erldist.connection.DistFlags;
-import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.connection.contract.DistFlags;
+import dev.starling.erldist.connection.contract.PeerInfo;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Pid;

@@ -1,7 +1,7 @@
 package dev.starling.erldist.node;
 
-import dev.starling.erldist.connection.Connection;
-import dev.starling.erldist.internal.Doorkeeper;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.Doorkeeper;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.ImproperList;

@@ -2,12 +2,7 @@ package dev.starling.erldist.term;
 
 import java.math.BigInteger;
 
-/**
- * Estimates the heap memory of a term, for queues that are bounded in bytes.
- *
- * @deprecated This helper is public only for other parts of Starling.
- */
-@Deprecated
+/** Estimates the heap memory of a term, for queues that are bounded in bytes. */
 public final class TermMemory {
   /** The approximate size of an object with a few fields, and of the reference to it. */
   private static final int OBJECT_BYTES = 32;

@@ -1,5 +1,2 @@
-/**
- * Certificates for connections over TLS, as Erlang's {@code inet_tls_dist} uses them: both sides
- * have a certificate, and both are verified.
- */
+/** Reads and checks the PEM files of a node, for programs that renew certificates. */
 package dev.starling.erldist.tls;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.connection.contract.Connection;
 import dev.starling.erldist.connection.frame.WireFrames;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;

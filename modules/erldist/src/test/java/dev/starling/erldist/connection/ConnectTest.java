@@ -7,6 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.connection.contract.ConnectException;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.NodeResolver;
+import dev.starling.erldist.endpoint.DistEndpoint;
 import dev.starling.erldist.support.Ports;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.IntegerTerm;

@@ -1,5 +1,6 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.endpoint.DistEndpoint;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Handler;
@@ -13,7 +14,7 @@ public final class EndpointLog extends Handler implements AutoCloseable {
 
   /** Collects the lines of all endpoints. */
   public EndpointLog() {
-    this(DistEndpoint.class.getName());
+    this(DistEndpoint.LOGGER_NAME);
   }
 
   EndpointLog(String name) {

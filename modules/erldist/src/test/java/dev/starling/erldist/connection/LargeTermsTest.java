@@ -2,6 +2,7 @@ package dev.starling.erldist.connection;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.connection.contract.Connection;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import io.netty.util.concurrent.EventExecutor;

@@ -3,6 +3,7 @@ package dev.starling.erldist.connection;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.connection.contract.SocketTransport;
 import dev.starling.erldist.internal.PatientTimeout;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;

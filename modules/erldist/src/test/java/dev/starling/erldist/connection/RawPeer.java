@@ -128,7 +128,7 @@ public final class RawPeer implements AutoCloseable {
   }
 
   /** Returns the following data as messages. */
-  WireFrames frames() {
+  public WireFrames frames() {
     return new WireFrames(in);
   }
 

@@ -1,5 +1,8 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.connection.contract.CloseReason;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.DistHandler;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import java.util.List;

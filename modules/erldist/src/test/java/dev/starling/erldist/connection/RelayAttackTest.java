@@ -3,8 +3,11 @@ package dev.starling.erldist.connection;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.starling.erldist.tls.PrivateAuthority;
-import dev.starling.erldist.tls.TlsFiles;
+import dev.starling.erldist.certificate.NodeCertificates;
+import dev.starling.erldist.certificate.PrivateAuthority;
+import dev.starling.erldist.connection.contract.ConnectException;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.Connection;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
@@ -53,8 +56,8 @@ class RelayAttackTest {
   void withTlsTheAttackerGetsNoChallenge(@TempDir Path directory) throws IOException {
     PrivateAuthority authority = PrivateAuthority.open(directory);
     authority.issue("127.0.0.1", List.of(), Duration.ofDays(1));
-    TlsFiles identity =
-        new TlsFiles(
+    NodeCertificates identity =
+        new NodeCertificates(
             NodeName.parse("target@127.0.0.1"),
             authority.certificate("127.0.0.1"),
             authority.key("127.0.0.1"),

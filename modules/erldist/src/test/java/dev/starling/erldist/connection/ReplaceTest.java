@@ -3,6 +3,7 @@ package dev.starling.erldist.connection;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.connection.contract.Connection;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -2,6 +2,8 @@ package dev.starling.erldist.connection;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.starling.erldist.connection.contract.SocketTransport;
+import dev.starling.erldist.endpoint.DistEndpoint;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;

@@ -1,5 +1,13 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.connection.contract.ConnectException;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.Cookie;
+import dev.starling.erldist.connection.contract.NodeResolver;
+import dev.starling.erldist.connection.contract.SocketTransport;
+import dev.starling.erldist.endpoint.DistEndpoint;
+import dev.starling.erldist.endpoint.DistEndpointBuilder;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.net.InetAddress;

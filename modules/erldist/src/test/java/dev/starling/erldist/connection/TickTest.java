@@ -3,7 +3,8 @@ package dev.starling.erldist.connection;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.erldist.internal.PacedConnection;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.PacedConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -5,15 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.certificate.NodeCertificates;
+import dev.starling.erldist.certificate.PrivateAuthority;
+import dev.starling.erldist.connection.contract.ConnectException;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.TlsIdentity;
 import dev.starling.erldist.connection.handshake.Handshake;
+import dev.starling.erldist.endpoint.DistEndpointBuilder;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.erldist.tls.PemFiles;
-import dev.starling.erldist.tls.PrivateAuthority;
-import dev.starling.erldist.tls.TlsFiles;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.net.Socket;
@@ -402,13 +407,14 @@ class TlsConnectionTest {
 
   private static UnaryOperator<DistEndpointBuilder> tls(
       String node, PrivateAuthority issuer, String name, Path trusted) throws IOException {
-    TlsFiles files =
-        new TlsFiles(NodeName.parse(node), issuer.certificate(name), issuer.key(name), trusted);
+    NodeCertificates files =
+        new NodeCertificates(
+            NodeName.parse(node), issuer.certificate(name), issuer.key(name), trusted);
     return builder -> builder.tls(files);
   }
 
-  private static TlsFiles files(String node) throws IOException {
-    return new TlsFiles(
+  private static NodeCertificates files(String node) throws IOException {
+    return new NodeCertificates(
         NodeName.parse(node),
         authority.certificate(HOST),
         authority.key(HOST),

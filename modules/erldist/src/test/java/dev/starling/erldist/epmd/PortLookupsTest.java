@@ -3,7 +3,7 @@ package dev.starling.erldist.epmd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.erldist.connection.ConnectException;
+import dev.starling.erldist.connection.contract.ConnectException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

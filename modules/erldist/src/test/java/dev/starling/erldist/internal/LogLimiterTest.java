@@ -2,7 +2,7 @@ package dev.starling.erldist.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.erldist.connection.ConnectFailure;
+import dev.starling.erldist.connection.contract.ConnectFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ResourceBundle;

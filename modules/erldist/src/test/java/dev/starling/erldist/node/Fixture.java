@@ -2,8 +2,8 @@ package dev.starling.erldist.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.erldist.connection.CloseReason;
-import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.connection.contract.CloseReason;
+import dev.starling.erldist.connection.contract.PeerInfo;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.ImproperList;
 import dev.starling.erldist.term.IntegerTerm;

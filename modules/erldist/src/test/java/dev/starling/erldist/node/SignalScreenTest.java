@@ -11,9 +11,9 @@ import static dev.starling.erldist.node.Fixture.tuple;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.erldist.connection.CloseReason;
-import dev.starling.erldist.connection.PeerInfo;
-import dev.starling.erldist.internal.Doorkeeper;
+import dev.starling.erldist.connection.contract.CloseReason;
+import dev.starling.erldist.connection.contract.Doorkeeper;
+import dev.starling.erldist.connection.contract.PeerInfo;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.Reference;
 import dev.starling.erldist.term.Term;

@@ -14,8 +14,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.erldist.connection.CloseReason;
-import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.connection.contract.CloseReason;
+import dev.starling.erldist.connection.contract.PeerInfo;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.MapTerm;
 import dev.starling.erldist.term.Pid;

@@ -11,7 +11,7 @@ import java.io.IOException;
 public final class BackupException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  BackupException(String message) {
+  public BackupException(String message) {
     super(message);
   }
 }

@@ -2,15 +2,16 @@ package dev.starling.server.backup;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlaySnapshot;
-import dev.starling.core.api.SharedEntry;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.SharedEntry;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import dev.starling.server.internal.BackupGuard;
+import dev.starling.server.internal.ExactJson;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.JsonValueWriter;
 import dev.starling.swarm.Swarm;

@@ -1,14 +1,15 @@
 package dev.starling.server.backup;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.SharedEntry;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.SharedEntry;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
+import dev.starling.server.internal.BackupReader;
 import dev.starling.server.internal.RestoreMemory;
 import dev.starling.swarm.Swarm;
 import java.util.ArrayList;

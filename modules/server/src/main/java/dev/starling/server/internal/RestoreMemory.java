@@ -1,7 +1,7 @@
 package dev.starling.server.internal;
 
 import dev.starling.core.api.OverlayException;
-import dev.starling.core.api.OverlayMemory;
+import dev.starling.core.config.OverlayMemory;
 import dev.starling.crdt.CausalStore;
 import dev.starling.swarm.Swarm;
 

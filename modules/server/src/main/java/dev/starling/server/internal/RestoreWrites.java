@@ -2,7 +2,7 @@ package dev.starling.server.internal;
 
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.SharedKey;
+import dev.starling.core.value.SharedKey;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.swarm.RawStore;
 import dev.starling.swarm.SwarmException;

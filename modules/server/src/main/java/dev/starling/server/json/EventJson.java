@@ -28,11 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Converts events to the JSON of {@code /events}, which {@code docs/reference/http.md} specifies.
  * The field {@code peer} names the node that an event is about. The name {@code node} is reserved
  * for the node that reports the event, for clients that merge the events of several nodes.
- *
- * @deprecated This helper is public only for other parts of Starling. Read {@code /api/v1/events}
- *     instead.
  */
-@Deprecated
 public final class EventJson {
   /** Adds fields in the order of the calls. */
   private static final class Fields {

@@ -14,11 +14,7 @@ import tools.jackson.core.JsonGenerator;
  * Converts responses and events to JSON: records, maps, lists, {@link Value}s, text, numbers and
  * null. Fields keep their order, and one with an empty {@link Optional} or {@link OptionalLong} is
  * left out.
- *
- * @deprecated This helper is public only for other parts of Starling. Use a library for JSON, or
- *     {@link JsonValueWriter} for values.
  */
-@Deprecated
 public final class Json {
   private static final ClassValue<RecordComponent[]> COMPONENTS =
       new ClassValue<>() {

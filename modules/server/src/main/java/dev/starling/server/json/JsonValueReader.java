@@ -1,8 +1,8 @@
 package dev.starling.server.json;
 
-import dev.starling.core.api.CommsConfig;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.CommsConfig;
+import dev.starling.core.value.OverlayLimits;
 import dev.starling.server.json.ValueJsonException.Kind;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

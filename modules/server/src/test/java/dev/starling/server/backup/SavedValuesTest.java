@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
+import dev.starling.server.internal.BackupReader;
 import dev.starling.server.internal.SavedValues;
 import java.io.IOException;
 import java.io.InputStream;

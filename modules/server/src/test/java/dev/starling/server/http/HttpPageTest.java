@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Test;
  * Checks that {@code docs/reference/http.md} lists exactly the existing endpoints, events and
  * fields.
  */
-@SuppressWarnings("deprecation") // EventJson is deprecated only for applications.
 class HttpPageTest {
   private static final Path PAGE = Path.of("..", "..", "docs", "reference", "http.md");
 

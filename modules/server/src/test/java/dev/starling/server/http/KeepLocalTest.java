@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import dev.starling.core.api.Quorum;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
+import dev.starling.core.value.SharedKey;
 import dev.starling.testkit.support.Await;
 import java.nio.file.Path;
 import java.util.List;

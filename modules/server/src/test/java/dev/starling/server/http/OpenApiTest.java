@@ -42,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Holds requests and answers of real nodes against {@code openapi.json}. */
-@SuppressWarnings("deprecation") // EventJson and Json are deprecated only for applications.
 class OpenApiTest {
   private static final String EVENT_STREAM = "text/event-stream";
 

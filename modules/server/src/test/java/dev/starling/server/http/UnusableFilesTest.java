@@ -4,8 +4,8 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.core.api.Problem;
+import dev.starling.erldist.certificate.PrivateAuthority;
 import dev.starling.erldist.support.Ports;
-import dev.starling.erldist.tls.PrivateAuthority;
 import dev.starling.server.SwarmServer;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;

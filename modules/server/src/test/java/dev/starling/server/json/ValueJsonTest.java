@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.OverlayLimits;
 import dev.starling.server.json.ValueJsonException.Kind;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;

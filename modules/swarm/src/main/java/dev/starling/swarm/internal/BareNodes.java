@@ -1,6 +1,6 @@
 package dev.starling.swarm.internal;
 
-import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.connection.contract.PeerInfo;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.ErlNodeBuilder;

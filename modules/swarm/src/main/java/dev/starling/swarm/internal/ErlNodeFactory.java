@@ -3,16 +3,16 @@ package dev.starling.swarm.internal;
 import dev.starling.core.api.Rights;
 import dev.starling.core.grant.RightsAccess;
 import dev.starling.erldist.callback.BackgroundLogger;
-import dev.starling.erldist.connection.Cookie;
+import dev.starling.erldist.certificate.NodeCertificates;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.connection.SocketTransport;
+import dev.starling.erldist.connection.contract.Cookie;
+import dev.starling.erldist.connection.contract.SocketTransport;
 import dev.starling.erldist.epmd.EpmdPolicy;
 import dev.starling.erldist.epmd.EpmdService;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.NativeTransport;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.ErlNodeBuilder;
-import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.TlsMode;
 import dev.starling.swarm.internal.security.CookieInFile;
@@ -132,7 +132,7 @@ final class ErlNodeFactory {
     return new DiscoveryRunner.LocalNode(node, epmdPort, settings.identity().leaf());
   }
 
-  private static TlsFiles tlsFiles(NodeName name, SwarmSettings.Tls tls, boolean isLeaf) {
+  private static NodeCertificates tlsFiles(NodeName name, SwarmSettings.Tls tls, boolean isLeaf) {
     try {
       return tls.certificates().load(name, isLeaf);
     } catch (IOException e) {

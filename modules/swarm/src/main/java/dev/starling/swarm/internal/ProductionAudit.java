@@ -1,7 +1,7 @@
 package dev.starling.swarm.internal;
 
 import dev.starling.core.api.Role;
-import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.topology.TopologyConfig;
 import dev.starling.erldist.callback.Advice;
 import dev.starling.erldist.connection.NodeName;
 import java.lang.System.Logger.Level;

@@ -1,18 +1,18 @@
 package dev.starling.swarm.internal;
 
 import dev.starling.core.CoreConfig;
-import dev.starling.core.api.CommsConfig;
-import dev.starling.core.api.HealthConfig;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Rights;
-import dev.starling.core.api.TopologyConfig;
-import dev.starling.core.comms.WaitForAbsent;
+import dev.starling.core.config.CommsConfig;
+import dev.starling.core.config.HealthConfig;
+import dev.starling.core.config.OverlayConfig;
+import dev.starling.core.config.WaitForAbsent;
 import dev.starling.core.message.Feature;
 import dev.starling.core.port.LeasePort;
 import dev.starling.core.topology.ElectionOptions;
+import dev.starling.core.topology.TopologyConfig;
 import dev.starling.core.view.ViewConfig;
+import dev.starling.erldist.certificate.NodeCertificates;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.tls.TlsFiles;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Fsync;
 import dev.starling.swarm.LeaseStore;
@@ -181,7 +181,7 @@ public record SwarmSettings(
   /** Loads the certificates of a node. */
   @FunctionalInterface
   public interface Certificates {
-    TlsFiles load(NodeName self, boolean atAnyDate) throws IOException;
+    NodeCertificates load(NodeName self, boolean atAnyDate) throws IOException;
   }
 
   /** A discovery strategy, given by name. */

@@ -1,7 +1,7 @@
 package dev.starling.testkit.check;
 
 import dev.starling.core.CoreConfig;
-import dev.starling.core.api.HealthConfig;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.SessionMessage;
 import java.util.HashMap;

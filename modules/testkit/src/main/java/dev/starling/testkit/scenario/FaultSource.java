@@ -1,6 +1,5 @@
 package dev.starling.testkit.scenario;
 
-import dev.starling.testkit.Fault;
 import dev.starling.testkit.world.Datagrams;
 import dev.starling.testkit.world.HostClock;
 import dev.starling.testkit.world.World;

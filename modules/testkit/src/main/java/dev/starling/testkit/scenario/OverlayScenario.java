@@ -1,10 +1,9 @@
 package dev.starling.testkit.scenario;
 
-import dev.starling.core.api.HealthConfig;
-import dev.starling.core.api.OverlayConfig;
-import dev.starling.core.api.OverlayLimits;
-import dev.starling.core.api.OverlayMemory;
-import dev.starling.testkit.Fault;
+import dev.starling.core.config.HealthConfig;
+import dev.starling.core.config.OverlayConfig;
+import dev.starling.core.config.OverlayMemory;
+import dev.starling.core.value.OverlayLimits;
 import dev.starling.testkit.check.HealthChecker;
 import dev.starling.testkit.check.WriteLog;
 import dev.starling.testkit.world.World;

@@ -1,7 +1,7 @@
 package dev.starling.testkit.world;
 
-import dev.starling.core.api.OverlayConfig;
-import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.config.OverlayConfig;
+import dev.starling.core.topology.TopologyConfig;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.swarm.internal.outbox.OutboxLimits;

@@ -3,7 +3,7 @@ package dev.starling.testkit.world;
 import dev.starling.core.CoreConfig;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.SwarmEvent;
-import dev.starling.core.comms.WaitForAbsent;
+import dev.starling.core.config.WaitForAbsent;
 import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;

@@ -1,18 +1,18 @@
 package dev.starling.testkit.world;
 
 import dev.starling.core.SwarmCore;
-import dev.starling.core.api.CommsConfig;
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.NodeHealth;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
-import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.config.CommsConfig;
+import dev.starling.core.config.HealthConfig;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.Vote;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.slice.Slices;
 import dev.starling.core.topology.ElectionOptions;
+import dev.starling.core.topology.TopologyConfig;
 import dev.starling.core.view.ViewConfig;
 import dev.starling.swarm.SwarmBuilder;
 import dev.starling.swarm.internal.disk.StoredSwarm;

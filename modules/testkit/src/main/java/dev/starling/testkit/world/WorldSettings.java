@@ -1,8 +1,8 @@
 package dev.starling.testkit.world;
 
-import dev.starling.core.api.CommsConfig;
-import dev.starling.core.api.OverlayConfig;
-import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.config.CommsConfig;
+import dev.starling.core.config.OverlayConfig;
+import dev.starling.core.topology.TopologyConfig;
 import java.util.List;
 import java.util.function.Function;
 

@@ -10,10 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.SwarmCore;
-import dev.starling.core.api.HealthConfig;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.HealthConfig;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.Lane;
 import dev.starling.testkit.VirtualLink;
 import dev.starling.testkit.VirtualSwarm;

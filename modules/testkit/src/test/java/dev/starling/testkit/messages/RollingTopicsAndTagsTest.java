@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.SwarmCore;
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.Priority;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.swarm.Receipt;
 import dev.starling.swarm.TaggedMember;
 import dev.starling.swarm.Topic;

@@ -9,10 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Rights;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.Message;
+import dev.starling.core.value.SharedKey;
 import dev.starling.testkit.support.RestrictedFleet;
 import dev.starling.testkit.world.FleetMode;
 import java.nio.charset.StandardCharsets;

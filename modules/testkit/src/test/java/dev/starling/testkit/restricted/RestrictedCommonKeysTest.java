@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.message.FeedMessage;
+import dev.starling.core.value.SharedKey;
 import dev.starling.testkit.support.RestrictedFleet;
 import java.time.Duration;
 import java.util.Collections;

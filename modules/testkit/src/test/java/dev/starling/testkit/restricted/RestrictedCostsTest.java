@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
+import dev.starling.core.value.SharedKey;
 import dev.starling.testkit.VirtualLink;
 import dev.starling.testkit.support.Await;
 import dev.starling.testkit.support.RestrictedFleet;

@@ -1,20 +1,25 @@
 package dev.starling.testkit.support;
 
+import dev.starling.core.api.Ack;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayException.Reason;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.OverlayLimits;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Change;
 import dev.starling.crdt.Replica;
+import dev.starling.swarm.Lease;
 import dev.starling.swarm.Overlay;
+import dev.starling.swarm.RawStore;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.TaskTerm;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,11 +39,13 @@ public final class FakeOverlay implements Overlay {
 
   private final Replica replica = Replica.of("app@127.0.0.1", FakeSwarm.INCARNATION);
   private final Consumer<OverlayChanged> events;
+  private final Overlay simulated;
   private final List<Consumer<? super OverlayChanged>> listeners = new CopyOnWriteArrayList<>();
   private CausalStore<OverlayKey, Value.Dictionary> store = CausalStore.empty();
   private long stamp;
 
-  FakeOverlay(Consumer<OverlayChanged> events) {
+  FakeOverlay(Consumer<OverlayChanged> events, Overlay simulated) {
+    this.simulated = simulated;
     this.events = events;
   }
 
@@ -109,6 +116,26 @@ public final class FakeOverlay implements Overlay {
       Consumer<? super OverlayChanged> listener, Consumer<? super EventsMissed> missed) {
     listeners.add(listener);
     return () -> listeners.remove(listener);
+  }
+
+  @Override
+  public Overlay withAck(Ack ack, Duration timeout) {
+    return simulated.withAck(ack, timeout);
+  }
+
+  @Override
+  public Overlay guardedBy(Lease lease) {
+    return simulated.guardedBy(lease);
+  }
+
+  @Override
+  public Overlay guardedBy(TaskTerm term) {
+    return simulated.guardedBy(term);
+  }
+
+  @Override
+  public RawStore raw() {
+    return simulated.raw();
   }
 
   private @Nullable Void put(OverlayKind kind, String id, Value.Dictionary value) {

@@ -1,5 +1,7 @@
 package dev.starling.testkit.support;
 
+import dev.starling.core.api.Codec;
+import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Link;
 import dev.starling.core.api.LinkQuality;
 import dev.starling.core.api.LinkTraffic;
@@ -9,24 +11,34 @@ import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Problem;
+import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Rtt;
 import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.ShardGroup;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
+import dev.starling.swarm.Beam;
 import dev.starling.swarm.Comms;
 import dev.starling.swarm.Dispatch;
+import dev.starling.swarm.Handover;
 import dev.starling.swarm.Monitor;
+import dev.starling.swarm.NamedLock;
+import dev.starling.swarm.Outbox;
 import dev.starling.swarm.RemoteFunction;
 import dev.starling.swarm.Self;
+import dev.starling.swarm.Shards;
 import dev.starling.swarm.SharedCounter;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SharedSet;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.TagUpdate;
+import dev.starling.swarm.TaggedMember;
+import dev.starling.swarm.Topic;
 import dev.starling.testkit.VirtualSwarm;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +57,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** A swarm whose state is set by the test. */
 public final class FakeSwarm implements Swarm {
@@ -70,12 +83,12 @@ public final class FakeSwarm implements Swarm {
 
   public final List<Value> sent = new CopyOnWriteArrayList<>();
   private final List<Priority> priorities = new CopyOnWriteArrayList<>();
-  private final FakeOverlay overlay = new FakeOverlay(this::emit);
 
-  /** A simulated node that provides the named maps, sets and counters. */
+  /** A simulated node that provides all that no test sets, such as maps, sets and counters. */
   private final Swarm shared = simulated();
 
-  private final FakeTopology topology = new FakeTopology();
+  private final FakeTopology topology = new FakeTopology(shared.topology());
+  private final FakeOverlay overlay = new FakeOverlay(this::emit, shared.overlay());
   private final List<Consumer<? super SwarmEvent>> listeners = new CopyOnWriteArrayList<>();
 
   /** Exposed functions, which all nodes have. */
@@ -205,6 +218,27 @@ public final class FakeSwarm implements Swarm {
       }
 
       @Override
+      public CompletionStage<Void> forget(String node) {
+        return shared.monitor().forget(node);
+      }
+
+      @Override
+      public Map<String, String> tags(String node) {
+        return shared.monitor().tags(node);
+      }
+
+      @Override
+      public List<TaggedMember> withTags(Predicate<Map<String, String>> filter) {
+        return shared.monitor().withTags(filter);
+      }
+
+      @Override
+      public Subscription watchTags(
+          Predicate<Map<String, String>> filter, Consumer<? super TagUpdate> listener) {
+        return shared.monitor().watchTags(filter, listener);
+      }
+
+      @Override
       public List<NodeHealth> all() {
         return nodes;
       }
@@ -277,6 +311,11 @@ public final class FakeSwarm implements Swarm {
         }
         return new Dispatch(
             CompletableFuture.completedFuture(outcome), CompletableFuture.completedFuture(outcome));
+      }
+
+      @Override
+      public Dispatch send(String node, Value message, Priority priority, Duration lifetime) {
+        return send(node, message, priority);
       }
 
       @Override
@@ -390,6 +429,67 @@ public final class FakeSwarm implements Swarm {
   @Override
   public Map<String, Long> counters() {
     return counters;
+  }
+
+  @Override
+  public void setTag(String key, String value) {
+    shared.setTag(key, value);
+  }
+
+  @Override
+  public void removeTag(String key) {
+    shared.removeTag(key);
+  }
+
+  @Override
+  public NamedLock lock(String name) {
+    return shared.lock(name);
+  }
+
+  @Override
+  public CompletionStage<List<HeldLock>> locks() {
+    return shared.locks();
+  }
+
+  @Override
+  public Shards shards(String name, int count) {
+    return shared.shards(name, count);
+  }
+
+  @Override
+  public CompletionStage<List<ShardGroup>> shardGroups() {
+    return shared.shardGroups();
+  }
+
+  @Override
+  public Outbox outbox() {
+    return shared.outbox();
+  }
+
+  @Override
+  public <T> Topic<T> topic(String name, Codec<T> values) {
+    return shared.topic(name, values);
+  }
+
+  @Override
+  public Beam beam() {
+    return shared.beam();
+  }
+
+  @Override
+  public OptionalLong unsentWrites() {
+    return OptionalLong.empty();
+  }
+
+  @Override
+  public Readiness readiness() {
+    return Readiness.READY;
+  }
+
+  @Override
+  public Handover leave() {
+    close();
+    return Handover.COMPLETE;
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Token;
 import dev.starling.core.api.TopologyNode;
+import dev.starling.core.api.Voters;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Topology;
@@ -23,6 +24,11 @@ public final class FakeTopology implements Topology {
   public QuorumState quorum = new QuorumState(2, 2, true);
   volatile Set<String> observers = Set.of();
   public final List<String> promoted = new ArrayList<>();
+  private final Topology simulated;
+
+  FakeTopology(Topology simulated) {
+    this.simulated = simulated;
+  }
 
   @Override
   public Role role() {
@@ -45,6 +51,21 @@ public final class FakeTopology implements Topology {
     observers.forEach(
         name -> nodes.add(new TopologyNode(name, Role.OBSERVER, OptionalLong.empty())));
     return nodes;
+  }
+
+  @Override
+  public Voters voters() {
+    return Voters.NONE;
+  }
+
+  @Override
+  public CompletionStage<Void> setVoters(int voters) {
+    return simulated.setVoters(voters);
+  }
+
+  @Override
+  public CompletionStage<Void> resetVoters() {
+    return simulated.resetVoters();
   }
 
   @Override

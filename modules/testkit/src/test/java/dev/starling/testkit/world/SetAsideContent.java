@@ -1,7 +1,7 @@
 package dev.starling.testkit.world;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.SharedKey;
+import dev.starling.core.value.SharedKey;
 import dev.starling.journal.JournalException;
 import dev.starling.journal.SetAsideFile;
 import dev.starling.swarm.internal.disk.JournalRecords;

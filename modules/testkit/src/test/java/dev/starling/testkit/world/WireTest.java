@@ -3,8 +3,8 @@ package dev.starling.testkit.world;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.OverlayConfig;
-import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.config.OverlayConfig;
+import dev.starling.core.topology.TopologyConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

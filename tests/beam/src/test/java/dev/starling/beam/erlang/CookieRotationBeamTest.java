@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.starling.beam.support.Await;
 import dev.starling.beam.support.Beam;
 import dev.starling.beam.support.Epmd;
-import dev.starling.erldist.connection.Cookie;
+import dev.starling.erldist.connection.contract.Cookie;
 import dev.starling.erldist.node.ErlNode;
 import java.time.Duration;
 import java.util.List;

@@ -1,16 +1,16 @@
 package dev.starling.beam.erlang;
 
 import dev.starling.beam.support.EpmdEntry;
-import dev.starling.erldist.connection.CloseReason;
-import dev.starling.erldist.connection.ConnectException;
-import dev.starling.erldist.connection.ConnectFailure;
-import dev.starling.erldist.connection.Connection;
-import dev.starling.erldist.connection.Cookie;
-import dev.starling.erldist.connection.DistEndpoint;
-import dev.starling.erldist.connection.DistEndpointBuilder;
-import dev.starling.erldist.connection.DistHandler;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.connection.NodeResolver;
+import dev.starling.erldist.connection.contract.CloseReason;
+import dev.starling.erldist.connection.contract.ConnectException;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.Cookie;
+import dev.starling.erldist.connection.contract.DistHandler;
+import dev.starling.erldist.connection.contract.NodeResolver;
+import dev.starling.erldist.endpoint.DistEndpoint;
+import dev.starling.erldist.endpoint.DistEndpointBuilder;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.ImproperList;
 import dev.starling.erldist.term.IntegerTerm;

@@ -8,7 +8,7 @@ import dev.starling.beam.support.Epmd;
 import dev.starling.discovery.gossip.Gossip;
 import dev.starling.discovery.gossip.GossipCount;
 import dev.starling.discovery.gossip.RunningGossip;
-import dev.starling.erldist.connection.Cookie;
+import dev.starling.erldist.connection.contract.Cookie;
 import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import java.net.InetAddress;

@@ -5,7 +5,7 @@ import static dev.starling.beam.support.ErlNodes.get;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.beam.support.Beam;
-import dev.starling.erldist.connection.Cookie;
+import dev.starling.erldist.connection.contract.Cookie;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.support.Ports;
 import dev.starling.erldist.term.Atom;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.beam.support.Beam;
 import dev.starling.beam.support.Epmd;
-import dev.starling.erldist.tls.PrivateAuthority;
+import dev.starling.erldist.certificate.PrivateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

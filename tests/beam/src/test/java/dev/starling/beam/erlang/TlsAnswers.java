@@ -3,17 +3,17 @@ package dev.starling.beam.erlang;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.starling.app.crypto.NativeCrypto;
-import dev.starling.erldist.connection.CloseReason;
-import dev.starling.erldist.connection.Connection;
-import dev.starling.erldist.connection.Cookie;
-import dev.starling.erldist.connection.DistEndpoint;
-import dev.starling.erldist.connection.DistHandler;
+import dev.starling.erldist.certificate.NodeCertificates;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.connection.SocketTransport;
+import dev.starling.erldist.connection.contract.CloseReason;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.Cookie;
+import dev.starling.erldist.connection.contract.DistHandler;
+import dev.starling.erldist.connection.contract.SocketTransport;
+import dev.starling.erldist.endpoint.DistEndpoint;
 import dev.starling.erldist.internal.FirstTlsCaller;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
-import dev.starling.erldist.tls.TlsFiles;
 import io.netty.channel.EventLoop;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -75,7 +75,7 @@ final class TlsAnswers implements DistHandler {
     InetSocketAddress peer = new InetSocketAddress(InetAddress.getLoopbackAddress(), peerPort);
     return DistEndpoint.builder(
             name, Cookie.of("biscuit"), node -> CompletableFuture.completedStage(peer), loop, this)
-        .tls(new TlsFiles(name, own, own, Path.of("trusted.pem")))
+        .tls(new NodeCertificates(name, own, own, Path.of("trusted.pem")))
         .build()
         .start()
         .toCompletableFuture()

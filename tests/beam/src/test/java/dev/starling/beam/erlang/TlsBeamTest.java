@@ -14,10 +14,10 @@ import dev.starling.beam.support.ProcessFigures;
 import dev.starling.beam.support.Results;
 import dev.starling.beam.support.StarlingProcess;
 import dev.starling.beam.support.TlsCertificates;
-import dev.starling.erldist.connection.ConnectException;
-import dev.starling.erldist.connection.ConnectFailure;
+import dev.starling.erldist.certificate.NodeCertificates;
+import dev.starling.erldist.connection.contract.ConnectException;
+import dev.starling.erldist.connection.contract.ConnectFailure;
 import dev.starling.erldist.support.Ports;
-import dev.starling.erldist.tls.TlsFiles;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -98,7 +98,7 @@ class TlsBeamTest {
   @Test
   void duringAnUpgradeErlangNodesConnectWithAndWithoutTls() throws Exception {
     String plainName = "plain@127.0.0.1";
-    TlsFiles identity = certificates.identity(SELF);
+    NodeCertificates identity = certificates.identity(SELF);
     try (Beam encrypted = Beam.start(ERL, COOKIE, epmd.port(), certificates.erlArguments());
         Beam plain = Beam.start(plainName, COOKIE, epmd.port());
         DistPeer peer =
@@ -186,7 +186,7 @@ class TlsBeamTest {
   }
 
   private static DistPeer tlsPeer() throws IOException {
-    TlsFiles identity = certificates.identity(SELF);
+    NodeCertificates identity = certificates.identity(SELF);
     return DistPeer.with(SELF, COOKIE, epmd.port(), options -> options.tls(identity));
   }
 }

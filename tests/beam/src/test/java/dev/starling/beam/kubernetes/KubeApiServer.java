@@ -2,7 +2,7 @@ package dev.starling.beam.kubernetes;
 
 import dev.starling.beam.support.Await;
 import dev.starling.beam.support.Command;
-import dev.starling.erldist.tls.PrivateAuthority;
+import dev.starling.erldist.certificate.PrivateAuthority;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

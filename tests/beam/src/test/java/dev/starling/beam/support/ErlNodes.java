@@ -1,8 +1,8 @@
 package dev.starling.beam.support;
 
-import dev.starling.erldist.connection.CloseReason;
-import dev.starling.erldist.connection.Cookie;
-import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.connection.contract.CloseReason;
+import dev.starling.erldist.connection.contract.Cookie;
+import dev.starling.erldist.connection.contract.PeerInfo;
 import dev.starling.erldist.epmd.EpmdPolicy;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.ErlNodeBuilder;

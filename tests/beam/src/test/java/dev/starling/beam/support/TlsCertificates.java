@@ -1,8 +1,8 @@
 package dev.starling.beam.support;
 
+import dev.starling.erldist.certificate.NodeCertificates;
+import dev.starling.erldist.certificate.PrivateAuthority;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.tls.PrivateAuthority;
-import dev.starling.erldist.tls.TlsFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,8 +23,8 @@ public final class TlsCertificates {
     authority.revoke("lost@" + HOST);
   }
 
-  public TlsFiles identity(String node) throws IOException {
-    return new TlsFiles(
+  public NodeCertificates identity(String node) throws IOException {
+    return new NodeCertificates(
         NodeName.parse(node),
         authority.certificate(HOST),
         authority.key(HOST),

@@ -1,12 +1,12 @@
 package dev.starling.simulator.check;
 
-import dev.starling.core.api.HealthConfig;
 import dev.starling.core.api.Link;
 import dev.starling.core.api.LinkQuality;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.config.HealthConfig;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;

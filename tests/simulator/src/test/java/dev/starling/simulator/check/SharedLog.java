@@ -1,11 +1,11 @@
 package dev.starling.simulator.check;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.SharedEntry;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.WriteCallback;
+import dev.starling.core.value.SharedEntry;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;

@@ -2,9 +2,9 @@ package dev.starling.simulator.links;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.Message;
 import dev.starling.testkit.world.CoreInput;

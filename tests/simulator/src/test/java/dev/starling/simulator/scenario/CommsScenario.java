@@ -1,11 +1,11 @@
 package dev.starling.simulator.scenario;
 
-import dev.starling.core.api.CommsConfig;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Priority;
+import dev.starling.core.config.CommsConfig;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.simulator.check.MessageLog;
-import dev.starling.testkit.Fault;
 import dev.starling.testkit.check.HealthChecker;
+import dev.starling.testkit.scenario.Fault;
 import dev.starling.testkit.scenario.FaultSource;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.SimulatedProcess;

@@ -1,11 +1,11 @@
 package dev.starling.simulator.scenario;
 
 import dev.starling.core.SwarmCore;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Quorum;
-import dev.starling.core.api.TopologyConfig;
 import dev.starling.core.api.Voters;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.port.Now;
+import dev.starling.core.topology.TopologyConfig;
 import dev.starling.core.topology.VoterAdmin;
 import dev.starling.simulator.check.TermChecker;
 import dev.starling.testkit.check.HealthChecker;

@@ -1,6 +1,6 @@
 package dev.starling.simulator.scenario;
 
-import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.testkit.check.HealthChecker;
 import dev.starling.testkit.world.World;
 import dev.starling.testkit.world.WorldSettings;

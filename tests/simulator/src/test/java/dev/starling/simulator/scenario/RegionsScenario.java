@@ -1,10 +1,10 @@
 package dev.starling.simulator.scenario;
 
 import dev.starling.core.api.NodeStatus;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.simulator.check.CommanderChecker;
 import dev.starling.testkit.check.HealthChecker;
 import dev.starling.testkit.check.WriteLog;

@@ -1,7 +1,7 @@
 package dev.starling.simulator.scenario;
 
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKind;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.testkit.check.HealthChecker;
 import dev.starling.testkit.check.WriteLog;
 import dev.starling.testkit.world.CoreInput;

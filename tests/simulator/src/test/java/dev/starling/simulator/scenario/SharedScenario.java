@@ -1,13 +1,13 @@
 package dev.starling.simulator.scenario;
 
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.OverlayConfig;
+import dev.starling.core.value.SharedKey;
 import dev.starling.simulator.check.SharedLog;
-import dev.starling.testkit.Fault;
 import dev.starling.testkit.check.HealthChecker;
+import dev.starling.testkit.scenario.Fault;
 import dev.starling.testkit.scenario.FaultSource;
 import dev.starling.testkit.world.SimulatedProcess;
 import dev.starling.testkit.world.World;

@@ -1,13 +1,13 @@
 package dev.starling.simulator.scenario;
 
 import dev.starling.core.api.Commander;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
-import dev.starling.core.api.TopologyConfig;
+import dev.starling.core.config.OverlayConfig;
+import dev.starling.core.topology.TopologyConfig;
 import dev.starling.simulator.check.CommanderChecker;
-import dev.starling.testkit.Fault;
 import dev.starling.testkit.check.HealthChecker;
+import dev.starling.testkit.scenario.Fault;
 import dev.starling.testkit.scenario.FaultSource;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.ElectionBug;

@@ -1,10 +1,10 @@
 package dev.starling.core.overlay.catchup;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.OverlayMessage.KnownWrite;
+import dev.starling.core.value.OverlayLimits;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.VersionVector;

@@ -1,8 +1,8 @@
 package dev.starling.core.overlay.counter;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Write;
 import java.util.ArrayList;

@@ -2,13 +2,13 @@ package dev.starling.core.overlay.counter;
 
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.overlay.peer.SyncPeers;
 import dev.starling.core.overlay.store.Disk;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
+import dev.starling.core.value.SharedEntry;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;
 import java.util.ArrayDeque;

@@ -2,12 +2,12 @@ package dev.starling.core.overlay.counter;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.store.ShareListener;
 import dev.starling.core.port.EventSink;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Replica;
 import java.util.ArrayList;

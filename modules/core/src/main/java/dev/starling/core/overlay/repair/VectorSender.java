@@ -1,6 +1,6 @@
 package dev.starling.core.overlay.repair;
 
-import dev.starling.core.api.OverlayConfig;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.Completeness;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.OverlayMessage;

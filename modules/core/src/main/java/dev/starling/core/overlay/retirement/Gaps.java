@@ -2,13 +2,13 @@ package dev.starling.core.overlay.retirement;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.overlay.peer.SyncPeer;
 import dev.starling.core.overlay.store.GapNotes;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;

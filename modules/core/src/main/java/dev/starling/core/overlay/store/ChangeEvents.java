@@ -1,11 +1,11 @@
 package dev.starling.core.overlay.store;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.SharedEntry;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.port.Now;
+import dev.starling.core.value.SharedEntry;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.Write;
 import org.jspecify.annotations.Nullable;
 

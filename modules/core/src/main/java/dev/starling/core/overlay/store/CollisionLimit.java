@@ -1,8 +1,8 @@
 package dev.starling.core.overlay.store;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.OverlayLimits;
 import dev.starling.crdt.CausalStore;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,13 +1,13 @@
 package dev.starling.core.overlay.store;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.SharedEntry;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.OverlayMessage.RemainingLife;
 import dev.starling.core.port.Now;
 import dev.starling.core.time.SwarmTime;
+import dev.starling.core.value.SharedEntry;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.HybridClock;

@@ -1,12 +1,12 @@
 package dev.starling.core.overlay.store;
 
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayException.Reason;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.OverlayLimits;
-import dev.starling.core.api.OverlayMemory;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.OverlayConfig;
+import dev.starling.core.config.OverlayMemory;
+import dev.starling.core.value.OverlayLimits;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import java.util.ArrayList;

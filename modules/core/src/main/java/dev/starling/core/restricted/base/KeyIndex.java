@@ -1,9 +1,9 @@
 package dev.starling.core.restricted.base;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.restricted.KeyPattern;
+import dev.starling.core.value.OverlayLimits;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

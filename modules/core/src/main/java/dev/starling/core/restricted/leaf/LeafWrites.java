@@ -2,7 +2,6 @@ package dev.starling.core.restricted.leaf;
 
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Value;
 import dev.starling.core.grant.Grants;
@@ -17,6 +16,7 @@ import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.restricted.Notes;
 import dev.starling.core.restricted.Scope;
 import dev.starling.core.time.SwarmTime;
+import dev.starling.core.value.OverlayLimits;
 import dev.starling.crdt.HybridClock;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

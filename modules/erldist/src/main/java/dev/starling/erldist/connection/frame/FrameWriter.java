@@ -1,10 +1,9 @@
 package dev.starling.erldist.connection.frame;
 
 import dev.starling.erldist.codec.TermEncoder;
-import dev.starling.erldist.connection.EncodedTerm;
+import dev.starling.erldist.connection.contract.EncodedTerm;
 import dev.starling.erldist.connection.socket.TcpControl;
 import dev.starling.erldist.connection.socket.UnsentLimit;
-import dev.starling.erldist.internal.EncodedTermAccess;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
@@ -180,7 +179,7 @@ public final class FrameWriter {
     head.setInt(0, checkedLength((long) headBytes + payload.length()));
     batch().writeBytes(head);
     handOver();
-    var unused = write(EncodedTermAccess.bytes(payload), channel.voidPromise());
+    var unused = write(payload.bytes(), channel.voidPromise());
     wrote = true;
     written();
   }

@@ -1,9 +1,8 @@
 package dev.starling.erldist.connection.frame;
 
 import dev.starling.erldist.codec.TermEncoder;
-import dev.starling.erldist.connection.EncodedTerm;
-import dev.starling.erldist.internal.EncodedTermAccess;
-import dev.starling.erldist.internal.PacedConnection;
+import dev.starling.erldist.connection.contract.EncodedTerm;
+import dev.starling.erldist.connection.contract.PacedConnection;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
@@ -115,10 +114,7 @@ public final class OutboundQueue {
     ByteBuf encoded = Unpooled.buffer();
     TermEncoder.encode(control, encoded);
     writer.checkedLength((long) encoded.readableBytes() + payload.length());
-    hold(
-        lane(sender),
-        new FragmentedMessage(
-            ++lastSequence, encoded, EncodedTermAccess.bytes(payload), onDequeued));
+    hold(lane(sender), new FragmentedMessage(++lastSequence, encoded, payload.bytes(), onDequeued));
     if (held.test(sender)) {
       waiting.accept(sender);
     }

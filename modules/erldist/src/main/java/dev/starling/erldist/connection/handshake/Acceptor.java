@@ -1,10 +1,9 @@
 package dev.starling.erldist.connection.handshake;
 
-import dev.starling.erldist.connection.ConnectFailure;
-import dev.starling.erldist.connection.Cookie;
-import dev.starling.erldist.connection.DistFlags;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.internal.CookieAccess;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.Cookie;
+import dev.starling.erldist.connection.contract.DistFlags;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -172,7 +171,7 @@ public final class Acceptor extends Handshake {
         HandshakeMessages.readReply(standardPart(message, HandshakeMessages.REPLY_MESSAGE));
     Cookie theirs = null;
     for (Cookie cookie : cookies) {
-      theirs = CookieAccess.verifies(cookie, reply.digest(), challenge) ? cookie : theirs;
+      theirs = cookie.verifies(reply.digest(), challenge) ? cookie : theirs;
     }
     if (theirs == null || peer == null) {
       throw new HandshakeException(
@@ -180,7 +179,7 @@ public final class Acceptor extends Handshake {
           "the peer's digest was made with another cookie" + SAME_COOKIE);
     }
     resumption().handleChallenges(reply.challenge(), challenge);
-    ByteBuf ack = HandshakeMessages.ack(CookieAccess.digest(theirs, reply.challenge()));
+    ByteBuf ack = HandshakeMessages.ack(theirs.digest(reply.challenge()));
     effects.add(new HandshakeEffect.Send(resumption().answer(peer, message, ack)));
     establish(effects, peer);
   }

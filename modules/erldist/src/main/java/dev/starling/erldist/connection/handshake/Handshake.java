@@ -1,7 +1,7 @@
 package dev.starling.erldist.connection.handshake;
 
-import dev.starling.erldist.connection.ConnectFailure;
-import dev.starling.erldist.connection.DistFlags;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.DistFlags;
 import dev.starling.erldist.internal.StalledHandshakes;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;

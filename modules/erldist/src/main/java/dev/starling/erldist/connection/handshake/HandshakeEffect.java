@@ -1,6 +1,6 @@
 package dev.starling.erldist.connection.handshake;
 
-import dev.starling.erldist.connection.ConnectFailure;
+import dev.starling.erldist.connection.contract.ConnectFailure;
 import io.netty.buffer.ByteBuf;
 
 /** An action that a {@link Handshake} requests. Messages come before the result. */

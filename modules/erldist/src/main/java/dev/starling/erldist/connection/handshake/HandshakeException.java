@@ -1,6 +1,6 @@
 package dev.starling.erldist.connection.handshake;
 
-import dev.starling.erldist.connection.ConnectFailure;
+import dev.starling.erldist.connection.contract.ConnectFailure;
 
 /** Thrown while a message is handled, to end the handshake. */
 public final class HandshakeException extends Exception {

@@ -1,8 +1,8 @@
 package dev.starling.erldist.connection.handshake;
 
-import dev.starling.erldist.connection.ConnectFailure;
-import dev.starling.erldist.connection.DistFlags;
 import dev.starling.erldist.connection.NodeName;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.DistFlags;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;

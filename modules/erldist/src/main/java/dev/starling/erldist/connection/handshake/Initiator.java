@@ -1,9 +1,8 @@
 package dev.starling.erldist.connection.handshake;
 
-import dev.starling.erldist.connection.ConnectFailure;
-import dev.starling.erldist.connection.Cookie;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.internal.CookieAccess;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.Cookie;
 import io.netty.buffer.ByteBuf;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -162,15 +161,14 @@ public final class Initiator extends Handshake {
     peer = message.peer();
     state = State.ACK;
     resumption().handleChallenges(challenge, message.challenge());
-    ByteBuf reply =
-        HandshakeMessages.reply(challenge, CookieAccess.digest(cookie, message.challenge()));
+    ByteBuf reply = HandshakeMessages.reply(challenge, cookie.digest(message.challenge()));
     effects.add(new HandshakeEffect.Send(resumption().offer(message.peer(), reply)));
   }
 
   private void ack(ByteBuf message, List<HandshakeEffect> effects) throws HandshakeException {
     ByteBuf digest =
         HandshakeMessages.readAck(standardPart(message, HandshakeMessages.ACK_MESSAGE));
-    if (!CookieAccess.verifies(cookie, digest, challenge) || peer == null) {
+    if (!cookie.verifies(digest, challenge) || peer == null) {
       throw new HandshakeException(
           ConnectFailure.COOKIE_REJECTED,
           "the peer's acknowledgement was made with another cookie" + SAME_COOKIE);

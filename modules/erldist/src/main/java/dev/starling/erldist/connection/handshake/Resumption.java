@@ -1,6 +1,6 @@
 package dev.starling.erldist.connection.handshake;
 
-import dev.starling.erldist.connection.ConnectFailure;
+import dev.starling.erldist.connection.contract.ConnectFailure;
 import dev.starling.erldist.connection.frame.Ledger;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Function;

@@ -1,9 +1,9 @@
 package dev.starling.erldist.connection.handshake;
 
 import dev.starling.erldist.bytes.Addresses;
-import dev.starling.erldist.connection.ConnectFailure;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.connection.TlsIdentity;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.TlsIdentity;
 import dev.starling.erldist.connection.socket.Sockets;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.FirstTlsCaller;

@@ -1,7 +1,7 @@
 package dev.starling.erldist.connection.peer;
 
 import dev.starling.erldist.bytes.BoundedMap;
-import dev.starling.erldist.connection.NodeResolver;
+import dev.starling.erldist.connection.contract.NodeResolver;
 import dev.starling.erldist.internal.HostPort;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

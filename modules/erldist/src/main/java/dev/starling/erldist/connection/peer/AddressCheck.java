@@ -1,9 +1,9 @@
 package dev.starling.erldist.connection.peer;
 
-import dev.starling.erldist.connection.ConnectException;
-import dev.starling.erldist.connection.ConnectFailure;
-import dev.starling.erldist.connection.NodeResolver;
-import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.connection.contract.ConnectException;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.NodeResolver;
+import dev.starling.erldist.connection.contract.PeerInfo;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;

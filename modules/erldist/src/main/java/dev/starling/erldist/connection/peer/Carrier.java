@@ -1,6 +1,6 @@
 package dev.starling.erldist.connection.peer;
 
-import dev.starling.erldist.connection.CloseReason;
+import dev.starling.erldist.connection.contract.CloseReason;
 import dev.starling.erldist.connection.handshake.TlsFailures;
 import dev.starling.erldist.connection.socket.Sockets;
 import dev.starling.erldist.connection.socket.TcpControl;

@@ -1,12 +1,12 @@
 package dev.starling.erldist.connection.peer;
 
-import dev.starling.erldist.connection.ConnectException;
-import dev.starling.erldist.connection.ConnectFailure;
-import dev.starling.erldist.connection.Connection;
-import dev.starling.erldist.connection.Cookie;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.connection.NodeResolver;
-import dev.starling.erldist.connection.SocketTransport;
+import dev.starling.erldist.connection.contract.ConnectException;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.Cookie;
+import dev.starling.erldist.connection.contract.NodeResolver;
+import dev.starling.erldist.connection.contract.SocketTransport;
 import dev.starling.erldist.connection.handshake.HandshakeException;
 import dev.starling.erldist.connection.handshake.HandshakeHandler;
 import dev.starling.erldist.connection.handshake.HandshakeMessages;

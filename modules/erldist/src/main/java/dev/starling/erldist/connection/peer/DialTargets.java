@@ -1,7 +1,7 @@
 package dev.starling.erldist.connection.peer;
 
-import dev.starling.erldist.connection.ConnectException;
-import dev.starling.erldist.connection.ConnectFailure;
+import dev.starling.erldist.connection.contract.ConnectException;
+import dev.starling.erldist.connection.contract.ConnectFailure;
 import dev.starling.erldist.internal.HostPort;
 import java.net.InetSocketAddress;
 import java.time.Duration;

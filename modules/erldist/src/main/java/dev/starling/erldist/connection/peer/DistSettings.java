@@ -1,11 +1,11 @@
 package dev.starling.erldist.connection.peer;
 
-import dev.starling.erldist.connection.Cookie;
-import dev.starling.erldist.connection.DistFlags;
-import dev.starling.erldist.connection.DistHandler;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.connection.NodeResolver;
-import dev.starling.erldist.connection.TlsIdentity;
+import dev.starling.erldist.connection.contract.Cookie;
+import dev.starling.erldist.connection.contract.DistFlags;
+import dev.starling.erldist.connection.contract.DistHandler;
+import dev.starling.erldist.connection.contract.NodeResolver;
+import dev.starling.erldist.connection.contract.TlsIdentity;
 import dev.starling.erldist.connection.handshake.HandshakePeer;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;

@@ -1,6 +1,6 @@
 package dev.starling.erldist.connection.peer;
 
-import dev.starling.erldist.connection.ConnectFailure;
+import dev.starling.erldist.connection.contract.ConnectFailure;
 import dev.starling.erldist.connection.handshake.HandshakeException;
 import dev.starling.erldist.connection.handshake.HandshakeHandler;
 import dev.starling.erldist.connection.handshake.HandshakePeer;

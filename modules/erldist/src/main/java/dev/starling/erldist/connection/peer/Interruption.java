@@ -1,7 +1,7 @@
 package dev.starling.erldist.connection.peer;
 
-import dev.starling.erldist.connection.CloseReason;
-import dev.starling.erldist.connection.ConnectException;
+import dev.starling.erldist.connection.contract.CloseReason;
+import dev.starling.erldist.connection.contract.ConnectException;
 import dev.starling.erldist.connection.handshake.TlsFailures;
 import dev.starling.erldist.internal.PatientTimeout;
 import io.netty.channel.EventLoop;

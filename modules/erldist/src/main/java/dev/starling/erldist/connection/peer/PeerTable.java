@@ -1,14 +1,14 @@
 package dev.starling.erldist.connection.peer;
 
 import dev.starling.erldist.bytes.MemoryBudget;
-import dev.starling.erldist.connection.CloseReason;
-import dev.starling.erldist.connection.ConnectException;
-import dev.starling.erldist.connection.ConnectFailure;
-import dev.starling.erldist.connection.Connection;
-import dev.starling.erldist.connection.DistFlags;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.connection.NodeResolver;
-import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.connection.contract.CloseReason;
+import dev.starling.erldist.connection.contract.ConnectException;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.DistFlags;
+import dev.starling.erldist.connection.contract.NodeResolver;
+import dev.starling.erldist.connection.contract.PeerInfo;
 import dev.starling.erldist.connection.frame.FrameParser;
 import dev.starling.erldist.connection.frame.LargeTerms;
 import dev.starling.erldist.connection.handshake.Acceptor;

@@ -1,6 +1,6 @@
 package dev.starling.erldist.connection.peer;
 
-import dev.starling.erldist.connection.SocketTransport;
+import dev.starling.erldist.connection.contract.SocketTransport;
 import dev.starling.erldist.connection.socket.Sockets;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInboundHandlerAdapter;

@@ -1,7 +1,7 @@
 package dev.starling.erldist.connection.peer;
 
 import dev.starling.erldist.bytes.MemoryBudget;
-import dev.starling.erldist.connection.CloseReason;
+import dev.starling.erldist.connection.contract.CloseReason;
 import dev.starling.erldist.connection.frame.Ledger;
 import dev.starling.erldist.connection.frame.SentBytes;
 import dev.starling.erldist.connection.handshake.Resumption;

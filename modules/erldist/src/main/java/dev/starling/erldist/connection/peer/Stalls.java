@@ -1,7 +1,7 @@
 package dev.starling.erldist.connection.peer;
 
 import dev.starling.erldist.bytes.BoundedMap;
-import dev.starling.erldist.connection.ConnectFailure;
+import dev.starling.erldist.connection.contract.ConnectFailure;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;

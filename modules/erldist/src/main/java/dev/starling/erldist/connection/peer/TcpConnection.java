@@ -1,11 +1,12 @@
 package dev.starling.erldist.connection.peer;
 
 import dev.starling.erldist.bytes.MemoryBudget;
-import dev.starling.erldist.connection.CloseReason;
-import dev.starling.erldist.connection.Connection;
-import dev.starling.erldist.connection.DistFlags;
-import dev.starling.erldist.connection.EncodedTerm;
-import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.connection.contract.CloseReason;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.DistFlags;
+import dev.starling.erldist.connection.contract.EncodedTerm;
+import dev.starling.erldist.connection.contract.PacedConnection;
+import dev.starling.erldist.connection.contract.PeerInfo;
 import dev.starling.erldist.connection.frame.FragmentAssembler;
 import dev.starling.erldist.connection.frame.FrameException;
 import dev.starling.erldist.connection.frame.FrameParser;
@@ -19,7 +20,6 @@ import dev.starling.erldist.connection.handshake.Resumption;
 import dev.starling.erldist.connection.socket.Sockets;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.LogLimiter;
-import dev.starling.erldist.internal.PacedConnection;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.bytes.MemoryBudget;
-import dev.starling.erldist.connection.DistFlags;
+import dev.starling.erldist.connection.contract.DistFlags;
 import dev.starling.erldist.connection.frame.Ledger.Positions;
 import dev.starling.erldist.connection.handshake.HandshakeException;
 import dev.starling.erldist.connection.handshake.HandshakePeer;

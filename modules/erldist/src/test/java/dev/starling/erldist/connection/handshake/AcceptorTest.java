@@ -2,9 +2,9 @@ package dev.starling.erldist.connection.handshake;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.erldist.connection.ConnectFailure;
-import dev.starling.erldist.connection.Cookie;
-import dev.starling.erldist.connection.DistFlags;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.Cookie;
+import dev.starling.erldist.connection.contract.DistFlags;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

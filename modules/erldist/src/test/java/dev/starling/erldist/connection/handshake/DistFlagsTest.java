@@ -2,7 +2,7 @@ package dev.starling.erldist.connection.handshake;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.erldist.connection.DistFlags;
+import dev.starling.erldist.connection.contract.DistFlags;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

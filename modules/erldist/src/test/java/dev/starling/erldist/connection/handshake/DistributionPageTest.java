@@ -3,8 +3,8 @@ package dev.starling.erldist.connection.handshake;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.erldist.bytes.MemoryBudget;
-import dev.starling.erldist.connection.Cookie;
-import dev.starling.erldist.connection.DistFlags;
+import dev.starling.erldist.connection.contract.Cookie;
+import dev.starling.erldist.connection.contract.DistFlags;
 import dev.starling.erldist.connection.frame.FragmentAssembler;
 import dev.starling.erldist.connection.frame.FrameException;
 import dev.starling.erldist.connection.frame.FrameParser;

@@ -2,12 +2,12 @@ package dev.starling.erldist.connection.peer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.erldist.connection.ConnectException;
-import dev.starling.erldist.connection.ConnectFailure;
-import dev.starling.erldist.connection.NodeResolver;
 import dev.starling.erldist.connection.RawPeer;
 import dev.starling.erldist.connection.TestNode;
-import dev.starling.erldist.internal.PacedConnection;
+import dev.starling.erldist.connection.contract.ConnectException;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.NodeResolver;
+import dev.starling.erldist.connection.contract.PacedConnection;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -7,20 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.certificate.NodeCertificates;
+import dev.starling.erldist.certificate.PrivateAuthority;
 import dev.starling.erldist.connection.Await;
-import dev.starling.erldist.connection.ConnectFailure;
-import dev.starling.erldist.connection.Connection;
-import dev.starling.erldist.connection.Cookie;
-import dev.starling.erldist.connection.DistEndpointBuilder;
 import dev.starling.erldist.connection.EndpointLog;
 import dev.starling.erldist.connection.FaultyPath;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.connection.NodeResolver;
-import dev.starling.erldist.connection.SocketTransport;
 import dev.starling.erldist.connection.TestNode;
-import dev.starling.erldist.internal.PacedConnection;
-import dev.starling.erldist.tls.PrivateAuthority;
-import dev.starling.erldist.tls.TlsFiles;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.Cookie;
+import dev.starling.erldist.connection.contract.NodeResolver;
+import dev.starling.erldist.connection.contract.PacedConnection;
+import dev.starling.erldist.connection.contract.SocketTransport;
+import dev.starling.erldist.endpoint.DistEndpointBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -103,8 +103,8 @@ class AddressDialTest {
   private TestNode certified(String name, String... moreHosts) throws IOException {
     PrivateAuthority authority = PrivateAuthority.open(directory);
     authority.issue(name, List.of(moreHosts), Duration.ofDays(1));
-    TlsFiles files =
-        new TlsFiles(
+    NodeCertificates files =
+        new NodeCertificates(
             NodeName.parse(name),
             authority.certificate(name),
             authority.key(name),
@@ -368,8 +368,8 @@ class AddressDialTest {
     TestNode truck = certified(TRUCK);
     PrivateAuthority authority = PrivateAuthority.open(directory);
     authority.issue(ONE, List.of("depot.test"), Duration.ofDays(1));
-    TlsFiles ofOne =
-        new TlsFiles(
+    NodeCertificates ofOne =
+        new NodeCertificates(
             NodeName.parse(ONE),
             authority.certificate(ONE),
             authority.key(ONE),

@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.connection.Await;
-import dev.starling.erldist.connection.Connection;
-import dev.starling.erldist.connection.DistEndpoint;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.RecordingHandler;
-import dev.starling.erldist.connection.SocketTransport;
 import dev.starling.erldist.connection.TestNode;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.PacedConnection;
+import dev.starling.erldist.connection.contract.SocketTransport;
+import dev.starling.erldist.endpoint.DistEndpoint;
 import dev.starling.erldist.internal.BusyListener;
-import dev.starling.erldist.internal.PacedConnection;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.IntegerTerm;

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.starling.erldist.connection.Await;
-import dev.starling.erldist.connection.ConnectFailure;
-import dev.starling.erldist.connection.Connection;
 import dev.starling.erldist.connection.RawPeer;
-import dev.starling.erldist.connection.SocketTransport;
 import dev.starling.erldist.connection.TestNode;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.SocketTransport;
 import io.netty.channel.epoll.EpollSocketChannel;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -7,28 +7,28 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.bytes.MemoryBudget;
+import dev.starling.erldist.certificate.NodeCertificates;
+import dev.starling.erldist.certificate.PrivateAuthority;
 import dev.starling.erldist.connection.Await;
-import dev.starling.erldist.connection.ConnectFailure;
-import dev.starling.erldist.connection.Connection;
-import dev.starling.erldist.connection.DistEndpointBuilder;
 import dev.starling.erldist.connection.EndpointLog;
 import dev.starling.erldist.connection.FaultyPath;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.connection.NodeResolver;
 import dev.starling.erldist.connection.RecordingHandler;
-import dev.starling.erldist.connection.SocketTransport;
 import dev.starling.erldist.connection.TestNode;
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.NodeResolver;
+import dev.starling.erldist.connection.contract.PacedConnection;
+import dev.starling.erldist.connection.contract.SocketTransport;
 import dev.starling.erldist.connection.frame.Ledger;
 import dev.starling.erldist.connection.frame.SentBytes;
-import dev.starling.erldist.internal.PacedConnection;
+import dev.starling.erldist.endpoint.DistEndpointBuilder;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
-import dev.starling.erldist.tls.PrivateAuthority;
-import dev.starling.erldist.tls.TlsFiles;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -95,8 +95,8 @@ class ResumeTest {
   private UnaryOperator<DistEndpointBuilder> tls() throws IOException {
     PrivateAuthority authority = PrivateAuthority.open(directory);
     authority.issue(HOST, List.of(), Duration.ofDays(1));
-    TlsFiles files =
-        new TlsFiles(
+    NodeCertificates files =
+        new NodeCertificates(
             NodeName.parse(A),
             authority.certificate(HOST),
             authority.key(HOST),

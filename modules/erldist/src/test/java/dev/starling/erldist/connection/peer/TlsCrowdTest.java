@@ -5,20 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.certificate.NodeCertificates;
+import dev.starling.erldist.certificate.PrivateAuthority;
 import dev.starling.erldist.connection.Await;
-import dev.starling.erldist.connection.CloseReason;
-import dev.starling.erldist.connection.ConnectException;
 import dev.starling.erldist.connection.EndpointLog;
 import dev.starling.erldist.connection.HeldIdentity;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.RecordingHandler;
 import dev.starling.erldist.connection.TestNode;
+import dev.starling.erldist.connection.contract.CloseReason;
+import dev.starling.erldist.connection.contract.ConnectException;
 import dev.starling.erldist.connection.handshake.TlsHandlers;
 import dev.starling.erldist.internal.BusyListener;
 import dev.starling.erldist.internal.Callers;
 import dev.starling.erldist.internal.Listening;
-import dev.starling.erldist.tls.PrivateAuthority;
-import dev.starling.erldist.tls.TlsFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -144,7 +144,7 @@ class TlsCrowdTest {
   }
 
   private static TestNode startPartner() throws IOException {
-    TlsFiles files = files(PARTNER);
+    NodeCertificates files = files(PARTNER);
     return TestNode.start(PARTNER, it -> it.tls(files).handshakeTimeout(Duration.ofMinutes(1)));
   }
 
@@ -478,7 +478,7 @@ class TlsCrowdTest {
 
   @Test
   void aCallerThatIsTurnedAwayLearnsWhyAndKeepsResuming() throws IOException {
-    TlsFiles files = files(PARTNER);
+    NodeCertificates files = files(PARTNER);
     try (TestNode base =
             TestNode.startWithHandler(
                 BASE,
@@ -552,8 +552,8 @@ class TlsCrowdTest {
     }
   }
 
-  private static TlsFiles files(String node) throws IOException {
-    return new TlsFiles(
+  private static NodeCertificates files(String node) throws IOException {
+    return new NodeCertificates(
         NodeName.parse(node),
         authority.certificate(HOST),
         authority.key(HOST),

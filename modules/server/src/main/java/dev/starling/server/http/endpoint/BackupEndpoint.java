@@ -1,11 +1,11 @@
 package dev.starling.server.http.endpoint;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.SharedEntry;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.core.restricted.leaf.Conversion;
+import dev.starling.core.value.SharedEntry;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.Write;
 import dev.starling.server.backup.BackupWriter;
 import dev.starling.server.http.transport.ApiError;

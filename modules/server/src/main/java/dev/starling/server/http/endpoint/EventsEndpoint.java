@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  * stops reading is closed after the idle timeout; the reader can resume with the last id that it
  * received. A reader that missed events receives a {@code reset} event instead.
  */
-@SuppressWarnings("deprecation") // EventJson is deprecated only for applications.
 public final class EventsEndpoint implements Endpoint {
   public static final int MAX_READERS = 64;
 

@@ -2,9 +2,9 @@ package dev.starling.server.http.endpoint;
 
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKind;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.OverlayLimits;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Query;
 import dev.starling.server.internal.JsonNames;

@@ -27,7 +27,6 @@ import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
 
 /** Answers one request for messages of the outbox. */
-@SuppressWarnings("deprecation") // Json is deprecated only for applications.
 record OutboxReading(Exchange exchange, Outbox outbox) {
   static final String BODY_BYTES = "bodyBytes";
   private static final String OUTCOME = "outcome";

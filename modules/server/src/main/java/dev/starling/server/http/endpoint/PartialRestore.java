@@ -1,12 +1,12 @@
 package dev.starling.server.http.endpoint;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.SharedEntry;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.SharedEntry;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.CausalStore;
-import dev.starling.server.backup.BackupReader;
 import dev.starling.server.backup.Restore;
+import dev.starling.server.internal.BackupReader;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.server.internal.KeySelection;
 import dev.starling.server.internal.RestoreMemory;

@@ -1,7 +1,7 @@
 package dev.starling.server.http.endpoint;
 
 import dev.starling.core.api.SwarmEvent.MessageReceived;
-import dev.starling.core.api.ValueMemory;
+import dev.starling.core.value.ValueMemory;
 import dev.starling.erldist.bytes.BoundedQueue;
 import dev.starling.erldist.bytes.MemoryBudget;
 import java.util.Collections;
@@ -11,7 +11,6 @@ import java.util.List;
  * Keeps the latest messages that this node received, bounded by number and memory. Does not keep a
  * message that alone exceeds the memory bound. Thread-safe.
  */
-@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 final class ReceivedMessages {
   static final int MAX_MESSAGES = 1_000;
 

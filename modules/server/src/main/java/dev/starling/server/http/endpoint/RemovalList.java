@@ -1,9 +1,9 @@
 package dev.starling.server.http.endpoint;
 
-import dev.starling.core.api.OverlayLimits;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.OverlayLimits;
+import dev.starling.core.value.SharedKey;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.HttpStatus;

@@ -31,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * response has a line of JSON each second, which keeps the connection open, and the result in its
  * last line.
  */
-@SuppressWarnings("deprecation") // Json is deprecated only for applications.
 final class RestoreEndpoint implements Endpoint {
   private static final Duration BODY_TIMEOUT = Duration.ofHours(1);
   private static final int MAX_DISCARDED_BYTES = 16 << 20;

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * Streams the messages of a topic as server-sent events. The thread of the request runs the
  * subscriber, so a slow client is a slow subscriber like any other.
  */
-@SuppressWarnings("deprecation") // Json is deprecated only for applications.
 record SubscribeEndpoint(NodeHandle node, EventsEndpoint streams) implements Endpoint {
   private record Message(long at, String type, String from, String priority, Value value) {}
 

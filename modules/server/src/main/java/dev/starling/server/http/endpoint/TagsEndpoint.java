@@ -24,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** Finds and watches nodes by their tags, and changes the tags of this node. */
-@SuppressWarnings("deprecation") // Json is deprecated only for applications.
 final class TagsEndpoint {
   private static final String ALL = "/api/v1/tags";
   private static final String OWN = "/api/v1/node/tags/";

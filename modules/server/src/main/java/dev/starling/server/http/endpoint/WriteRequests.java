@@ -1,10 +1,10 @@
 package dev.starling.server.http.endpoint;
 
 import dev.starling.core.api.OverlayException;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
-import dev.starling.core.api.ValueMemory;
 import dev.starling.core.mapping.RecordForm;
+import dev.starling.core.value.OverlayLimits;
+import dev.starling.core.value.ValueMemory;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.HttpStatus;
@@ -25,7 +25,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads request bodies, and maps errors of overlay writes to HTTP errors. */
-@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 final class WriteRequests {
   private static final JsonValueReader READER = new JsonValueReader(OverlayLimits.DEFAULT);
 

@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * A request and its response. A response is either sent as a whole when the request was handled, or
  * in pieces through {@link #output}. Used by one thread at a time.
  */
-@SuppressWarnings("deprecation") // Json is deprecated only for applications.
 public final class Exchange {
   private static final String SCHEME = "Bearer ";
   private static final int PIECE_BYTES = 1 << 15;

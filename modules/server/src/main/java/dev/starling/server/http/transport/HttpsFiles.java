@@ -2,8 +2,8 @@ package dev.starling.server.http.transport;
 
 import dev.starling.erldist.callback.InputFiles;
 import dev.starling.erldist.callback.RetryLog;
+import dev.starling.erldist.certificate.KeyPairWithChain;
 import dev.starling.erldist.internal.Causes;
-import dev.starling.erldist.tls.PemFiles;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -19,7 +19,7 @@ public final class HttpsFiles {
 
   private final Path certificateChain;
   private final Path privateKey;
-  private PemFiles.KeyPairWithChain loaded;
+  private KeyPairWithChain loaded;
   private volatile SslContext context;
   private final RetryLog problems =
       new RetryLog(LOG, "the certificate of the HTTP server stays the same");
@@ -32,7 +32,7 @@ public final class HttpsFiles {
   public HttpsFiles(Path certificateChain, Path privateKey) throws IOException {
     this.certificateChain = certificateChain;
     this.privateKey = privateKey;
-    this.loaded = PemFiles.keyPair(certificateChain, privateKey);
+    this.loaded = KeyPairWithChain.read(certificateChain, privateKey);
     this.context = context(loaded);
   }
 
@@ -41,7 +41,7 @@ public final class HttpsFiles {
     return context;
   }
 
-  private SslContext context(PemFiles.KeyPairWithChain pair) throws IOException {
+  private SslContext context(KeyPairWithChain pair) throws IOException {
     try {
       return SslContextBuilder.forServer(pair.key(), pair.chain())
           .sslProvider(SslProvider.JDK)
@@ -66,7 +66,7 @@ public final class HttpsFiles {
       return;
     }
     try {
-      PemFiles.KeyPairWithChain read = PemFiles.keyPair(certificateChain, privateKey);
+      KeyPairWithChain read = KeyPairWithChain.read(certificateChain, privateKey);
       if (!read.equals(loaded)) {
         context = context(read);
         loaded = read;

@@ -8,7 +8,6 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Errors as {@code application/problem+json} (RFC 9457). */
-@SuppressWarnings("deprecation") // Json is deprecated only for applications.
 final class ProblemJson {
   static final String MEDIA_TYPE = "application/problem+json";
 

@@ -1,6 +1,6 @@
 package dev.starling.spring.internal.node;
 
-import dev.starling.erldist.connection.Cookie;
+import dev.starling.erldist.connection.contract.Cookie;
 import dev.starling.spring.internal.settings.Settings;
 import dev.starling.spring.internal.settings.TestIsolation;
 import dev.starling.swarm.Fsync;

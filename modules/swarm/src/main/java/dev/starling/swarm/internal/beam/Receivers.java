@@ -37,7 +37,6 @@ import org.jspecify.annotations.Nullable;
  * Passes the messages of other processes to the handlers of the program. A handler is like an
  * Erlang process: all its subscriptions share one {@link Inbox}. Thread-safe.
  */
-@SuppressWarnings("deprecation") // TermMemory is deprecated only for applications.
 public final class Receivers {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.messages");
 
@@ -225,7 +224,6 @@ public final class Receivers {
     }
 
     /** Queues the call that handles a message. Returns false if the message is lost. */
-    @SuppressWarnings("deprecation")
     synchronized boolean offer(String from, Term message, Runnable call) {
       if (inbox.offer(from, ENTRY_BYTES + TermMemory.bytes(message), () -> run(call))) {
         gap = null;

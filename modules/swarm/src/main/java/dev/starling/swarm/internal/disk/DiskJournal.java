@@ -2,7 +2,6 @@ package dev.starling.swarm.internal.disk;
 
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.OverlayMessage.Changes;
 import dev.starling.core.message.Vote;
@@ -11,6 +10,7 @@ import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.StateJournal.Image;
 import dev.starling.core.port.StateJournal.IncarnationChanged;
 import dev.starling.core.problem.Plural;
+import dev.starling.core.value.OverlayLimits;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Write;
 import dev.starling.erldist.callback.BackgroundLogger;

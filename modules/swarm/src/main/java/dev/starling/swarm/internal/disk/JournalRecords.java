@@ -1,7 +1,6 @@
 package dev.starling.swarm.internal.disk;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.Message;
@@ -12,6 +11,7 @@ import dev.starling.core.overlay.store.GapNotes;
 import dev.starling.core.port.Home;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.restricted.leaf.Conversion;
+import dev.starling.core.value.OverlayLimits;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Replica;

@@ -1,12 +1,12 @@
 package dev.starling.swarm.internal.events;
 
-import dev.starling.core.api.CommsConfig;
-import dev.starling.core.api.OverlayConfig;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
-import dev.starling.core.api.ValueMemory;
+import dev.starling.core.config.CommsConfig;
+import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.port.SwarmSize;
-import dev.starling.erldist.connection.DistEndpointBuilder;
+import dev.starling.core.value.ValueMemory;
+import dev.starling.erldist.endpoint.DistEndpointBuilder;
 import dev.starling.erldist.node.NodeLimits;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bytes the total
  */
-@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 public record BufferMemory(long bytes) {
   /** Estimated size of an event without its values. */
   private static final int EVENT_BYTES = 256;

@@ -2,9 +2,9 @@ package dev.starling.swarm.internal.host;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.port.Now;
+import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.Lease;
 import java.util.Collection;
 import java.util.HashSet;

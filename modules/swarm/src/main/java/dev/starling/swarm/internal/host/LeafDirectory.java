@@ -3,7 +3,6 @@ package dev.starling.swarm.internal.host;
 import dev.starling.journal.DirectoryStorage;
 import dev.starling.journal.SetAsideFile;
 import dev.starling.journal.Storage;
-import dev.starling.swarm.SetAside;
 import dev.starling.swarm.internal.disk.JournalRecords;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package dev.starling.swarm.internal.leader;
 
 import dev.starling.core.SwarmCore;
-import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.port.Now;
+import dev.starling.core.topology.TopologySnapshot;
 import dev.starling.erldist.callback.BackgroundLogger;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -1,7 +1,7 @@
 package dev.starling.swarm.internal.loop;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.SharedKey;
+import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.internal.loop.SharedIndex.Draft;
 import java.util.HashMap;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.starling.swarm.internal.loop;
 
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.QuorumState;
-import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.port.Now;
+import dev.starling.core.topology.TopologySnapshot;
 
 /**
  * A snapshot for other threads. The lease in it is on the monotonic clock, and after a standby the

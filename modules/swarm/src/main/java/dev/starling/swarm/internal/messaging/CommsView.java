@@ -10,10 +10,10 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
-import dev.starling.core.api.ValueMemory;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
+import dev.starling.core.value.ValueMemory;
 import dev.starling.swarm.Comms;
 import dev.starling.swarm.Dispatch;
 import dev.starling.swarm.Subscription;
@@ -32,7 +32,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** Implements {@link Comms}: passes messages to the core, and reads its latest snapshot. */
-@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 public final class CommsView implements Comms, ClientInbox.Source {
   private static final Problems.Cause INBOX_STALLED =
       new Problems.Cause(Problem.Kind.PROCESS, "inbox-stalled");

@@ -2,9 +2,9 @@ package dev.starling.swarm.internal.messaging;
 
 import dev.starling.core.api.NodeHealth;
 import dev.starling.erldist.bytes.BoundedMap;
-import dev.starling.erldist.connection.Connection;
-import dev.starling.erldist.connection.DistFlags;
-import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.connection.contract.Connection;
+import dev.starling.erldist.connection.contract.DistFlags;
+import dev.starling.erldist.connection.contract.PeerInfo;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.ListTerm;

@@ -1,7 +1,7 @@
 package dev.starling.swarm.internal.messaging;
 
 import dev.starling.core.api.Value;
-import dev.starling.erldist.connection.TermSize;
+import dev.starling.erldist.connection.contract.TermSize;
 import dev.starling.erldist.node.LocalProcess;
 import dev.starling.erldist.node.ProcessHandler;
 import dev.starling.erldist.term.Term;
@@ -11,7 +11,6 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 
 /** The process {@code swarm_comms}, which receives {@code {swarm_msg, Body}} from BEAM nodes. */
-@SuppressWarnings("deprecation") // TermSize is deprecated only for applications.
 public final class PlainMessageServer implements ProcessHandler {
   private final BiConsumer<String, Value> receiver;
   private final StarlingServer.Refused refusals;

@@ -3,11 +3,11 @@ package dev.starling.swarm.internal.outbox;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.starling.core.api.OutboxException;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Value;
 import dev.starling.core.outbox.Letter;
 import dev.starling.core.outbox.LetterKey;
 import dev.starling.core.outbox.OutboxManager;
+import dev.starling.core.value.OverlayLimits;
 import dev.starling.swarm.internal.wire.OutboxCodec;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.nio.ByteBuffer;

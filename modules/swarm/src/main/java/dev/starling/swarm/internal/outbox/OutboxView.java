@@ -6,12 +6,12 @@ import dev.starling.core.api.OutboxException.Reason;
 import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.OutboxMessage.State;
 import dev.starling.core.api.Value;
-import dev.starling.core.api.ValueMemory;
 import dev.starling.core.outbox.Letter;
 import dev.starling.core.outbox.LetterId;
 import dev.starling.core.outbox.LetterKey;
 import dev.starling.core.outbox.OutboxStore;
 import dev.starling.core.port.Now;
+import dev.starling.core.value.ValueMemory;
 import dev.starling.swarm.Outbox;
 import dev.starling.swarm.internal.host.Conversions;
 import dev.starling.swarm.internal.host.DiscardingOutbox;
@@ -36,7 +36,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Outbox}: passes changes to the core, and reads what the disk has. */
-@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 public final class OutboxView implements Outbox, OutboxListing, DiscardingOutbox {
   private final CoreAccess loop;
   private final Index index;

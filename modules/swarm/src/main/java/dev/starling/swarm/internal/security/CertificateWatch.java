@@ -4,7 +4,6 @@ import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
-import dev.starling.erldist.internal.TlsAccess;
 import dev.starling.swarm.internal.host.WatchedFile;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import io.netty.util.concurrent.EventExecutor;
@@ -61,8 +60,7 @@ public final class CertificateWatch {
   }
 
   public void start(EventExecutor eventLoop) {
-    TlsAccess.watchRefusals(
-        certificates.files,
+    certificates.files.watchRefusals(
         refusal -> loop.input((core, now) -> lockedOut.handleRefused(core, now, refusal)));
     var unused =
         eventLoop.scheduleWithFixedDelay(
@@ -76,10 +74,9 @@ public final class CertificateWatch {
     OwnPath.show(
         core.problems(),
         now.epochMillis(),
-        TlsAccess.ownPath(certificates.files).stream().map(OwnPath.Dates::of).toList());
+        certificates.files.ownPath().stream().map(OwnPath.Dates::of).toList());
     lockedOut.review(core, now);
-    WatchedFile.CERTIFICATES.show(
-        core.problems(), now.epochMillis(), TlsAccess.failure(certificates.files));
+    WatchedFile.CERTIFICATES.show(core.problems(), now.epochMillis(), certificates.files.failure());
     if (unchecked.isEmpty()) {
       unchecked.addAll(certificates.peers.keySet());
       due.clear();

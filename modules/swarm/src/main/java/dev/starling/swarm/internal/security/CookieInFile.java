@@ -3,7 +3,7 @@ package dev.starling.swarm.internal.security;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.callback.InputFiles;
 import dev.starling.erldist.callback.RetryLog;
-import dev.starling.erldist.connection.Cookie;
+import dev.starling.erldist.connection.contract.Cookie;
 import dev.starling.erldist.input.Doubts;
 import dev.starling.erldist.internal.Causes;
 import java.io.IOException;

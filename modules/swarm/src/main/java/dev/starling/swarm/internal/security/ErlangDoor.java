@@ -2,10 +2,10 @@ package dev.starling.swarm.internal.security;
 
 import dev.starling.core.api.Rights;
 import dev.starling.core.grant.RightsAccess;
-import dev.starling.erldist.connection.CloseReason;
-import dev.starling.erldist.connection.PeerInfo;
+import dev.starling.erldist.connection.contract.CloseReason;
+import dev.starling.erldist.connection.contract.Doorkeeper;
+import dev.starling.erldist.connection.contract.PeerInfo;
 import dev.starling.erldist.internal.Callers;
-import dev.starling.erldist.internal.Doorkeeper;
 import dev.starling.erldist.node.NodeListener;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.Term;

@@ -1,7 +1,7 @@
 package dev.starling.swarm.internal.security;
 
-import dev.starling.erldist.internal.Revocations;
-import dev.starling.erldist.internal.TlsAccess;
+import dev.starling.erldist.certificate.Chains;
+import dev.starling.erldist.certificate.Revocations;
 import java.nio.ByteBuffer;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
@@ -63,7 +63,7 @@ final class Issuers {
 
     boolean isAmongOrBelow(List<X509Certificate> authorities) {
       if (!authorities.equals(checked)) {
-        isTrusted = TlsAccess.leadsToAny(sample, authorities);
+        isTrusted = Chains.leadsToAny(sample, authorities);
       }
       checked = authorities; // The next comparison then meets the same object.
       return isTrusted;
@@ -79,7 +79,7 @@ final class Issuers {
           each -> each.getNotAfter().toInstant().isBefore(issued.getNotAfter().toInstant());
       if (intermediates == null && sample.stream().skip(1).anyMatch(isEarlier)) {
         intermediates =
-            TlsAccess.issuers(sample, authorities).stream()
+            Chains.issuers(sample, authorities).stream()
                 .filter(sample::contains)
                 .filter(
                     each -> !each.getSubjectX500Principal().equals(each.getIssuerX500Principal()))

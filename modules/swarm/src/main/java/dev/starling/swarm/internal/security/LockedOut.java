@@ -6,9 +6,8 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.session.Refusals;
-import dev.starling.erldist.internal.CertifiedNames;
+import dev.starling.erldist.certificate.CertifiedNames;
 import dev.starling.erldist.internal.RefusedCertificate;
-import dev.starling.erldist.internal.TlsAccess;
 import dev.starling.swarm.internal.security.WatchedIdentity.Shown;
 import java.security.cert.X509Certificate;
 import java.util.HashMap;
@@ -113,7 +112,7 @@ final class LockedOut {
   }
 
   private boolean isWithdrawn(Shown shown) {
-    return !shown.issuer.isAmongOrBelow(TlsAccess.authorities(certificates.files))
+    return !shown.issuer.isAmongOrBelow(certificates.files.authorities())
         && !certificates.isRevoked(shown);
   }
 

@@ -2,7 +2,7 @@ package dev.starling.swarm.internal.security;
 
 import dev.starling.core.api.Problem;
 import dev.starling.core.problem.Problems;
-import dev.starling.erldist.internal.CertifiedNames;
+import dev.starling.erldist.certificate.CertifiedNames;
 import dev.starling.erldist.internal.NominalStart;
 import java.security.cert.X509Certificate;
 import java.time.Duration;

@@ -1,8 +1,7 @@
 package dev.starling.swarm.internal.security;
 
 import dev.starling.core.register.LeafCertificate;
-import dev.starling.erldist.internal.Revocations;
-import dev.starling.erldist.internal.TlsAccess;
+import dev.starling.erldist.certificate.Revocations;
 import java.math.BigInteger;
 import java.security.cert.X509CRL;
 import java.time.Instant;
@@ -42,7 +41,7 @@ public final class RegisteredCertificates implements LeafCertificate.Source {
     if (shown != null && identity.isRevoked(shown) && certificate.equals(shownBy(node))) {
       return true;
     }
-    Revocations revocations = TlsAccess.revocations(identity.files);
+    Revocations revocations = identity.files.revocations();
     return Instant.ofEpochMilli(certificate.issuedMillis())
             .isBefore(revocations.earliestStart(certificate.name()))
         || revocations.lists().stream().anyMatch(list -> includes(list, certificate));

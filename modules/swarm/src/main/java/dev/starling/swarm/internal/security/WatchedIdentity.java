@@ -1,13 +1,12 @@
 package dev.starling.swarm.internal.security;
 
 import dev.starling.core.port.SwarmSize;
+import dev.starling.erldist.certificate.CertifiedNames;
+import dev.starling.erldist.certificate.NodeCertificates;
+import dev.starling.erldist.certificate.Revocations;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.connection.TlsIdentity;
-import dev.starling.erldist.internal.CertifiedNames;
+import dev.starling.erldist.connection.contract.TlsIdentity;
 import dev.starling.erldist.internal.NominalStart;
-import dev.starling.erldist.internal.Revocations;
-import dev.starling.erldist.internal.TlsAccess;
-import dev.starling.erldist.tls.TlsFiles;
 import java.math.BigInteger;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class WatchedIdentity implements TlsIdentity {
   private static final int MAX_PEERS = SwarmSize.NODES;
 
-  final TlsFiles files;
+  final NodeCertificates files;
 
   /** By node, the latest connection last. Only for the event loop. */
   final Map<String, Shown> peers = new LinkedHashMap<>();
@@ -85,7 +84,7 @@ public final class WatchedIdentity implements TlsIdentity {
     }
   }
 
-  public WatchedIdentity(TlsFiles files) {
+  public WatchedIdentity(NodeCertificates files) {
     this.files = files;
   }
 
@@ -100,8 +99,7 @@ public final class WatchedIdentity implements TlsIdentity {
     try {
       Certificate[] chain = session.getPeerCertificates();
       String node = peer.toString();
-      Shown shown =
-          new Shown((X509Certificate) chain[0], issuers.of(chain), TlsAccess.authorities(files));
+      Shown shown = new Shown((X509Certificate) chain[0], issuers.of(chain), files.authorities());
       if (!shown.bindsName && needsOwn.test(node)) {
         lacksOwn.accept(node);
         throw new CertificateException(UnboundLeaves.refusal(node));
@@ -143,12 +141,12 @@ public final class WatchedIdentity implements TlsIdentity {
 
   /** Returns whether a revocation list in use has this certificate. Quick, and for any thread. */
   public boolean isRevoked(X500Principal issuer, BigInteger serial) {
-    return TlsAccess.revocations(files).include(issuer, serial);
+    return files.revocations().include(issuer, serial);
   }
 
   /** Also considers revocations by name, and those of intermediate authorities. */
   boolean isRevoked(Shown shown) {
-    Revocations revoked = TlsAccess.revocations(files);
+    Revocations revoked = files.revocations();
     return isRevoked(shown.issuer.name(), shown.serial)
         || (shown.commonName != null
             && shown.start.isBefore(revoked.earliestStart(shown.commonName)))

@@ -4,11 +4,11 @@ import dev.starling.core.api.Ack;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.Value;
-import dev.starling.core.api.ValueMemory;
+import dev.starling.core.value.SharedKey;
+import dev.starling.core.value.ValueMemory;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Page;
@@ -34,7 +34,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Overlay}: passes writes to the core, and reads its latest snapshot. */
-@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 public final class OverlayView implements Overlay {
   private static final Value ID = Value.of("id");
 

@@ -1,8 +1,8 @@
 package dev.starling.swarm.internal.state;
 
 import dev.starling.core.api.Ack;
-import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.SharedEntry;
 import dev.starling.swarm.internal.host.LeaseScope;
 import java.time.Duration;
 import java.util.Optional;

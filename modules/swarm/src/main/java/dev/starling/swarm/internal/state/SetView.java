@@ -1,11 +1,11 @@
 package dev.starling.swarm.internal.state;
 
 import dev.starling.core.api.Ack;
-import dev.starling.core.api.SharedEntry;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
 import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.SharedEntry;
+import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;

@@ -2,9 +2,9 @@ package dev.starling.swarm.internal.state;
 
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.Codec;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.SharedCounter;

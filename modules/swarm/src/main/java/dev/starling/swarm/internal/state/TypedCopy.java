@@ -1,7 +1,7 @@
 package dev.starling.swarm.internal.state;
 
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.SharedMap.Change;
 import java.util.HashMap;
 import java.util.Map;

@@ -3,7 +3,7 @@ package dev.starling.swarm.internal.topic;
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
-import dev.starling.core.api.ValueMemory;
+import dev.starling.core.value.ValueMemory;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.swarm.TopicEvent.Cause;
 import dev.starling.swarm.internal.events.FairQueue;
@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
  * subscriber that recovers from it must get none of them afterwards. The later messages of its
  * publisher wait for it, or all if that is unknown. Thread-safe.
  */
-@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
   static final int MAX_WAITING = 100_000;
 

@@ -6,9 +6,7 @@ import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.SendOutcome;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.Value;
-import dev.starling.core.api.ValueMemory;
 import dev.starling.core.comms.Bodies;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.grant.Grants;
@@ -17,6 +15,8 @@ import dev.starling.core.message.LabelRecord;
 import dev.starling.core.port.Now;
 import dev.starling.core.topic.Publication;
 import dev.starling.core.topic.TopicManager;
+import dev.starling.core.value.SharedKey;
+import dev.starling.core.value.ValueMemory;
 import dev.starling.swarm.Receipt;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.SwarmException;
@@ -59,7 +59,6 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Topic} for one group of users. */
-@SuppressWarnings("deprecation") // ValueMemory is deprecated only for applications.
 public final class Topics {
   private final CoreAccess loop;
   private final TopicHub hub;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.starling.core.api.SwarmEvent;
-import dev.starling.erldist.connection.Cookie;
+import dev.starling.erldist.connection.contract.Cookie;
 import dev.starling.erldist.epmd.EpmdPolicy;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.LocalProcess;

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Token;
-import dev.starling.core.api.TopologySnapshot;
+import dev.starling.core.topology.TopologySnapshot;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.CommanderTerm;
 import dev.starling.swarm.Subscription;

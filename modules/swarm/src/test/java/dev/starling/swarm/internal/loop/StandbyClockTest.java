@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Token;
-import dev.starling.core.api.TopologySnapshot;
 import dev.starling.core.port.Now;
+import dev.starling.core.topology.TopologySnapshot;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package dev.starling.swarm.internal.messaging;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.core.api.Value;
-import dev.starling.erldist.connection.Cookie;
+import dev.starling.erldist.connection.contract.Cookie;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.LocalProcess;
 import dev.starling.erldist.term.BinaryTerm;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Rights;
-import dev.starling.core.api.SharedEntry;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.SharedEntry;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.lock.Locks;

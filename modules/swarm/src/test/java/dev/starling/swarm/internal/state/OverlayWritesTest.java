@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OverlayException;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.SwarmEvent.OverlayChanged;
 import dev.starling.core.api.Value;
 import dev.starling.core.port.StateJournal;
+import dev.starling.core.value.OverlayLimits;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.events.EventHub;

@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.starling.core.api.CommsConfig;
-import dev.starling.core.api.OverlayLimits;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.CommsConfig;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.MessageCheck;
 import dev.starling.core.message.StoredMessage;
+import dev.starling.core.value.OverlayLimits;
 import dev.starling.erldist.codec.TermDecoder;
 import dev.starling.erldist.codec.TermFormatException;
 import dev.starling.erldist.codec.TermLimits;

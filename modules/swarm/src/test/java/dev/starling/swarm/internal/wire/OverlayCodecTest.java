@@ -12,13 +12,13 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
-import dev.starling.core.api.SharedKey;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.OverlayMessage.KnownWrite;
 import dev.starling.core.message.OverlayMessage.RemainingLife;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;

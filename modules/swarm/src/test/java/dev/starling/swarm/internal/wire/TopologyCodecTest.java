@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Role;
-import dev.starling.core.api.RoleAssignment;
 import dev.starling.core.api.Token;
 import dev.starling.core.message.JoinState;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.Profile;
+import dev.starling.core.message.RoleAssignment;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;

@@ -4,10 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.erldist.connection.Cookie;
-import dev.starling.erldist.connection.DistFlags;
 import dev.starling.erldist.connection.NodeName;
-import dev.starling.erldist.internal.CookieAccess;
+import dev.starling.erldist.connection.contract.Cookie;
+import dev.starling.erldist.connection.contract.DistFlags;
 import dev.starling.fuzz.Target;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -30,7 +29,7 @@ public final class HandshakeTarget implements Target {
   private static final HandshakePeer PEER = new HandshakePeer("b@h", DistFlags.VISIBLE, 78);
   private static final Cookie COOKIE = Cookie.of("biscuit");
   private static final int CHALLENGE = 0x01020304;
-  private static final byte[] DIGEST = CookieAccess.digest(COOKIE, CHALLENGE);
+  private static final byte[] DIGEST = COOKIE.digest(CHALLENGE);
 
   @Override
   public List<byte[]> seeds() {

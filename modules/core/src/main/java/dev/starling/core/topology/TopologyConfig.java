@@ -1,0 +1,50 @@
+package dev.starling.core.topology;
+
+import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Role;
+import java.time.Duration;
+
+/**
+ * Settings for roles and for the election of the commander. The constructor throws {@link
+ * IllegalArgumentException} if a value is out of range.
+ *
+ * @param quorum number of votes that a commander needs; must be the same on all nodes
+ * @param role the role with which this node starts: {@code AUTO}, {@code OBSERVER} or {@code RELAY}
+ * @param discoveryGrace how long a node that finds no other waits before it becomes its own
+ *     commander; zero or more. The default is longer than the 5 s between two lookups of a
+ *     discovery strategy, so that nodes that start together do not all command
+ * @param claimTimeout how long a candidate waits for votes, and how long other nodes wait for a
+ *     candidate that comes before them; above zero
+ */
+public record TopologyConfig(
+    Quorum quorum, Role role, Duration discoveryGrace, Duration claimTimeout) {
+  public static final TopologyConfig DEFAULT =
+      new TopologyConfig(Quorum.ONE, Role.AUTO, Duration.ofSeconds(6), Duration.ofSeconds(1));
+
+  public TopologyConfig {
+    if (role == Role.COMMANDER || role == Role.WINGMATE) {
+      throw new IllegalArgumentException(
+          "role: a node starts as auto, observer or relay, not as "
+              + role.text()
+              + "; promote it once it runs");
+    }
+    if (discoveryGrace.isNegative()) {
+      throw new IllegalArgumentException(
+          "discovery-grace: " + discoveryGrace + " is not usable; accepted: 0 or more");
+    }
+    if (claimTimeout.isNegative() || claimTimeout.isZero()) {
+      throw new IllegalArgumentException(
+          "claim-timeout: " + claimTimeout + " is not usable; accepted: a duration above zero");
+    }
+  }
+
+  /** Returns these settings with another quorum. */
+  public TopologyConfig withQuorum(Quorum other) {
+    return new TopologyConfig(other, role, discoveryGrace, claimTimeout);
+  }
+
+  /** Returns these settings with another role. */
+  public TopologyConfig withRole(Role other) {
+    return new TopologyConfig(quorum, other, discoveryGrace, claimTimeout);
+  }
+}
