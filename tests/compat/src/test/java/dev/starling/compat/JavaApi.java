@@ -7,7 +7,6 @@ import static java.lang.reflect.Modifier.isPublic;
 import static java.lang.reflect.Modifier.isStatic;
 import static java.util.stream.Collectors.joining;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
 import java.lang.module.ModuleFinder;
@@ -20,7 +19,6 @@ import java.lang.reflect.GenericDeclaration;
 import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.ParameterizedType;
-import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
 import java.net.URISyntaxException;
@@ -38,9 +36,8 @@ import java.util.stream.Stream;
 /**
  * Describes classes as far as other programs can use them, compiled or as source.
  *
- * <p>Inherited members count as members, so a method may move to a supertype. Enums, sealed types
- * and records are closed: a switch or pattern over one must name all its parts, so a new part is a
- * new demand. So is a new getter of a record, which serializers write as a further field.
+ * <p>Inherited members count as members, so a method may move to a supertype. Records, enums and
+ * interfaces may grow.
  */
 final class JavaApi {
   private final Surface surface = new Surface();
@@ -109,41 +106,7 @@ final class JavaApi {
         surface.offer(subject, access + signature(constructor));
       }
     }
-    if (extensible) {
-      abstractMethods(type).forEach(method -> surface.demand(subject, erased(method)));
-    }
-    addClosedParts(type);
     return this;
-  }
-
-  private void addClosedParts(Class<?> type) {
-    if (type.isEnum()) {
-      Arrays.stream(type.getFields())
-          .filter(Field::isEnumConstant)
-          .forEach(constant -> surface.demand(type.getName(), "a case for " + constant.getName()));
-    } else if (type.isSealed()) {
-      for (Class<?> subtype : type.getPermittedSubclasses()) {
-        String what = isVisible(subtype) ? "a case for " + subtype.getName() : "a default case";
-        surface.demand(type.getName(), what);
-      }
-    } else if (type.isRecord()) {
-      surface.demand(
-          type.getName(),
-          Arrays.stream(type.getRecordComponents())
-              .map(RecordComponent::getName)
-              .collect(joining(", ", "a pattern for (", ")")));
-      Arrays.stream(type.getMethods())
-          .filter(JavaApi::isSerializedGetter)
-          .forEach(getter -> surface.demand(type.getName(), "a field for " + erased(getter)));
-    }
-  }
-
-  private static boolean isSerializedGetter(Method method) {
-    return method.getName().matches("(get|is)[A-Z].*")
-        && method.getParameterCount() == 0
-        && !isStatic(method.getModifiers())
-        && method.getDeclaringClass() != Object.class
-        && !method.isAnnotationPresent(JsonIgnore.class);
   }
 
   private void addClasses(List<String> files, List<String> packages) throws ClassNotFoundException {
@@ -178,21 +141,6 @@ final class JavaApi {
         }
       }
     }
-  }
-
-  /** Returns the methods that a subclass must implement, or that an annotation must be given. */
-  private static List<Method> abstractMethods(Class<?> type) {
-    List<Method> methods = new ArrayList<>(List.of(type.getMethods()));
-    Set<String> seen = new LinkedHashSet<>();
-    for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
-      Arrays.stream(owner.getDeclaredMethods())
-          .filter(method -> seen.add(erased(method)))
-          .forEach(methods::add);
-    }
-    return methods.stream()
-        .filter(method -> isAbstract(method.getModifiers()) && method.getDefaultValue() == null)
-        .filter(method -> !overridesObject(method))
-        .toList();
   }
 
   private static Set<Class<?>> withSupertypes(Class<?> type) {

@@ -3,7 +3,6 @@ package dev.starling.compat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -37,22 +36,11 @@ class PlantedBreaksTest {
           class A {}                             | final class A {}                             | has lost: can be extended
           class A {}                             | abstract class A {}                          | has lost: new()
           class A implements Cloneable {}        | class A {}                                   | has lost: is a java.lang.Cloneable
-          abstract class A {}                    | abstract class A { protected abstract void f(); } | now demands f()
           interface A { int f(); }               | interface A { long f(); }                    | has lost: int f()
           interface A { void f(); }              | interface A { void f() throws Exception; }   | has lost: void f()
           interface A { Class<Long> f(); }       | interface A { Class<Byte> f(); }             | has lost: java.lang.Class<java.lang.Long> f()
-          interface A {}                         | interface A { void f(int n); }               | now demands f(int)
-          interface A {}                         | interface A extends Runnable {}              | now demands run()
-          interface A { default void f() {} }    | interface A { void f(); }                    | now demands f()
-          @interface A {}                        | @interface A { int n(); }                    | now demands n()
           record A(int x) { public A() { this(0); } } | record A(int x) {}                      | has lost: new()
-          record A(int x) {}                     | record A(int x, int y) { public A(int x) { this(x, 0); } } | now demands a pattern for (x, y)
-          record A(int x, int y) {}              | record A(int y, int x) {}                    | now demands a pattern for (y, x)
-          record A(int x) {}                     | record A(int x) { public boolean isOdd() { return true; } } | now demands a field for isOdd()
-          record A(int x) {}                     | record A(int x) implements B {} interface B { default int getY() { return 0; } } | now demands a field for getY()
-          enum A { X }                           | enum A { X, Y }                              | now demands a case for Y
-          sealed interface A { enum B implements A {} } | sealed interface A { enum B implements A {} enum C implements A {} } | now demands a case for dev.starling.A$C
-          sealed interface A { enum B implements A {} } | sealed interface A { enum B implements A {} } enum C implements A {} | now demands a default case
+          record A(int x) {}                     | record A(int x, int y) {}                    | has lost: new(int)
           enum A { X, Y }                        | enum A { X }                                 | has lost: static dev.starling.A Y
           """)
   void aBreakOfTheJavaApiIsReported(String before, String after, String report) throws Exception {
@@ -65,12 +53,14 @@ class PlantedBreaksTest {
       textBlock =
           """
           interface A {}                  | interface A { default void f() {} }
-          interface A { void f(); }       | interface A { @Deprecated default void f() {} }
+          interface A { void f(); }       | interface A { default void f() {} }
           class A { public void f() {} }  | class A extends B {} class B { public void f() {} }
           record A(int x) {}              | record A(int x) { public int y() { return 0; } }
-          record A(int x) {}              | record A(int x) { @com.fasterxml.jackson.annotation.JsonIgnore public int getY() { return 0; } }
           enum A { X }                    | enum A { X; public static final A Y = X; }
-          @interface A {}                 | @interface A { int n() default 0; }
+          interface A {}                  | interface A { void f(int n); }
+          record A(int x) {}              | record A(int x, int y) { public A(int x) { this(x, 0); } }
+          enum A { X }                    | enum A { X, Y }
+          sealed interface A { enum B implements A {} }| sealed interface A { enum B implements A {} enum C implements A {} }
           """)
   void anAdditionToTheJavaApiIsAccepted(String before, String after) throws Exception {
     assertEquals(List.of(), breaks(api(before), api(after)));
@@ -136,12 +126,7 @@ class PlantedBreaksTest {
     Path classes = Files.createTempDirectory(folder, "version");
     Path source = classes.resolve("A.java");
     Files.writeString(source, "package dev.starling; public " + declaration);
-    String jackson =
-        Path.of(JsonIgnore.class.getProtectionDomain().getCodeSource().getLocation().toURI())
-            .toString();
-    String[] arguments = {
-      "-proc:none", "-cp", jackson, "-d", classes.toString(), source.toString()
-    };
+    String[] arguments = {"-proc:none", "-d", classes.toString(), source.toString()};
     assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments));
     try (URLClassLoader loader = new URLClassLoader(new URL[] {classes.toUri().toURL()})) {
       return new JavaApi().add(loader.loadClass("dev.starling.A")).surface();

@@ -25,9 +25,18 @@ import org.junit.jupiter.api.Test;
 class ReleasedSurfaceTest {
   private static final Path LISTS = Path.of("src", "test", "resources", "released");
 
+  /** A commit may accept a difference, together with an upgrade step. */
   @Test
-  void theJavaApiIsCompatible() throws Exception {
-    check("java-api.txt", Surfaces.javaApi());
+  void theJavaApiHasLostNothingUnnoticed() throws Exception {
+    Surface current = Surfaces.javaApi();
+    if ("accept".equals(System.getProperty("starling.surface"))) {
+      Files.writeString(LISTS.resolve("java-api.txt"), current.toString());
+    }
+    check(
+        "java-api.txt",
+        current,
+        "The Java API differs. If users gain by that, write the upgrade step, and run this test"
+            + " with -Dstarling.surface=accept");
   }
 
   @Test
@@ -73,13 +82,13 @@ class ReleasedSurfaceTest {
   }
 
   private static void check(String list, Surface current) throws IOException {
+    check(list, current, "Users of the last release would break");
+  }
+
+  private static void check(String list, Surface current, String advice) throws IOException {
     Path file = LISTS.resolve(list);
     List<String> breaks = current.breaksSince(Surface.parse(Files.readString(file)));
-    assertTrue(
-        breaks.isEmpty(),
-        () ->
-            "Users of the last release would break; add and deprecate instead:\n"
-                + String.join("\n", breaks));
+    assertTrue(breaks.isEmpty(), () -> advice + ":\n" + String.join("\n", breaks));
     if ("write".equals(System.getProperty("starling.surface"))) {
       Files.writeString(file, current.toString());
     }

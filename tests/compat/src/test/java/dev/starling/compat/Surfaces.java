@@ -4,13 +4,12 @@ import dev.starling.bucket4j.SwarmProxyManager;
 import dev.starling.core.api.Value;
 import dev.starling.crdt.Dot;
 import dev.starling.discovery.gossip.Gossip;
-import dev.starling.erldist.term.Term;
-import dev.starling.journal.Journal;
+import dev.starling.erldist.connection.NodeName;
 import dev.starling.server.SwarmServer;
 import dev.starling.shedlock.SwarmLockProvider;
 import dev.starling.spring.SwarmProperties;
 import dev.starling.swarm.Swarm;
-import dev.starling.testkit.scenario.Simulation;
+import dev.starling.testkit.VirtualSwarm;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -36,12 +35,11 @@ final class Surfaces {
   static Surface javaApi() throws IOException, ReflectiveOperationException {
     return new JavaApi()
         .addModuleOf(Dot.class)
-        .addModuleOf(Term.class)
-        .addModuleOf(Journal.class)
+        .addModuleOf(NodeName.class)
         .addModuleOf(Value.class)
         .addModuleOf(Swarm.class)
         .addModuleOf(Gossip.class)
-        .addModuleOf(Simulation.class)
+        .addModuleOf(VirtualSwarm.class)
         .addModuleOf(SwarmServer.class)
         .addModuleOf(SwarmLockProvider.class)
         .addModuleOf(SwarmProxyManager.class)
