@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.net.ConnectException;
 import java.net.SocketException;
 import java.net.URI;
 import java.net.URLDecoder;
@@ -34,7 +33,6 @@ import tools.jackson.databind.node.MissingNode;
 public final class ApiClient {
   private static final String JSON = "application/json";
   private static final byte[] NO_BODY = {};
-  private static final int NOT_FOUND = 404;
   private static final int MAX_SHORT_BYTES = 1 << 20;
 
   /** Statuses that mean the same from a proxy as from a node. */
@@ -45,9 +43,6 @@ public final class ApiClient {
   private final @Nullable SSLSocketFactory tls;
   private final Duration patience;
   private final @Nullable KeptConnection kept;
-
-  /** Whether the server is known to be a node of the first release, whose answers have no mark. */
-  private volatile boolean isFirstRelease;
 
   public ApiClient(URI base, @Nullable String token) {
     this(NodeUrl.parse(base.toString()), token, null);
@@ -87,7 +82,6 @@ public final class ApiClient {
    */
   public ApiClient over(KeptConnection connection) {
     ApiClient client = new ApiClient(url, token, tls, patience, connection);
-    client.isFirstRelease = isFirstRelease;
     return client;
   }
 
@@ -226,25 +220,6 @@ public final class ApiClient {
     send("OPTIONS", path, NO_BODY);
   }
 
-  /**
-   * Returns a refusal, or says that the node is too old for a feature if that is the cause.
-   *
-   * @param path answers a GET request on each node that has the feature
-   */
-  public ApiException explained(ApiException refusal, String path, String feature)
-      throws NotReachableException {
-    try {
-      if (refusal.status() == NOT_FOUND) {
-        get(path);
-      }
-    } catch (ApiException e) {
-      if (e.status() == NOT_FOUND) {
-        return new ApiException("the node runs an earlier release, which has no " + feature);
-      }
-    }
-    return refusal;
-  }
-
   private HttpCall open(String path) throws NotReachableException, ApiException {
     try {
       return call("GET", path, new LinkedHashMap<>(), NO_BODY);
@@ -282,27 +257,15 @@ public final class ApiClient {
   /** Returns the successful response of a node. */
   private HttpCall call(String method, String path, Map<String, String> headers, byte[] body)
       throws IOException, ApiException {
-    ApiPath target = ApiPath.parse(path);
     HttpCall.Content content = HttpCall.whole(body, !method.equals("GET"));
-    HttpCall call = exchange(method, target.safe(), headers, content);
-    if (target.fragile().isEmpty() || isMarked(call) || !(isSuccess(call) || isProblem(call))) {
-      return successful(call);
-    }
-    // The first release knows no segments in the query, and has changed nothing for the short path.
-    call.close();
-    requireFirstRelease();
-    requireIntact(target);
-    return successful(exchange(method, path, headers, content));
+    return successful(exchange(method, ApiPath.parse(path).safe(), headers, content));
   }
 
   /** Returns a response if it is a success of a node; otherwise closes it. */
   private HttpCall successful(HttpCall call) throws IOException, ApiException {
     try {
       if (!isMarked(call)) {
-        if (!isSuccess(call) && !isProblem(call)) {
-          throw foreignError(call);
-        }
-        requireFirstRelease();
+        throw isSuccess(call) || isProblem(call) ? noNode() : foreignError(call);
       }
       if (!isSuccess(call)) {
         throw refusal(call);
@@ -324,45 +287,6 @@ public final class ApiClient {
 
   private static boolean isProblem(HttpCall call) {
     return call.header("Content-Type").startsWith("application/problem+json");
-  }
-
-  /** Asks a server whose answer has no mark whether it is a node nevertheless. */
-  private void requireFirstRelease() throws IOException, ApiException {
-    if (isFirstRelease) {
-      return;
-    }
-    try (HttpCall call = probe("/api/v1/node")) {
-      if (isProblem(call) && Set.of(401, 403, 503).contains(call.status())) {
-        return; // As a node does that is leaving or refuses the token.
-      }
-      if (OF_PROXIES.contains(call.status())) {
-        throw foreignError(call);
-      }
-      if (!shortJson(call).path("kind").asString("").equals("starling")) {
-        throw noNode();
-      }
-    } catch (ConnectException e) {
-      throw new IOException("the server has ended", e); // The request itself has arrived.
-    }
-    isFirstRelease = true;
-  }
-
-  /** Checks that a path reaches a node of the first release as it was sent. Its errors name it. */
-  private void requireIntact(ApiPath target) throws IOException, ApiException {
-    if (target.fragile().contains("")) {
-      throw new ApiException("the node runs an earlier release, which takes no empty name or key");
-    }
-    try (HttpCall call = probe(target.probe())) {
-      if (!target.isProbe(shortJson(call).path("instance").asString(""))) {
-        throw new ApiException(
-            "a proxy would change this name or key, and the node runs an earlier release; give the"
-                + " address of the node itself with --url");
-      }
-    }
-  }
-
-  private HttpCall probe(String path) throws IOException {
-    return exchange("GET", path, new LinkedHashMap<>(), HttpCall.whole(NO_BODY, false));
   }
 
   private HttpCall exchange(

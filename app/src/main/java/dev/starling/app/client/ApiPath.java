@@ -4,7 +4,6 @@ import dev.starling.server.json.PathId;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The path and query of a request, split before the first name or key that a proxy may change.
@@ -35,23 +34,5 @@ record ApiPath(String start, List<String> fragile, String query) {
     StringJoiner all = new StringJoiner("&", start + "?", "").setEmptyValue(start);
     fragile.forEach(segment -> all.add("segment=" + segment));
     return (query.isEmpty() ? all : all.add(query)).toString();
-  }
-
-  /** Returns a path that no node has, and that contains the fragile segments. */
-  String probe() {
-    return "/api/v1/none/" + String.join("/", fragile) + "/none";
-  }
-
-  /** Returns whether a node that names this path has received {@link #probe} intact. */
-  boolean isProbe(String received) {
-    try {
-      return decoded(received).equals(decoded(probe()));
-    } catch (IllegalArgumentException e) {
-      return false;
-    }
-  }
-
-  private static List<String> decoded(String path) {
-    return Stream.of(path.split("/", -1)).map(PathId::decode).toList();
   }
 }

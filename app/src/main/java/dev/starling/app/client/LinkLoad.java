@@ -11,7 +11,7 @@ import tools.jackson.databind.JsonNode;
 public record LinkLoad(String sending, String rate, String queueDelay, boolean overloaded) {
   private static final String UNKNOWN = "-";
 
-  /** Reads an element of {@code GET /links}. Earlier releases report no connection. */
+  /** Reads an element of {@code GET /links}. */
   public static LinkLoad of(JsonNode link) {
     JsonNode connection = link.path("connection");
     String form = link.path("via").isString() ? "(%s)" : "%s";

@@ -364,7 +364,7 @@ public final class Doctor {
     try {
       voters = toVoters(call(NodeName.parse(node), "starling", "voters", List.of()));
     } catch (ExecutionException | TimeoutException | ValueException e) {
-      return false; // An earlier release.
+      return false;
     }
     if (voters.wanted() > 0) {
       String advice = VotersAdvice.of(voters);

@@ -20,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 
 /**
  * Polls a node each second, and follows its events. Polls immediately after an event that changes
@@ -84,15 +83,7 @@ final class Feed implements AutoCloseable {
         api.get("/api/v1/nodes"),
         api.get("/api/v1/topology"),
         api.get("/api/v1/links"),
-        voters(api));
-  }
-
-  private static JsonNode voters(ApiClient api) throws NotReachableException {
-    try {
-      return api.get("/api/v1/voters");
-    } catch (ApiException e) {
-      return MissingNode.getInstance(); // An earlier release.
-    }
+        api.get("/api/v1/voters"));
   }
 
   /** Reads as much of the overlay as the model keeps. */
@@ -108,13 +99,9 @@ final class Feed implements AutoCloseable {
   }
 
   /** Returns the milliseconds since each entity was written, by id. */
-  private static Map<String, Long> ages(ApiClient api) throws NotReachableException {
-    try {
-      JsonNode page = api.get("/api/v1/entries?kind=entity&limit=" + SwarmModel.MAX_PLACES);
-      return ModelReader.ages(page, api.get("/api/v1/node"));
-    } catch (ApiException e) {
-      return Map.of(); // An earlier release.
-    }
+  private static Map<String, Long> ages(ApiClient api) throws NotReachableException, ApiException {
+    JsonNode page = api.get("/api/v1/entries?kind=entity&limit=" + SwarmModel.MAX_PLACES);
+    return ModelReader.ages(page, api.get("/api/v1/node"));
   }
 
   private void run(Loop loop) {

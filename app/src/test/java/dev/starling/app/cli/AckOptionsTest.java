@@ -108,11 +108,9 @@ class AckOptionsTest {
 
   @Test
   void anAnswerThatConfirmsNothingIsAnUnknownOutcome() throws Exception {
-    try (EarlierRelease old = new EarlierRelease(a.url());
-        FixedResponseServer silent = new FixedResponseServer("")) {
-      for (String url : List.of(old.url(), silent.url())) {
-        assertEquals(ExitCode.OUTCOME_UNKNOWN, run("set add s e --ack=majority", url).exitCode());
-      }
+    try (FixedResponseServer silent = new FixedResponseServer("")) {
+      assertEquals(
+          ExitCode.OUTCOME_UNKNOWN, run("set add s e --ack=majority", silent.url()).exitCode());
     }
   }
 }

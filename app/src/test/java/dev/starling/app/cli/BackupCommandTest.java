@@ -231,27 +231,6 @@ class BackupCommandTest {
   }
 
   @Test
-  void aNodeWithoutTheRouteReceivesEachValue() throws Exception {
-    String file = folder.resolve("saved").toString();
-    try (SwarmServer a = node("a")) {
-      fill(a.swarm());
-      done(a.swarm().map("prices", String.class, Value.class).put("none", Value.NULL));
-      Run.of("backup", file, "--url", a.url().toString());
-    }
-    try (SwarmServer b = node("b");
-        EarlierRelease old = new EarlierRelease(b.url())) {
-      Run restore = Run.of("restore", file, "--url", old.url());
-
-      assertEquals(0, restore.exitCode(), restore.err());
-      assertTrue(restore.out().startsWith("restored 7 values;"), restore.out());
-      assertTrue(restore.err().contains("without history"), restore.err());
-      assertEquals(3, b.swarm().counter("hits").value());
-      assertEquals(0, Run.of("backup", file, "--url", old.url()).exitCode());
-      assertTrue(Files.readString(Path.of(file)).contains("\"backup\":1"));
-    }
-  }
-
-  @Test
   void progressIsPrintedEveryTwoSeconds() {
     StringWriter err = new StringWriter();
     AtomicLong nanos = new AtomicLong();

@@ -51,7 +51,7 @@ class ClearCommandTest {
   @Test
   void sendsFewRequestsAlsoForTheLongestKeys() throws Exception {
     try (ServedSwarm node = new ServedSwarm();
-        EarlierRelease proxy = new EarlierRelease(node.server.url())) {
+        RecordingProxy proxy = new RecordingProxy(node.server.url())) {
       for (int i = 1_000; i < 1_600; i++) {
         node.put("seen", "\u0001".repeat(184) + i, i);
       }
@@ -158,8 +158,8 @@ class ClearCommandTest {
   }
 
   /**
-   * An earlier release with 200 elements, of which one expires. After the first reading, its pages
-   * never end.
+   * A node with 200 elements, of which one expires, behind a proxy that refuses batches. After the
+   * first reading, its pages never end.
    */
   private static final class GrowingSet implements AutoCloseable {
     /** The clients of all removals. */
@@ -192,7 +192,7 @@ class ClearCommandTest {
         } else if (exchange.getRequestMethod().equals("POST")) {
           refusedBatches.incrementAndGet();
           exchange.getRequestBody().readAllBytes();
-          exchange.sendResponseHeaders(405, -1);
+          exchange.sendResponseHeaders(413, -1);
         } else if (ports.add(exchange.getRemoteAddress().getPort()) || !closesConnections) {
           boolean hasExpired = exchange.getRequestURI().getPath().endsWith("/1007");
           exchange.sendResponseHeaders(hasExpired ? 404 : 204, -1);

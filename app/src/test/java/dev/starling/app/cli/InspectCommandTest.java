@@ -179,20 +179,13 @@ class InspectCommandTest {
   }
 
   @Test
-  void needsTheTokenForReadingAndAnyRelease() throws Exception {
+  void needsTheTokenForReading() throws Exception {
     try (ServedSwarm node =
         new ServedSwarm(it -> it, http -> http.token("for-writers").readToken("for-readers"))) {
       Run refused = node.run("inspect", "--token=wrong");
       assertEquals("1 ", refused.exitCode() + " " + refused.out());
       assertTrue(refused.err().contains("token"), refused.err());
       assertEquals(0, node.run("inspect", "--token=for-readers").exitCode());
-    }
-    try (ServedSwarm node = new ServedSwarm();
-        EarlierRelease old = new EarlierRelease(node.server.url())) {
-      fill(node);
-      assertEquals(
-          rows(json(node.run("inspect", "--json"))),
-          rows(json(Run.of("inspect", "--json", "--url", old.url()))));
     }
     assertEquals(3, Run.of("inspect", NO_NODE).exitCode());
   }

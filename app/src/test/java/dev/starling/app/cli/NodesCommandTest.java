@@ -83,6 +83,7 @@ class NodesCommandTest {
         exchange -> {
           try (exchange) {
             exchange.getResponseHeaders().set("Content-Type", "application/json");
+            exchange.getResponseHeaders().set("Starling-Api", "1");
             exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().write(json.getBytes(UTF_8));
           }

@@ -2,7 +2,6 @@ package dev.starling.app.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.app.FakeNode;
@@ -24,7 +23,6 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,7 +33,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -326,57 +323,5 @@ class ProxiesTest {
       assertEquals("k", nextKey(first, "late"));
       assertEquals("k", nextKey(second, "late"));
     }
-  }
-
-  @Test
-  @Tag("upgrade")
-  @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
-  void commandsAndNodesOfTheFirstReleaseWorkWithThoseOfThisOne() throws Exception {
-    int port = Ports.free();
-    String url = "http://127.0.0.1:" + port;
-    Process old =
-        previous(
-            "node",
-            "--name=old@127.0.0.1",
-            "--cookie=x",
-            "--strategy=none",
-            "--epmd=none",
-            "--http=127.0.0.1:" + port,
-            "--http-token=" + TOKEN);
-    try (Proxy.Running decoding = Proxy.NGINX_WITH_URI.start(folder, port);
-        Proxy.Running raw = Proxy.HAPROXY.start(folder, port)) {
-      Await.until("the old node answers", () -> run(url, "nodes").exitCode() == 0);
-      for (String name : NAMES) {
-        printed(url, "map", "put", name, name, "1");
-        assertEquals("1\n", printed(raw.url(), "map", "get", name, name));
-        Run changed = run(decoding.url(), "map", "put", name, name, "2");
-        assertEquals(name.matches(".*/.*|\\.+"), changed.err().contains("would change"), name);
-      }
-      assertEquals("{\"dir\":2}\n", printed(url, "map", "get", "dir", "--json"));
-      assertTrue(run(url, "map", "get", "dir", "").err().contains("takes no empty"));
-      assertTrue(run(url, "locks").err().contains("earlier release"));
-      assertTrue(Run.of("nodes", "--url", url).err().contains("Bearer TOKEN"));
-    } finally {
-      old.destroyForcibly().waitFor();
-    }
-    try (Proxy.Running proxy = Proxy.NGINX_WITH_URI.start(folder, server.port())) {
-      for (String each : List.of(server.url().toString(), proxy.url())) {
-        Process add = previous("set", "add", "old", "dir/", "--url", each, "--token", TOKEN);
-        assertEquals(each.equals(proxy.url()) ? 1 : 0, add.waitFor());
-      }
-      assertTrue(swarm.set("old", String.class).contains("dir/"));
-      assertFalse(swarm.set("old", String.class).contains("dir"));
-    }
-  }
-
-  private Process previous(String... arguments) throws IOException {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    List<String> all =
-        new ArrayList<>(List.of(java, "-jar", System.getProperty("starling.previous")));
-    all.addAll(List.of(arguments));
-    return new ProcessBuilder(all)
-        .redirectErrorStream(true)
-        .redirectOutput(folder.resolve("previous.log").toFile())
-        .start();
   }
 }

@@ -127,25 +127,6 @@ class RestoreOnlyCommandTest {
   }
 
   @Test
-  void neverWritesTheValuesItselfForAnEarlierRelease() throws Exception {
-    try (EarlierRelease old = new EarlierRelease(node.server.url())) {
-      assertFails(
-          1, "lacks --only", Run.of("restore", file, "--only=maps/prices/*", "--url", old.url()));
-    }
-    String body =
-        "{\"paths\":{\"/api/v1/restore\":{\"post\":{\"parameters\":[{\"name\":\"mode\"}]}}}}";
-    try (FixedResponseServer withoutOnly =
-        new FixedResponseServer(
-            "HTTP/1.1 200 OK\r\nStarling-Api: 1\r\nContent-Length: %d\r\n\r\n%s"
-                .formatted(body.length(), body))) {
-      assertFails(
-          1,
-          "lacks --only",
-          Run.of("restore", file, "--only=maps/*/*", "--url", withoutOnly.url()));
-    }
-  }
-
-  @Test
   void refreshesAMapInAnotherSwarmRepeatedly() throws Exception {
     try (ServedSwarm staging = new ServedSwarm()) {
       for (int price = 20; price < 22; price++) {

@@ -80,7 +80,8 @@ class SendWaitTest {
     try (FakeNode node = FakeNode.started()) {
       node.swarm.nodes = List.of(FakeSwarm.healthy("t@127.0.0.1"));
       String[] line = (ALARM + " --url " + node.url()).split(" ");
-      assertEquals(new Run(5, "sent\n", ""), Run.of(line));
+      node.swarm.outcome = SendOutcome.QUEUED;
+      assertEquals(new Run(5, "queued\n", ""), Run.of(line));
       node.swarm.outcome = SendOutcome.dropped(SendOutcome.Reason.EXPIRED);
       assertEquals(new Run(1, "dropped: expired\n", ""), Run.of(line));
     }

@@ -121,16 +121,4 @@ class SharedCommandsTest {
     assertTrue(table.get(150).startsWith("k249 "), table.get(150));
     assertEquals(150, json.size());
   }
-
-  @Test
-  void anEarlierReleaseDoesNotIgnoreAFilterSilently() throws Exception {
-    try (FixedResponseServer old =
-        new FixedResponseServer(
-            "HTTP/1.1 200 OK\r\nStarling-Api: 1\r\nContent-Length: 5\r\n\r\n[\"a\"]")) {
-      assertEquals(printed("a\n"), Run.of("set", "get", "s", "--url", old.url()));
-      Run filtered = Run.of("set", "get", "s", "--prefix", "b", "--url", old.url());
-      assertEquals("", filtered.out());
-      assertTrue(filtered.err().contains("earlier release"), filtered.err());
-    }
-  }
 }

@@ -142,14 +142,4 @@ class TagAndShardCommandsTest {
       assertRefused(1, "takes part in a group", run("shards", "other", "key"));
     }
   }
-
-  @Test
-  void explainsAnEarlierRelease() throws Exception {
-    try (EarlierRelease old = new EarlierRelease(server.url())) {
-      assertRefused(1, "which has no shards", at(old.url(), "shards", "devices"));
-      assertRefused(1, "which has no tags", at(old.url(), "tag", "rm", "zone"));
-      assertRefused(1, "which has no tags", at(old.url(), "tag", "watch"));
-      assertRefused(1, "which has no tags", at(old.url(), "nodes", "--with-tag", "a=b"));
-    }
-  }
 }

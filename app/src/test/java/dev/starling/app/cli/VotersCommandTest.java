@@ -167,16 +167,13 @@ class VotersCommandTest {
   }
 
   @Test
-  void aSwarmWithoutVotersAndAnEarlierReleaseSaySo() throws Exception {
-    try (SwarmServer a = server(node -> node);
-        EarlierRelease old = new EarlierRelease(a.url())) {
+  void aSwarmWithoutVotersSaysSo() throws Exception {
+    try (SwarmServer a = server(node -> node)) {
       String url = "--url=" + a.url();
 
       assertContains(Run.of("voters", url).out(), "without --voters");
       assertContains(Run.of("voters", "set", "3", url).err(), "Refused: ");
       assertEquals(ExitCode.USAGE, Run.of("voters", "set", "0", url).exitCode());
-      assertContains(Run.of("voters", "--url", old.url()).err(), "earlier release");
-      assertEquals(ExitCode.DONE, Run.of("top", "--once", "--url", old.url()).exitCode());
     }
   }
 

@@ -52,9 +52,8 @@ public final class LeavesCommand extends AppCommand {
 
   @Override
   public Integer call() throws NotReachableException, ApiException {
-    // An earlier release may refuse the parameters, so the first request has none.
-    JsonNode asked = client.client().get(NODE);
-    JsonNode register = asked.has("register") ? client.client().get(query()).get("register") : null;
+    JsonNode asked = client.client().get(query());
+    JsonNode register = asked.get("register");
     if (register == null) {
       throw new ApiException(
           asked.path("leaf").asBoolean(false)

@@ -65,9 +65,6 @@ public final class NodesCommand extends AppCommand {
 
   private void printTroubles() throws NotReachableException, ApiException {
     JsonNode asked = client.client().get("/api/v1/node");
-    if (!asked.path("outbox").has("absent")) {
-      throw new ApiException("the node runs an earlier release, which lacks --problems");
-    }
     JsonNode nodes = matching();
     JsonNode found = Troubles.of(nodes, asked, !filter.isSet());
     if (json.isSet()) {
@@ -83,13 +80,6 @@ public final class NodesCommand extends AppCommand {
   }
 
   private JsonNode matching() throws NotReachableException, ApiException {
-    if (filter.isSet()) {
-      try {
-        client.client().get(TagCommand.PATH);
-      } catch (ApiException e) {
-        throw client.client().explained(e, TagCommand.PATH, TagCommand.FEATURE);
-      }
-    }
     JsonNode all = client.client().get("/api/v1/nodes");
     return JsonNodeFactory.instance
         .arrayNode()

@@ -38,7 +38,6 @@ import tools.jackson.databind.node.ObjectNode;
     })
 public final class TagCommand extends CommandGroup {
   static final String PATH = "/api/v1/tags";
-  static final String FEATURE = "tags";
 
   private static String ownTag(String key) {
     return "/api/v1/node/tags/" + PathId.encode(key);
@@ -77,11 +76,7 @@ public final class TagCommand extends CommandGroup {
   static final class List extends Finding {
     @Override
     public Integer call() throws NotReachableException, ApiException {
-      try {
-        print(matching(client.client().get(PATH)));
-      } catch (ApiException e) {
-        throw client.client().explained(e, PATH, FEATURE);
-      }
+      print(matching(client.client().get(PATH)));
       return ExitCode.DONE;
     }
   }
@@ -105,8 +100,6 @@ public final class TagCommand extends CommandGroup {
         }
       } catch (IOException e) {
         end = "the connection broke: " + e.getMessage();
-      } catch (ApiException e) {
-        throw client.client().explained(e, PATH, FEATURE);
       }
       err().println("starling tag watch: " + Printable.of(end));
       err().flush();
@@ -131,11 +124,7 @@ public final class TagCommand extends CommandGroup {
     public Integer call() throws NotReachableException, ApiException {
       Map.Entry<String, String> tag = value == null ? parse() : Map.entry(key, value);
       byte[] body = Json.text(tag.getValue()).getBytes(StandardCharsets.UTF_8);
-      try {
-        client.client().send("PUT", ownTag(tag.getKey()), body);
-      } catch (ApiException e) {
-        throw client.client().explained(e, PATH, FEATURE);
-      }
+      client.client().send("PUT", ownTag(tag.getKey()), body);
       return ExitCode.DONE;
     }
 
@@ -162,11 +151,7 @@ public final class TagCommand extends CommandGroup {
 
     @Override
     public Integer call() throws NotReachableException, ApiException {
-      try {
-        client.client().send("DELETE", ownTag(key), new byte[0]);
-      } catch (ApiException e) {
-        throw client.client().explained(e, PATH, FEATURE);
-      }
+      client.client().send("DELETE", ownTag(key), new byte[0]);
       return ExitCode.DONE;
     }
   }

@@ -27,7 +27,6 @@ import tools.jackson.databind.JsonNode;
     subcommands = {VotersCommand.Resize.class, VotersCommand.Reset.class})
 public final class VotersCommand extends AppCommand {
   private static final String PATH = "/api/v1/voters";
-  private static final int NOT_FOUND = 404;
   private static final String WARNING =
       "Reset the voters only if the missing ones have ended for good, and only on one node. If they"
           + " are merely cut off, there will be two commanders. A reset loses what only the missing"
@@ -119,13 +118,7 @@ public final class VotersCommand extends AppCommand {
 
   private static JsonNode send(ClientOptions client, String method, String path, String body)
       throws NotReachableException, ApiException {
-    try {
-      return client.client().send(method, path, body.getBytes(StandardCharsets.UTF_8));
-    } catch (ApiException e) {
-      throw e.status() == NOT_FOUND
-          ? new ApiException("the node runs an earlier release; see \"starling topology\"")
-          : e;
-    }
+    return client.client().send(method, path, body.getBytes(StandardCharsets.UTF_8));
   }
 
   private static void print(AppCommand command, JsonNode voters) {

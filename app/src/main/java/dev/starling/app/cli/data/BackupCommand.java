@@ -82,7 +82,7 @@ public final class BackupCommand extends AppCommand {
     return ExitCode.DONE;
   }
 
-  /** Earlier releases ignore the format, and answer in format 1. */
+  /** Release 0.10 answers in format 1 unless it is asked for another. */
   private String request() {
     return "/api/v1/backup?format=" + BackupWriter.FORMAT + (incomplete ? "&incomplete=true" : "");
   }

@@ -38,7 +38,7 @@ abstract class ClearCommand extends SharedCommand {
   private final AtomicLong removed = new AtomicLong();
   private long total;
 
-  /** Becomes false for a node of an earlier release, which takes one key in each request. */
+  /** Becomes false behind a proxy that refuses the size of a batch. */
   private boolean takesBatches = true;
 
   /** The last key at the start. A program that keeps adding keys must not keep the command busy. */
@@ -106,7 +106,7 @@ abstract class ClearCommand extends SharedCommand {
         });
   }
 
-  /** Returns how many of the keys it has sent, which is all unless the node takes no batches. */
+  /** Returns how many of the keys it has sent, which is all unless a proxy refuses batches. */
   private int removeBatches(ApiClient api, String path, List<String> keys, Runnable report)
       throws NotReachableException, ApiException {
     int done = 0;
@@ -120,8 +120,7 @@ abstract class ClearCommand extends SharedCommand {
       }
     } catch (ApiException e) {
       // A proxy with a small limit for bodies also lets single keys pass.
-      if (e.status() != HttpURLConnection.HTTP_BAD_METHOD
-          && e.status() != HttpURLConnection.HTTP_ENTITY_TOO_LARGE) {
+      if (e.status() != HttpURLConnection.HTTP_ENTITY_TOO_LARGE) {
         throw e;
       }
       takesBatches = false;

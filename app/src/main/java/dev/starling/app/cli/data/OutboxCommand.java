@@ -82,12 +82,7 @@ public final class OutboxCommand extends CommandGroup {
 
     @Override
     public Integer call() throws NotReachableException, ApiException {
-      JsonNode answer;
-      try {
-        answer = ask(client.client());
-      } catch (ApiException e) {
-        throw client.client().explained(e, PATH + "?limit=1", OUTBOX);
-      }
+      JsonNode answer = ask(client.client());
       if (json.isSet()) {
         out().println(answer);
       } else {
@@ -134,22 +129,6 @@ public final class OutboxCommand extends CommandGroup {
         }
       }
       err().flush();
-    }
-  }
-
-  /** Both came with the same release. The one before it would ignore them. */
-  private static void requireKeysAndPages(ApiClient node, String options)
-      throws NotReachableException, ApiException {
-    if (node.request("GET", PATH + "?limit=1", new byte[0]).header("Link").isEmpty()) {
-      throw new ApiException("the node runs an earlier release, whose outbox lacks " + options);
-    }
-  }
-
-  /** An earlier release would ignore the filters, and list other messages. */
-  private static void requireFilters(ApiClient node) throws NotReachableException, ApiException {
-    if (!node.get("/api/v1/node").path("outbox").has("absent")) {
-      throw new ApiException(
-          "the node runs an earlier release, whose outbox lacks --receiver, --with-key, --blocked and --bodies");
     }
   }
 
@@ -214,7 +193,6 @@ public final class OutboxCommand extends CommandGroup {
             commandLine(),
             "--key: 1 to 255 printable ASCII characters, without a space at either end");
       }
-      requireKeysAndPages(node, "--key");
       return Map.of("Idempotency-Key", key);
     }
 
@@ -276,12 +254,9 @@ public final class OutboxCommand extends CommandGroup {
 
     @Override
     JsonNode ask(ApiClient node) throws NotReachableException, ApiException {
-      if (filters() || bodies) {
-        requireFilters(node);
-      } else if (outcome == null && !page.skipsEntries()) {
+      if (!filters() && !bodies && outcome == null && !page.skipsEntries()) {
         return node.get(PATH + "?limit=" + page.limit());
       }
-      requireKeysAndPages(node, "--outcome, --prefix, --search and --after");
       ArrayNode all = JsonNodeFactory.instance.arrayNode();
       page.read(
           node,
@@ -344,7 +319,6 @@ public final class OutboxCommand extends CommandGroup {
     JsonNode ask(ApiClient node) throws NotReachableException, ApiException {
       String path = SharedCommand.path(OUTBOX, id);
       if (bodies) {
-        requireFilters(node);
         path += (path.contains("?") ? "&" : "?") + ALL_BODIES;
       }
       return node.get(path);
@@ -404,7 +378,6 @@ public final class OutboxCommand extends CommandGroup {
 
     private JsonNode cancelAll(ApiClient node, String to)
         throws NotReachableException, ApiException {
-      requireFilters(node);
       // The newest comes first, or a receiver that connects meanwhile would get later orders
       // without the earlier ones.
       Deque<String> ids = new ArrayDeque<>();

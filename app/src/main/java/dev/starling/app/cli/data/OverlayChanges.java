@@ -44,7 +44,7 @@ final class OverlayChanges {
   /**
    * Writes a value under its original id.
    *
-   * @param overwrite if false, a node that has the key answers 412; earlier releases write anyway
+   * @param overwrite if false, a node that has the key answers 412
    */
   static void write(ClientOptions client, OverlayKey key, Value.Dictionary value, boolean overwrite)
       throws NotReachableException, ApiException {

@@ -8,24 +8,17 @@ import dev.starling.app.cli.text.ProgressLine;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
-import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.Value;
 import dev.starling.core.problem.Plural;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.server.backup.BackupException;
-import dev.starling.server.internal.BackupReader;
 import dev.starling.server.internal.KeySelection;
 import dev.starling.server.json.PathId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -51,9 +44,7 @@ import tools.jackson.databind.JsonNode;
     })
 public final class RestoreCommand extends AppCommand {
   private static final String PATH = "/api/v1/restore";
-  private static final int NOT_FOUND = 404;
   private static final int CONTENT_TOO_LARGE = 413;
-  private static final int UNPROCESSABLE_CONTENT = 422;
 
   @Parameters(
       paramLabel = "FILE",
@@ -143,15 +134,9 @@ public final class RestoreCommand extends AppCommand {
       throw new ParameterException(
           commandLine(), "--none excludes FILE, --overwrite, --keep-removals and --values-only");
     }
-    try {
-      client
-          .client()
-          .upload(PATH + "?mode=none", InputStream.nullInputStream(), sent -> {}, line -> {});
-    } catch (ApiException e) {
-      throw e.status() != UNPROCESSABLE_CONTENT && e.status() != NOT_FOUND
-          ? e
-          : new ApiException("the node runs an earlier release, which waits for no backup");
-    }
+    client
+        .client()
+        .upload(PATH + "?mode=none", InputStream.nullInputStream(), sent -> {}, line -> {});
     out().println("the bases wait for no backup");
     out().flush();
     return ExitCode.DONE;
@@ -160,21 +145,7 @@ public final class RestoreCommand extends AppCommand {
   private boolean restore(InputStream in, long size)
       throws IOException, NotReachableException, ApiException {
     ApiClient api = client.client();
-    try {
-      // Finds a missing route or token before the upload.
-      api.requirePath(PATH);
-    } catch (ApiException e) {
-      if (e.status() != NOT_FOUND) {
-        throw e;
-      }
-      if (!only.isEmpty()) {
-        throw lacksOnly();
-      }
-      return restoreValues(in);
-    }
-    if (!only.isEmpty() && !mayKnowOnly(api)) {
-      throw lacksOnly();
-    }
+    api.requirePath(PATH); // Finds a missing token before the upload.
     try (InterruptNotice watched = InterruptNotice.watch(in, this::complain)) {
       return upload(api, watched, size);
     } catch (ApiException e) {
@@ -184,25 +155,6 @@ public final class RestoreCommand extends AppCommand {
               "a proxy in front of the node refuses a file of this size; raise its limit, or give"
                   + " the address of the node itself with --url");
     }
-  }
-
-  /**
-   * An earlier release refuses the mode in any case, but says so in the terms of HTTP, and breaks
-   * off a long upload.
-   */
-  private static boolean mayKnowOnly(ApiClient api) throws NotReachableException {
-    try {
-      JsonNode route = api.get("/api/v1/openapi.json").path("paths").path(PATH).path("post");
-      return route.path("parameters").findValuesAsString("name").contains("only");
-    } catch (ApiException e) {
-      return e.status() != NOT_FOUND;
-    }
-  }
-
-  private static ApiException lacksOnly() {
-    return new ApiException(
-        "the node runs an earlier release, which lacks --only; nothing was restored. Upgrade one"
-            + " node, and give its address with --url");
   }
 
   private String query() {
@@ -289,58 +241,6 @@ public final class RestoreCommand extends AppCommand {
                     what,
                     counts.get("present"),
                     leftOut > 0 ? "; " + leftOut + why : ""));
-  }
-
-  /** Sends a request for each value, as nodes without {@link #PATH} need it. */
-  private boolean restoreValues(InputStream in)
-      throws IOException, NotReachableException, ApiException {
-    String why = "the node runs an earlier release";
-    if (keepRemovals) {
-      throw new ApiException("--keep-removals is not possible, because " + why);
-    }
-    Map<OverlayKey, Value.Dictionary> values = new HashMap<>();
-    Map<String, Long> counters = new TreeMap<>();
-    new BackupReader(in)
-        .read(
-            new BackupReader.Content() {
-              @Override
-              public void value(OverlayKey key, Value.Dictionary value) {
-                values.put(key, value);
-              }
-
-              @Override
-              public void counter(String name, long value) {
-                counters.put(name, value);
-              }
-            });
-    boolean done = new Restoration(this, client, overwrite).write(values);
-    if (!counters.isEmpty()) {
-      int restored = restoreCounters(counters);
-      out()
-          .println(
-              "restored "
-                  + restored
-                  + " counters; "
-                  + (counters.size() - restored)
-                  + " were there already");
-      warnWithoutHistory(why, restored);
-    }
-    return done;
-  }
-
-  private int restoreCounters(Map<String, Long> counters)
-      throws NotReachableException, ApiException {
-    JsonNode present = client.client().get("/api/v1/counters");
-    int restored = 0;
-    for (Map.Entry<String, Long> saved : counters.entrySet()) {
-      long missing = saved.getValue() - present.path(saved.getKey()).asLong(0);
-      if (!present.has(saved.getKey()) || (overwrite && missing != 0)) {
-        byte[] json = ("{\"add\":" + missing + "}").getBytes(StandardCharsets.UTF_8);
-        client.client().send("POST", SharedCommand.path("counters", saved.getKey()), json);
-        restored++;
-      }
-    }
-    return restored;
   }
 
   private void warnWithoutHistory(String why, long counters) {

@@ -86,10 +86,7 @@ public final class SendCommand extends AppCommand {
     out.println(
         Printable.of(reason.isEmpty() ? outcome : outcome + ": " + reason.replace('_', ' ')));
     out.flush();
-    // The first release ignores the wish to wait.
-    if (waits
-        && (outcome.equals("queued")
-            || (outcome.equals("sent") && priority == Priority.CRITICAL))) {
+    if (waits && outcome.equals("queued")) {
       return ExitCode.OUTCOME_UNKNOWN;
     }
     return outcome.equals("dropped") || outcome.equals("rejected")

@@ -59,12 +59,7 @@ public final class TopicCommand extends CommandGroup {
 
     @Override
     public Integer call() throws NotReachableException, ApiException {
-      JsonNode topics;
-      try {
-        topics = client.client().get(PATH);
-      } catch (ApiException e) {
-        throw client.client().explained(e, PATH, TOPICS);
-      }
+      JsonNode topics = client.client().get(PATH);
       if (json.isSet()) {
         out().println(topics);
       } else if (topics.isEmpty()) {
@@ -150,11 +145,7 @@ public final class TopicCommand extends CommandGroup {
         throw usageError(e);
       }
       String path = SharedCommand.path(TOPICS, name) + "?priority=" + JsonNames.of(priority);
-      try {
-        return MessageRequest.post(client.client(), path, body);
-      } catch (ApiException e) {
-        throw client.client().explained(e, PATH, TOPICS);
-      }
+      return MessageRequest.post(client.client(), path, body);
     }
 
     private static String line(JsonNode outcome) {
@@ -201,8 +192,6 @@ public final class TopicCommand extends CommandGroup {
         tell("the node has ended the stream");
       } catch (IOException e) {
         tell("the connection broke: " + e.getMessage());
-      } catch (ApiException e) {
-        throw client.client().explained(e, PATH, TOPICS);
       }
       return ExitCode.NOT_REACHABLE;
     }

@@ -31,12 +31,7 @@ public final class LocksCommand extends AppCommand {
 
   @Override
   public Integer call() throws NotReachableException, ApiException {
-    JsonNode locks;
-    try {
-      locks = client.client().get(RemoteLease.PATH);
-    } catch (ApiException e) {
-      throw client.client().explained(e, RemoteLease.PATH, RemoteLease.FEATURE);
-    }
+    JsonNode locks = client.client().get(RemoteLease.PATH);
     if (json.isSet()) {
       out().println(locks);
     } else if (locks.isEmpty()) {
@@ -70,7 +65,6 @@ public final class LocksCommand extends AppCommand {
         WARNING
       })
   static final class Release extends AppCommand {
-    private static final int NOT_ALLOWED = 405;
 
     @Parameters(paramLabel = "NAME", description = "Name of the lock.")
     private String name = "";
@@ -91,13 +85,7 @@ public final class LocksCommand extends AppCommand {
       err().println("warning: " + WARNING);
       err().flush();
       String path = RemoteLease.PATH + "/" + PathId.encode(name) + "?token=" + PathId.encode(token);
-      try {
-        client.client().send("DELETE", path, new byte[0]);
-      } catch (ApiException e) {
-        throw e.status() == NOT_ALLOWED
-            ? new ApiException("the node runs an earlier release, which cannot free a lock")
-            : client.client().explained(e, RemoteLease.PATH, RemoteLease.FEATURE);
-      }
+      client.client().send("DELETE", path, new byte[0]);
       out().println("the lock was released");
       out().flush();
       return ExitCode.DONE;

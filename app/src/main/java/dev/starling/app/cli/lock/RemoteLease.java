@@ -11,17 +11,11 @@ import tools.jackson.databind.JsonNode;
 /** A lease that a node holds for this process. Thread-safe. */
 final class RemoteLease {
   static final String PATH = "/api/v1/locks";
-  static final String FEATURE = "locks";
   static final int NOT_FOUND = 404;
   static final int TAKEN = 409;
 
-  private static final int BAD_REQUEST = 400;
-
   /** One request waits as long as it can, since the next one joins the end of the queue. */
   private static final long LONGEST_WAIT_MILLIS = Duration.ofDays(7).toMillis();
-
-  /** Earlier releases refuse to wait for longer. */
-  private static final long SHORT_WAIT_MILLIS = 15_000;
 
   /**
    * The longest life of a lease before its first renewal. A proxy may keep waiting for a process
@@ -63,9 +57,8 @@ final class RemoteLease {
             + "&atLeastMs="
             + terms.atLeast.toMillis();
     long begin = System.nanoTime();
-    long longest = LONGEST_WAIT_MILLIS;
     for (long left = wait.toMillis(); ; ) {
-      long millis = Math.min(left, longest);
+      long millis = Math.min(left, LONGEST_WAIT_MILLIS);
       try {
         JsonNode lease =
             client
@@ -77,16 +70,12 @@ final class RemoteLease {
             lease.path("token").asString(),
             terms.ttl);
       } catch (ApiException e) {
-        if (e.status() == BAD_REQUEST && millis > SHORT_WAIT_MILLIS) {
-          longest = SHORT_WAIT_MILLIS;
-          continue;
-        }
         if (e.isTemporary() && left > 0) {
           Thread.sleep(PAUSE_MILLIS);
         }
         left = wait.toMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
         if (left <= 0 || !(e.isTemporary() || e.status() == TAKEN)) {
-          throw client.explained(e, PATH, FEATURE);
+          throw e;
         }
       }
     }

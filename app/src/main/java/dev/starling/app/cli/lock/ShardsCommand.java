@@ -37,12 +37,7 @@ public final class ShardsCommand extends AppCommand {
 
   @Override
   public Integer call() throws NotReachableException, ApiException {
-    JsonNode answer;
-    try {
-      answer = client.client().get(PATH + segment(name) + segment(key));
-    } catch (ApiException e) {
-      throw client.client().explained(e, PATH, "shards");
-    }
+    JsonNode answer = client.client().get(PATH + segment(name) + segment(key));
     if (key != null && !answer.hasNonNull("owner")) {
       throw new ApiException(
           "shard %s has no owner at the moment; try again".formatted(answer.path("shard")));

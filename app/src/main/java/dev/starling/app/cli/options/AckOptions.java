@@ -79,10 +79,6 @@ public final class AckOptions {
       }
       throw e;
     }
-    if (response.header("Starling-Ack").isEmpty()) {
-      throw unknown(
-          "the node has the write, but runs an earlier release that cannot wait for other nodes");
-    }
     return response.body();
   }
 

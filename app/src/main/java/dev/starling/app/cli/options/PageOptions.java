@@ -66,10 +66,6 @@ public final class PageOptions {
     do {
       String target = path + (path.contains("?") ? "&" : "?") + query(left, position);
       ApiClient.Response page = api.request("GET", target, new byte[0]);
-      if (page.header("Link").isEmpty() && selectsAPart()) {
-        throw new ApiException(
-            "the node runs an earlier release, which lacks --prefix, --search, --limit and --after");
-      }
       left -= pages.applyAsInt(page.body());
       position = Pages.next(page, position);
     } while (position != null && left > 0);

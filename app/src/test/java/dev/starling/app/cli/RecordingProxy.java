@@ -9,22 +9,12 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/**
- * A proxy that makes a node look like the first release: it lacks routes and ignores parameters.
- */
-final class EarlierRelease implements AutoCloseable {
-  private static final Set<String> LATER =
-      Set.of(
-          "/api/v1/restore",
-          "/api/v1/voters",
-          "/api/v1/tags",
-          "/api/v1/node/tags",
-          "/api/v1/shards");
-
+/** A proxy that notes the methods of the requests that it passes to a node. */
+final class RecordingProxy implements AutoCloseable {
   /** Those of all requests so far. */
   final Queue<String> methods = new ConcurrentLinkedQueue<>();
 
@@ -33,7 +23,7 @@ final class EarlierRelease implements AutoCloseable {
   private final HttpServer server;
   private final URI node;
 
-  EarlierRelease(URI node) throws IOException {
+  RecordingProxy(URI node) throws IOException {
     this.node = node;
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::forward);
@@ -47,21 +37,16 @@ final class EarlierRelease implements AutoCloseable {
   private void forward(HttpExchange exchange) throws IOException {
     try (exchange) {
       methods.add(exchange.getRequestMethod());
-      String path = exchange.getRequestURI().getRawPath();
-      String query = String.valueOf(exchange.getRequestURI().getRawQuery());
-      String target = LATER.stream().anyMatch(path::startsWith) ? "/none" : path;
       byte[] body = exchange.getRequestBody().readAllBytes();
       HttpRequest request =
-          HttpRequest.newBuilder(
-                  URI.create(node + target + (query.startsWith("ttlMs") ? "?" + query : "")))
+          HttpRequest.newBuilder(URI.create(node.toString() + exchange.getRequestURI()))
               .method(exchange.getRequestMethod(), HttpRequest.BodyPublishers.ofByteArray(body))
               .build();
       HttpResponse<byte[]> answer =
           client.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray()).join();
-      answer
-          .headers()
-          .firstValue("Content-Type")
-          .ifPresent(type -> exchange.getResponseHeaders().set("Content-Type", type));
+      for (String name : List.of("Starling-Api", "Content-Type", "Link")) {
+        exchange.getResponseHeaders().put(name, answer.headers().allValues(name));
+      }
       int length = answer.body().length;
       exchange.sendResponseHeaders(answer.statusCode(), length == 0 ? -1 : length);
       exchange.getResponseBody().write(answer.body());
