@@ -38,8 +38,6 @@ module dev.starling.swarm {
       dev.starling.testkit;
   exports dev.starling.swarm.internal.messaging to
       dev.starling.testkit;
-  exports dev.starling.swarm.internal.notes to
-      dev.starling.testkit;
   exports dev.starling.swarm.internal.outbox to
       dev.starling.testkit;
   exports dev.starling.swarm.internal.state to

@@ -70,7 +70,8 @@ class SwarmServerTest {
   }
 
   private void receive(String text) {
-    swarm.emit(new MessageReceived(1, 1, "b@h", Priority.CRITICAL, false, Value.of(text)));
+    swarm.emit(
+        new MessageReceived(1, 1, "b@h", Priority.CRITICAL, false, Value.of(text), null, null));
   }
 
   @Test

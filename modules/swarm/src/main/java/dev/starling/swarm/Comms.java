@@ -8,7 +8,6 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.internal.host.Conversions;
-import dev.starling.swarm.internal.notes.RecordNotes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -105,22 +104,17 @@ public interface Comms {
   /**
    * Returns the neighbor that has relayed a message to this node; null if its sender has handed it
    * over itself. TLS proves only the name of that neighbor, and {@code from} is what it claims.
-   *
-   * @param message the instance that a handler or listener has received, and not a copy
    */
   static @Nullable String via(MessageReceived message) {
-    return RecordNotes.VIA.get(message);
+    return message.via();
   }
 
   /**
    * Returns the id that {@link Outbox#send} has returned for a message; null if it is not from an
    * outbox. It is the same at each delivery and on each node. The sender chooses it, so use it
    * together with {@code from} to recognize a repeat.
-   *
-   * @param message the instance that a handler or listener has received, and not a copy
    */
   static @Nullable String storedId(MessageReceived message) {
-    Object id = RecordNotes.STORED_ID.get(message);
-    return id == null ? null : id.toString();
+    return message.storedId();
   }
 }

@@ -1,6 +1,6 @@
 package dev.starling.swarm;
 
-import dev.starling.swarm.internal.notes.ReadableText;
+import dev.starling.swarm.internal.text.ReadableText;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package dev.starling.swarm;
 
 import dev.starling.core.api.Value;
-import dev.starling.swarm.internal.notes.ReadableText;
+import dev.starling.swarm.internal.text.ReadableText;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

@@ -1,9 +1,7 @@
 package dev.starling.swarm;
 
 import dev.starling.core.api.SendOutcome;
-import dev.starling.swarm.internal.notes.RecordNotes;
 import java.util.Collections;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -16,23 +14,18 @@ import java.util.TreeSet;
  *     SendOutcome#QUEUED} if it was not final at the timeout, or the node is silent. Only a
  *     critical message is ever {@link SendOutcome#DELIVERED}, which means that it has entered the
  *     queue of every subscriber on that node. Others are at best {@link SendOutcome#SENT}
+ * @param absent the subscribing nodes that were down because they had fallen silent. They have no
+ *     outcome, since the receipt does not wait for them. A critical message still reaches them if
+ *     the same process returns within {@link SwarmBuilder#criticalDeadline}; others do not
  */
-public record Receipt(SortedMap<String, SendOutcome> outcomes) {
-  /** Copies the outcomes. */
+public record Receipt(SortedMap<String, SendOutcome> outcomes, SortedSet<String> absent) {
+  /** Copies both. */
   public Receipt {
     outcomes = Collections.unmodifiableSortedMap(new TreeMap<>(outcomes));
-  }
-
-  /**
-   * Returns the subscribing nodes that were down because they had fallen silent. They have no
-   * outcome, since the receipt does not wait for them. A critical message still reaches them if the
-   * same process returns within {@link SwarmBuilder#criticalDeadline}; others do not.
-   *
-   * <p>This is no component of the record: {@code equals} ignores it, and a copy names nobody.
-   */
-  public SortedSet<String> absent() {
-    List<String> nodes = RecordNotes.ABSENT.get(this);
-    return nodes == null ? new TreeSet<>() : new TreeSet<>(nodes);
+    absent =
+        absent.isEmpty()
+            ? Collections.emptySortedSet()
+            : Collections.unmodifiableSortedSet(new TreeSet<>(absent));
   }
 
   /** Returns the nodes that have confirmed a critical message. */

@@ -1,8 +1,7 @@
 package dev.starling.swarm;
 
 import dev.starling.core.api.Priority;
-import dev.starling.swarm.internal.notes.ReadableText;
-import dev.starling.swarm.internal.notes.RecordNotes;
+import dev.starling.swarm.internal.text.ReadableText;
 import org.jspecify.annotations.Nullable;
 
 /** What a subscriber of a {@link Topic} receives. */
@@ -11,17 +10,14 @@ public sealed interface TopicEvent<T> {
    * A published value.
    *
    * @param from the full name of the publisher's node
+   * @param via the neighbor that has relayed it, or null, as {@link Comms#via} says
    */
-  record Message<T>(String from, Priority priority, T value) implements TopicEvent<T> {
-    /** Returns the neighbor that has relayed this message, or null, as {@link Comms#via} does. */
-    public @Nullable String via() {
-      return RecordNotes.VIA.get(this);
-    }
-
+  record Message<T>(String from, Priority priority, T value, @Nullable String via)
+      implements TopicEvent<T> {
     @Override
     public String toString() {
-      return "Message[from=%s, priority=%s, value=%s]"
-          .formatted(from, priority, ReadableText.of(value));
+      return "Message[from=%s, priority=%s, value=%s, via=%s]"
+          .formatted(from, priority, ReadableText.of(value), via);
     }
   }
 

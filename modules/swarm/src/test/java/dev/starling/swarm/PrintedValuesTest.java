@@ -85,8 +85,8 @@ class PrintedValuesTest {
     assertEquals(
         "Change[element=\"a\\n\", isMember=true]", new SharedSet.Change<>("a\n", true).toString());
     assertEquals(
-        "Message[from=a@h, priority=NORMAL, value=Bytes[07]]",
-        new TopicEvent.Message<>("a@h", Priority.NORMAL, new byte[] {7}).toString());
+        "Message[from=a@h, priority=NORMAL, value=Bytes[07], via=null]",
+        new TopicEvent.Message<>("a@h", Priority.NORMAL, new byte[] {7}, null).toString());
     assertEquals(
         "Change[joins={\"a\\n\": [1]}, leaves={}, present={}]",
         new Presence.Change(Map.of("a\n", List.of(Value.of(1))), Map.of(), Map.of()).toString());
@@ -132,14 +132,14 @@ class PrintedValuesTest {
     Value text = Value.of("a\n");
     List<Object> holders =
         List.of(
-            new SwarmEvent.MessageReceived(1, 2, "a@h", null, false, text),
+            new SwarmEvent.MessageReceived(1, 2, "a@h", null, false, text, null, null),
             new SwarmEvent.SharedChanged(1, SharedKind.MAP, "m", "k", null, text),
             new SharedEntry(text, 0),
             BeamAddress.global("a@h", text),
             new SharedMap.Change<>("k", null, text),
             new SharedMap.Change<>("k", null, new Order(text)),
             new SharedSet.Change<>(Optional.of(text), true),
-            new TopicEvent.Message<>("a@h", Priority.NORMAL, text),
+            new TopicEvent.Message<>("a@h", Priority.NORMAL, text, null),
             new Page<>(List.of(new SharedSet.Change<>(1, true), text), Optional.empty()),
             assertThrows(
                 IllegalArgumentException.class,

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -155,7 +156,7 @@ class TopicSwarmTest {
     b.comms().onMessage(message -> {});
 
     String large = "x".repeat(500_000);
-    Receipt last = new Receipt(new TreeMap<>());
+    Receipt last = new Receipt(new TreeMap<>(), new TreeSet<>());
     for (int i = 1; i <= 20; i++) {
       last = await(a.topic("texts", String.class).publish(large, Priority.CRITICAL));
       long sent = i;

@@ -19,7 +19,6 @@ import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import dev.starling.swarm.internal.messaging.InboxProblems;
 import dev.starling.swarm.internal.messaging.MessageInbox;
-import dev.starling.swarm.internal.notes.RecordNotes;
 import dev.starling.swarm.internal.outbox.OutboxView;
 import dev.starling.swarm.internal.topic.TopicHub;
 import dev.starling.swarm.internal.topic.Topics;
@@ -109,7 +108,6 @@ final class EventHubs {
       this.forget = forget;
       this.starts = !process.config().leaf();
       inbox.setEarly(starts);
-      process.core().comms().whenRelayed(RecordNotes.VIA::put);
       this.labels =
           new Labels(
               access,

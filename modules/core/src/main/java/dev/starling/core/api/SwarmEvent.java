@@ -108,11 +108,13 @@ public sealed interface SwarmEvent {
    *
    * @param number counts the messages that this process has received, from 1
    * @param from the full name of the sender. If the message was relayed, that is what the neighbor
-   *     {@code Comms.via(message)} claims
+   *     {@code via} claims
    * @param priority its priority; null if the sender is a plain BEAM node
    * @param redelivered whether the message may have been received before, by this process or an
    *     earlier one with the same node name. Always true for a stored message that was sent to a
    *     pattern
+   * @param via the neighbor that has relayed it; null if its sender has handed it over itself
+   * @param storedId the id that the sender's outbox gave it; null if it is not from an outbox
    */
   record MessageReceived(
       long atMillis,
@@ -120,12 +122,22 @@ public sealed interface SwarmEvent {
       String from,
       @Nullable Priority priority,
       boolean redelivered,
-      Value body)
+      Value body,
+      @Nullable String via,
+      @Nullable String storedId)
       implements SwarmEvent {
     @Override
     public String toString() {
-      return "MessageReceived[atMillis=%s, number=%s, from=%s, priority=%s, redelivered=%s, body=%s]"
-          .formatted(atMillis, number, from, priority, redelivered, ValueText.readable(body));
+      return "MessageReceived[atMillis=%s, number=%s, from=%s, priority=%s, redelivered=%s, body=%s, via=%s, storedId=%s]"
+          .formatted(
+              atMillis,
+              number,
+              from,
+              priority,
+              redelivered,
+              ValueText.readable(body),
+              via,
+              storedId);
     }
   }
 

@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -123,11 +122,6 @@ public final class CommsManager implements Protocol {
   /** Sets who is told that a node behind relays knows a higher incarnation of this one. */
   public void whenOutdated(ObjLongConsumer<Now> raiseAbove) {
     incarnations.raiseWith(raiseAbove);
-  }
-
-  /** Sets who learns, before its event is emitted, which neighbor has relayed a message. */
-  public void whenRelayed(BiConsumer<SwarmEvent.MessageReceived, String> listener) {
-    inbound.whenRelayed(listener);
   }
 
   /**

@@ -16,7 +16,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +35,6 @@ final class Inbound {
   /** Critical messages that are not handled yet, by the number of their event. */
   private final Map<Long, Open> open = new HashMap<>();
 
-  private BiConsumer<SwarmEvent.MessageReceived, String> relayed = (message, via) -> {};
   private long received;
   private long openBytes;
   private int openToSelf;
@@ -64,10 +62,6 @@ final class Inbound {
     this.events = events;
   }
 
-  void whenRelayed(BiConsumer<SwarmEvent.MessageReceived, String> listener) {
-    relayed = listener;
-  }
-
   SendOutcome sendToSelf(
       Now now, String from, Value body, long bytes, Priority priority, Completion last) {
     if (priority != Priority.CRITICAL) {
@@ -81,14 +75,14 @@ final class Inbound {
     } else {
       openToSelf++;
       openBytesToSelf += bytes;
-      emit(new Open(toEvent(now, from, null, priority, false, body), 0, 0, 0, bytes, last));
+      emit(new Open(toEvent(now, from, null, priority, false, body, null), 0, 0, 0, bytes, last));
     }
     return SendOutcome.SENT;
   }
 
   /** A message that is not critical. */
   void handle(Now now, String from, @Nullable String via, @Nullable Priority priority, Value body) {
-    events.accept(toEvent(now, from, via, priority, false, body));
+    events.accept(toEvent(now, from, via, priority, false, body, null));
   }
 
   /**
@@ -135,7 +129,7 @@ final class Inbound {
       if (hasRoom(receiver, bytes) && receiver.take(number, bytes)) {
         openBytes += bytes;
         SwarmEvent.MessageReceived event =
-            toEvent(now, from, via, Priority.CRITICAL, critical.again(), body);
+            toEvent(now, from, via, Priority.CRITICAL, critical.again(), body, null);
         emit(new Open(event, critical.session(), critical.receiver(), number, bytes, null));
       } else {
         allTaken = false;
@@ -267,12 +261,9 @@ final class Inbound {
       @Nullable String via,
       @Nullable Priority priority,
       boolean again,
-      Value body) {
-    SwarmEvent.MessageReceived message =
-        new SwarmEvent.MessageReceived(now.epochMillis(), ++received, from, priority, again, body);
-    if (via != null) {
-      relayed.accept(message, via);
-    }
-    return message;
+      Value body,
+      @Nullable String storedId) {
+    return new SwarmEvent.MessageReceived(
+        now.epochMillis(), ++received, from, priority, again, body, via, storedId);
   }
 }

@@ -155,9 +155,9 @@ public final class OutboxChannel implements Source {
 
   /** Returns the event for a received message, without reporting it. */
   public SwarmEvent.MessageReceived toEvent(
-      Now now, String from, String via, boolean again, Value body) {
+      Now now, String from, String via, boolean again, Value body, String storedId) {
     return inbound.toEvent(
-        now, from, via.equals(from) ? null : via, Priority.CRITICAL, again, body);
+        now, from, via.equals(from) ? null : via, Priority.CRITICAL, again, body, storedId);
   }
 
   /** Sends an ordinary critical message to a node with a path. The caller sends one at a time. */

@@ -21,9 +21,6 @@ public interface Handlers {
    */
   void offer(SwarmEvent.MessageReceived message, long deadlineNanos);
 
-  /** Tells the id of a message, before it is offered. */
-  default void identify(SwarmEvent.MessageReceived message, LetterId id) {}
-
   /** No handler may start for the message with that number. Its verdict still follows. */
   void withdraw(long number);
 }

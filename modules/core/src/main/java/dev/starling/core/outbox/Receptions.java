@@ -148,16 +148,15 @@ final class Receptions {
     } else if (body == null) {
       conclude(reception, position, Verdict.SKIPPED);
     } else {
+      LetterId id = new LetterId(known.key().series(), item.number());
       SwarmEvent.MessageReceived event =
-          channel.toEvent(now, reception.from, via, item.again(), body);
+          channel.toEvent(now, reception.from, via, item.again(), body, id.toString());
       long bytes = MESSAGE_BYTES + ValueMemory.bytes(body);
       long deadlineNanos = reception.toNanos(item.deadlineMillis());
       offeredBytes += bytes;
       reception.offeredBytes += bytes;
-      LetterId id = new LetterId(known.key().series(), item.number());
       offers.put(event.number(), new Offer(reception, position, id, bytes, deadlineNanos));
       reception.handleOffered(position, event.number());
-      handlers.identify(event, id);
       handlers.offer(event, deadlineNanos);
     }
   }

@@ -54,7 +54,7 @@ class HttpPageTest {
           new SwarmEvent.RoleChanged(1, "b@h", Role.WINGMATE, Role.COMMANDER),
           new SwarmEvent.LinkChanged(1, "b@h", LinkQuality.GOOD, LinkQuality.POOR),
           new SwarmEvent.EventsMissed(1, 5),
-          new SwarmEvent.MessageReceived(1, 1, "b@h", Priority.HIGH, false, VALUE),
+          new SwarmEvent.MessageReceived(1, 1, "b@h", Priority.HIGH, false, VALUE, null, null),
           changed(OverlayKind.ENTITY, VALUE),
           changed(OverlayKind.ENTITY, null),
           changed(OverlayKind.WAYPOINT, VALUE),

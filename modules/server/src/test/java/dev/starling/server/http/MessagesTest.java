@@ -9,7 +9,6 @@ import dev.starling.core.api.SendOutcome.Reason;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
 import dev.starling.server.internal.JsonNames;
-import dev.starling.swarm.internal.notes.RecordNotes;
 import dev.starling.testkit.support.FakeSwarm;
 import java.io.IOException;
 import java.net.http.HttpResponse;
@@ -146,10 +145,10 @@ class MessagesTest {
     assertEquals("[]", api.get(MESSAGES).body());
     api.swarm.emit(
         new MessageReceived(
-            7, 1, "b@h", Priority.CRITICAL, true, Value.map(Map.of("a", Value.NULL))));
+            7, 1, "b@h", Priority.CRITICAL, true, Value.map(Map.of("a", Value.NULL)), null, null));
     api.swarm.emit(
         new MessageReceived(
-            8, 0, "beam@h", null, false, Value.tuple(Value.atom("ok"), Value.of(1.5))));
+            8, 0, "beam@h", null, false, Value.tuple(Value.atom("ok"), Value.of(1.5)), null, null));
 
     assertEquals(
         "[{\"at\":8,\"from\":\"beam@h\",\"priority\":null,\"redelivered\":false,\"body\":[\"ok\",1.5]},"
@@ -159,8 +158,8 @@ class MessagesTest {
 
   @Test
   void namesTheRelayOfAMessage() throws Exception {
-    MessageReceived message = new MessageReceived(7, 1, "b@h", Priority.HIGH, false, Value.of(1));
-    RecordNotes.VIA.put(message, "relay@h");
+    MessageReceived message =
+        new MessageReceived(7, 1, "b@h", Priority.HIGH, false, Value.of(1), "relay@h", null);
     api.swarm.emit(message);
 
     assertEquals(
@@ -171,7 +170,8 @@ class MessagesTest {
   @Test
   void keepsTheLastThousand() throws Exception {
     for (int i = 0; i < 1_001; i++) {
-      api.swarm.emit(new MessageReceived(i, i, "b@h", Priority.LOW, false, Value.of(i)));
+      api.swarm.emit(
+          new MessageReceived(i, i, "b@h", Priority.LOW, false, Value.of(i), null, null));
     }
     JsonNode shown = Api.MAPPER.readTree(api.get(MESSAGES).body());
     assertEquals(1_000, shown.size());

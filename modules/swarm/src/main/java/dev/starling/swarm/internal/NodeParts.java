@@ -50,7 +50,6 @@ import dev.starling.swarm.internal.messaging.MessageInbox;
 import dev.starling.swarm.internal.messaging.PlainMessageServer;
 import dev.starling.swarm.internal.messaging.StarlingServer;
 import dev.starling.swarm.internal.messaging.UserConnector;
-import dev.starling.swarm.internal.notes.RecordNotes;
 import dev.starling.swarm.internal.outbox.OutboxDisk;
 import dev.starling.swarm.internal.outbox.OutboxThread;
 import dev.starling.swarm.internal.outbox.OutboxView;
@@ -270,7 +269,6 @@ final class NodeParts {
     StateJournal.Image kept = disk == null ? StateJournal.Image.EMPTY : disk.recoveredState();
     SwarmCore core =
         new SwarmCore(config, incarnation, kept, disk, new SplittableRandom(), transport, events);
-    core.comms().whenRelayed(RecordNotes.VIA::put);
     core.sessions().limitLeaves(room);
     Register register = core.register();
     if (register != null && certificates != null) {

@@ -9,7 +9,7 @@ import dev.starling.core.message.RosterEntry;
 import dev.starling.core.message.RosterMessage;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.DialFailure;
-import dev.starling.swarm.internal.notes.ReadableText;
+import dev.starling.swarm.internal.text.ReadableText;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;

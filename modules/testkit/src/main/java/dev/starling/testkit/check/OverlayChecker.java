@@ -12,7 +12,7 @@ import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Write;
-import dev.starling.swarm.internal.notes.ReadableText;
+import dev.starling.swarm.internal.text.ReadableText;
 import dev.starling.testkit.world.CoreInput;
 import dev.starling.testkit.world.Observer;
 import dev.starling.testkit.world.SimulatedProcess;

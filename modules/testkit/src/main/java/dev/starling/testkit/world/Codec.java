@@ -4,7 +4,7 @@ import dev.starling.core.message.Message;
 import dev.starling.erldist.codec.TermDecoder;
 import dev.starling.erldist.codec.TermFormatException;
 import dev.starling.erldist.codec.TermLimits;
-import dev.starling.swarm.internal.notes.ReadableText;
+import dev.starling.swarm.internal.text.ReadableText;
 import dev.starling.swarm.internal.wire.MessageCodec;
 import dev.starling.swarm.internal.wire.MessageReader;
 import dev.starling.swarm.internal.wire.MessageWriter;

@@ -3,7 +3,7 @@ package dev.starling.testkit.world;
 import dev.starling.core.message.Lane;
 import dev.starling.core.message.Message;
 import dev.starling.core.port.LinkWriter;
-import dev.starling.swarm.internal.notes.ReadableText;
+import dev.starling.swarm.internal.text.ReadableText;
 import dev.starling.swarm.internal.wire.BundleReader;
 import dev.starling.swarm.internal.wire.BundleWriter;
 import io.netty.buffer.ByteBuf;

@@ -3,7 +3,6 @@ package dev.starling.testkit.messages;
 import static dev.starling.testkit.Internals.worldOf;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Right;
@@ -13,6 +12,7 @@ import dev.starling.core.api.Value;
 import dev.starling.swarm.Comms;
 import dev.starling.swarm.TopicEvent;
 import dev.starling.testkit.VirtualSwarm;
+import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -66,8 +66,37 @@ class RelayedSenderTest {
     sendFromAll(priority);
 
     assertPaths("base null", "truck null", "drone truck");
-    assertNull(
-        new TopicEvent.Message<>("drone", priority, "x").via(), "an equal message is another one");
+  }
+
+  @Test
+  void aCopyStillNamesTheRelay() {
+    start(Rights.parse("truck@* send\ndrone@* send-own"));
+    sendFromAll(Priority.HIGH);
+
+    messages.replaceAll(RelayedSenderTest::copyOf);
+    publications.replaceAll(RelayedSenderTest::copyOf);
+
+    assertPaths("base null", "truck null", "drone truck");
+  }
+
+  /** Copies as a serializer does, by the components of the record. */
+  @SuppressWarnings("unchecked")
+  private static <R extends Record> R copyOf(R original) {
+    List<Class<?>> types = new ArrayList<>();
+    List<Object> values = new ArrayList<>();
+    try {
+      for (RecordComponent component : original.getClass().getRecordComponents()) {
+        types.add(component.getType());
+        values.add(component.getAccessor().invoke(original));
+      }
+      return (R)
+          original
+              .getClass()
+              .getConstructor(types.toArray(Class<?>[]::new))
+              .newInstance(values.toArray());
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("a public record can be copied", e);
+    }
   }
 
   @Test

@@ -14,7 +14,7 @@ class ReceivedMessagesTest {
 
   private void receive(int number, int characters) {
     Value body = Value.of("x".repeat(characters));
-    messages.add(new MessageReceived(0, number, "b", null, false, body));
+    messages.add(new MessageReceived(0, number, "b", null, false, body, null, null));
   }
 
   private List<Long> shown() {

@@ -25,7 +25,7 @@ import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
-import dev.starling.swarm.internal.notes.ReadableText;
+import dev.starling.swarm.internal.text.ReadableText;
 import dev.starling.swarm.internal.wire.MessageCodec;
 import dev.starling.swarm.internal.wire.MessageWriter;
 import dev.starling.swarm.internal.wire.TermBuffer;

@@ -6,7 +6,7 @@ import dev.starling.journal.DirectoryStorage;
 import dev.starling.journal.JournalException;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.disk.JournalRecords;
-import dev.starling.swarm.internal.notes.ReadableText;
+import dev.starling.swarm.internal.text.ReadableText;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.LinkedHashMap;

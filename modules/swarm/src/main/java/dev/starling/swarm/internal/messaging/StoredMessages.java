@@ -3,8 +3,6 @@ package dev.starling.swarm.internal.messaging;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.message.StoredMessage.Verdict;
 import dev.starling.core.outbox.Handlers;
-import dev.starling.core.outbox.LetterId;
-import dev.starling.swarm.internal.notes.RecordNotes;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -145,11 +143,6 @@ public final class StoredMessages implements Handlers {
       }
       verdicts.accept(message, verdict);
     }
-  }
-
-  @Override
-  public void identify(MessageReceived message, LetterId id) {
-    RecordNotes.STORED_ID.put(message, id);
   }
 
   @Override

@@ -4,7 +4,6 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.swarm.internal.events.BufferMemory;
 import dev.starling.swarm.internal.events.FairQueue;
-import dev.starling.swarm.internal.notes.RecordNotes;
 import org.jspecify.annotations.Nullable;
 
 /** A received message that the program has not handled yet. Guarded by its {@link MessageInbox}. */
@@ -58,12 +57,15 @@ final class Waiting implements FairQueue.Item {
     if (attempts == 0) {
       return message;
     }
-    MessageReceived again =
-        new MessageReceived(
-            message.atMillis(), message.number(), from(), message.priority(), true, message.body());
-    RecordNotes.VIA.copy(message, again);
-    RecordNotes.STORED_ID.copy(message, again);
-    return again;
+    return new MessageReceived(
+        message.atMillis(),
+        message.number(),
+        from(),
+        message.priority(),
+        true,
+        message.body(),
+        message.via(),
+        message.storedId());
   }
 
   @Override

@@ -9,7 +9,6 @@ import dev.starling.swarm.TopicEvent.Cause;
 import dev.starling.swarm.internal.events.FairQueue;
 import dev.starling.swarm.internal.events.SerialRunner;
 import dev.starling.swarm.internal.events.Unfinished;
-import dev.starling.swarm.internal.notes.RecordNotes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -360,10 +359,8 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
       miss(1, Cause.UNREADABLE, "a value from " + batch.from() + " does not fit: " + why);
       return;
     }
-    TopicEvent.Message<T> event = new TopicEvent.Message<>(batch.from(), batch.priority(), value);
-    if (batch.via() != null) {
-      RecordNotes.VIA.put(event, batch.via());
-    }
+    TopicEvent.Message<T> event =
+        new TopicEvent.Message<>(batch.from(), batch.priority(), value, batch.via());
     call(event);
   }
 

@@ -32,7 +32,6 @@ import dev.starling.swarm.internal.loop.InputQueue;
 import dev.starling.swarm.internal.loop.Lifetime;
 import dev.starling.swarm.internal.loop.LostMessages;
 import dev.starling.swarm.internal.loop.PendingCalls;
-import dev.starling.swarm.internal.notes.RecordNotes;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -294,10 +293,7 @@ public final class Topics {
           noteLoss(each.getKey(), outcome.reason());
         }
       }
-      Receipt receipt = new Receipt(outcomes);
-      if (!absent.isEmpty()) {
-        RecordNotes.ABSENT.put(receipt, absent);
-      }
+      Receipt receipt = new Receipt(outcomes, new TreeSet<>(absent));
       loop.afterInput(() -> all.forEach(call -> call.receipt().complete(receipt)));
     }
   }

@@ -100,7 +100,7 @@ class EventHubTest {
     hub.subscribe(event -> {});
     Value large = Value.of("я".repeat(100_000));
     for (int i = 0; i < 10; i++) {
-      hub.emit(new SwarmEvent.MessageReceived(i, i, "b", null, false, large));
+      hub.emit(new SwarmEvent.MessageReceived(i, i, "b", null, false, large, null, null));
     }
     hub.emit(event(10));
     assertEquals(2 * 7, hub.dropped());

@@ -42,7 +42,7 @@ class HeldMessagesTest {
   }
 
   private static MessageReceived message(long number, Priority priority, Value body) {
-    return new MessageReceived(0, number, "b", priority, false, body);
+    return new MessageReceived(0, number, "b", priority, false, body, null, null);
   }
 
   private static List<Long> numbers(List<ClientInbox.Entry> entries) {

@@ -75,7 +75,8 @@ final class InboxBench implements MessageInbox.Outcomes {
   }
 
   MessageReceived next(Priority priority) {
-    return new MessageReceived(0, ++numbers, "base", priority, false, Value.of("order"));
+    return new MessageReceived(
+        0, ++numbers, "base", priority, false, Value.of("order"), null, null);
   }
 
   void receive(int count, Priority priority) {

@@ -16,7 +16,8 @@ class ListingCostTest {
     for (int i = 0; i < 4_000; i++) {
       messages.add(
           new Waiting(
-              new MessageReceived(0, i, "truck" + i, Priority.CRITICAL, false, Value.TRUE),
+              new MessageReceived(
+                  0, i, "truck" + i, Priority.CRITICAL, false, Value.TRUE, null, null),
               null,
               0));
     }

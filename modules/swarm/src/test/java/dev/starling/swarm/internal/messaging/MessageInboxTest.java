@@ -38,9 +38,15 @@ class MessageInboxTest {
     MessageInbox inbox =
         new MessageInbox(Runnable::run, 1_000_000, new NoOutcomes(), Duration.ofDays(1), () -> 0);
     inbox.subscribe(message -> heard.add(message.number()));
-    inbox.add(new MessageReceived(0, 1, "b", Priority.HIGH, false, Value.of("x")), later::add);
-    inbox.add(new MessageReceived(0, 2, "b", Priority.CRITICAL, false, Value.of("x")), later::add);
-    inbox.add(new MessageReceived(0, 3, "b", Priority.CRITICAL, false, Value.of("x")), later::add);
+    inbox.add(
+        new MessageReceived(0, 1, "b", Priority.HIGH, false, Value.of("x"), null, null),
+        later::add);
+    inbox.add(
+        new MessageReceived(0, 2, "b", Priority.CRITICAL, false, Value.of("x"), null, null),
+        later::add);
+    inbox.add(
+        new MessageReceived(0, 3, "b", Priority.CRITICAL, false, Value.of("x"), null, null),
+        later::add);
     assertEquals(List.of(1L, 2L), heard);
     assertEquals(1, later.size());
     later.remove().run();
@@ -55,12 +61,12 @@ class MessageInboxTest {
     inbox.subscribe(message -> heard.add(message.number()));
     Value large = Value.of("я".repeat(119_000));
     for (int i = 0; i < 1_000; i++) {
-      inbox.add(new MessageReceived(0, i, "b", Priority.NORMAL, false, large));
+      inbox.add(new MessageReceived(0, i, "b", Priority.NORMAL, false, large, null, null));
     }
     assertEquals(996, inbox.unhandled());
     later.remove().run();
     assertEquals(List.of(0L, 1L, 2L, 3L), heard);
-    inbox.add(new MessageReceived(0, 1_000, "b", Priority.NORMAL, false, large));
+    inbox.add(new MessageReceived(0, 1_000, "b", Priority.NORMAL, false, large, null, null));
     later.remove().run();
     assertEquals(5, heard.size());
   }
@@ -87,7 +93,7 @@ class MessageInboxTest {
             nowNanos[0] += TimeUnit.MINUTES.toNanos(1);
             inbox.expire();
           });
-      inbox.add(new MessageReceived(0, 1, "b", Priority.NORMAL, false, Value.of("x")));
+      inbox.add(new MessageReceived(0, 1, "b", Priority.NORMAL, false, Value.of("x"), null, null));
       assertTrue(logged.get(10, TimeUnit.SECONDS).contains("message handler has been busy"));
     } finally {
       logger.removeHandler(recorder);
@@ -99,8 +105,9 @@ class MessageInboxTest {
     MessageInbox inbox =
         new MessageInbox(later::add, 1_000_000, new NoOutcomes(), Duration.ofDays(1), () -> 0);
     Subscription first = inbox.subscribe(message -> {});
-    inbox.add(new MessageReceived(0, 1, "b", Priority.NORMAL, false, Value.of("old")));
-    inbox.add(new MessageReceived(0, 2, "b", Priority.CRITICAL, false, Value.of("critical")));
+    inbox.add(new MessageReceived(0, 1, "b", Priority.NORMAL, false, Value.of("old"), null, null));
+    inbox.add(
+        new MessageReceived(0, 2, "b", Priority.CRITICAL, false, Value.of("critical"), null, null));
     first.close();
     later.remove().run();
 

@@ -70,7 +70,8 @@ class SenderTurnsTest implements MessageInbox.Outcomes {
   private void receive(String from, String kind, int count) {
     Priority priority = kind.equals("high") ? Priority.HIGH : Priority.CRITICAL;
     for (int i = 0; i < count; i++) {
-      var message = new MessageReceived(0, ++numbers, from, priority, false, Value.of(from + i));
+      var message =
+          new MessageReceived(0, ++numbers, from, priority, false, Value.of(from + i), null, null);
       if (kind.equals("stored")) {
         stored.offer(message, TimeUnit.HOURS.toNanos(12));
       } else {
@@ -180,7 +181,9 @@ class SenderTurnsTest implements MessageInbox.Outcomes {
   }
 
   private void receivePiece() {
-    inbox.add(new MessageReceived(0, ++numbers, "a", Priority.CRITICAL, false, Value.of("piece")));
+    inbox.add(
+        new MessageReceived(
+            0, ++numbers, "a", Priority.CRITICAL, false, Value.of("piece"), null, null));
   }
 
   @Test

@@ -56,6 +56,7 @@ class StoredTurnsTest {
   }
 
   private static MessageReceived message(long number, Priority priority) {
-    return new MessageReceived(0, number, "base@yard", priority, false, Value.of(number));
+    return new MessageReceived(
+        0, number, "base@yard", priority, false, Value.of(number), null, null);
   }
 }

@@ -1,4 +1,4 @@
-package dev.starling.swarm.internal.notes;
+package dev.starling.swarm.internal.text;
 
 import dev.starling.core.mapping.PlainText;
 import dev.starling.core.mapping.RecordForm;
