@@ -109,6 +109,7 @@ module dev.starling.core {
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.topology to
+      dev.starling.server,
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.value to

@@ -68,6 +68,12 @@ module dev.starling.erldist {
       dev.starling.spring,
       dev.starling.swarm,
       dev.starling.testkit;
+  exports dev.starling.erldist.support to
+      dev.starling.bucket4j,
+      dev.starling.discovery,
+      dev.starling.server,
+      dev.starling.spring,
+      dev.starling.swarm;
   exports dev.starling.erldist.term to
       dev.starling.discovery,
       dev.starling.server,

@@ -1,5 +1,6 @@
 package dev.starling.app;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.app.cli.Cli;
 import dev.starling.app.crypto.NativeCrypto;
 import dev.starling.app.demo.NodeWithParent;
@@ -110,9 +111,7 @@ public final class WarmUp {
   }
 
   private static void startHere(Runnable node) {
-    Thread runner = new Thread(node, "node");
-    runner.setDaemon(true);
-    runner.start();
+    Daemons.start("node", node);
   }
 
   private static String[] node(String name, String gossipPort, String http) {

@@ -1,5 +1,6 @@
 package dev.starling.app.client;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.internal.Causes;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -26,7 +27,7 @@ public final class EventStream implements AutoCloseable {
 
   private final HttpCall call;
   private final BlockingQueue<Frame> frames = new ArrayBlockingQueue<>(MAX_AHEAD);
-  private final Thread reader = new Thread(this::read, "event-stream");
+  private final Thread reader = Daemons.create("event-stream", this::read);
   private @Nullable String lastEventId;
 
   /** A frame without an event carries an id, or marks the end of the stream. */
@@ -36,7 +37,6 @@ public final class EventStream implements AutoCloseable {
   EventStream(HttpCall call, @Nullable String lastEventId) {
     this.call = call;
     this.lastEventId = lastEventId;
-    reader.setDaemon(true);
     reader.start();
   }
 

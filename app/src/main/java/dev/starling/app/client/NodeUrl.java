@@ -1,5 +1,6 @@
 package dev.starling.app.client;
 
+import dev.starling.erldist.internal.HostPort;
 import java.net.IDN;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,14 +17,11 @@ public record NodeUrl(
     boolean secure, String host, int port, String prefix, @Nullable String userInfo) {
   private static final Pattern FORM =
       Pattern.compile(
-          "(?:(https?)://)?(?:([^@/?#\\s]*)@)?(\\[[0-9a-f:.]+(?:%\\w+)?]|[^\\[\\]:@/?#\\s]+)"
-              + "(?::(\\d{1,5}))?(/[^?#\\s]*)?",
-          Pattern.CASE_INSENSITIVE);
+          "(?:(https?)://)?(?:([^@/?#\\s]*)@)?([^/]+)(/[^?#\\s]*)?", Pattern.CASE_INSENSITIVE);
 
   private static final int HTTP_PORT = 80;
   private static final int HTTPS_PORT = 443;
   private static final int NODE_PORT = 4040;
-  private static final int MAX_PORT = 65_535;
 
   /**
    * Parses {@code https://host:port/prefix}. The scheme defaults to HTTP; without scheme and port,
@@ -39,20 +37,19 @@ public record NodeUrl(
     String scheme = form.group(1);
     boolean secure = "https".equalsIgnoreCase(scheme);
     int defaultPort = scheme == null ? NODE_PORT : secure ? HTTPS_PORT : HTTP_PORT;
-    int port = form.group(4) == null ? defaultPort : Integer.parseInt(form.group(4));
-    if (port < 1 || port > MAX_PORT) {
-      throw new IllegalArgumentException("not a port: " + port);
+    HostPort address = HostPort.split(form.group(3), defaultPort);
+    if (address == null || address.port() == 0) {
+      throw new IllegalArgumentException("not a host and a port from 1 to 65535");
     }
-    String host = form.group(3);
-    host = host.startsWith("[") ? host.substring(1, host.length() - 1) : IDN.toASCII(host);
-    String prefix = form.group(5) == null ? "" : form.group(5).replaceFirst("/+$", "");
-    return new NodeUrl(secure, host, port, prefix, form.group(2));
+    String host = IDN.toASCII(address.host());
+    String prefix = form.group(4) == null ? "" : form.group(4).replaceFirst("/+$", "");
+    return new NodeUrl(secure, host, address.port(), prefix, form.group(2));
   }
 
   /** Returns host and port as in the {@code Host} header. */
   String authority() {
-    String name = host.contains(":") ? "[" + host + "]" : host;
-    return port == (secure ? HTTPS_PORT : HTTP_PORT) ? name : name + ":" + port;
+    String address = new HostPort(host, port).toString();
+    return address.replaceFirst(":" + (secure ? HTTPS_PORT : HTTP_PORT) + "$", "");
   }
 
   /** Returns the URL without user name and password. */

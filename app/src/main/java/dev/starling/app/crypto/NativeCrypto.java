@@ -1,5 +1,6 @@
 package dev.starling.app.crypto;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.FirstTlsCaller;
 import java.io.IOException;
@@ -49,8 +50,7 @@ public final class NativeCrypto {
   }
 
   private static void installInBackground(Supplier<Path> folder) {
-    Thread loader = new Thread(() -> LOG.log(Level.INFO, install(folder)), "native-crypto");
-    loader.setDaemon(true);
+    Thread loader = Daemons.create("native-crypto", () -> LOG.log(Level.INFO, install(folder)));
     try {
       loader.start();
     } catch (OutOfMemoryError noThread) {

@@ -1,5 +1,6 @@
 package dev.starling.app.demo;
 
+import dev.starling.erldist.support.Daemons;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -22,9 +23,7 @@ final class ChildProcess {
   /** Starts a process and passes each line of its output to {@code output}. */
   static ChildProcess start(ProcessBuilder builder, Consumer<String> output) throws IOException {
     Process process = builder.redirectErrorStream(true).start();
-    Thread reader = new Thread(() -> read(process, output), "output-" + process.pid());
-    reader.setDaemon(true);
-    reader.start();
+    Daemons.start("output-" + process.pid(), () -> read(process, output));
     return new ChildProcess(process);
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.app.demo;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.erldist.internal.Causes;
@@ -31,7 +32,7 @@ final class EntityTraffic implements AutoCloseable {
   private final Consumer<String> problems;
   private final Set<String> basesAdded = ConcurrentHashMap.newKeySet();
   private final CountDownLatch stopped = new CountDownLatch(1);
-  private final Thread thread = new Thread(this::run, "entity-traffic");
+  private final Thread thread = Daemons.create("entity-traffic", this::run);
 
   /**
    * Creates the traffic for these nodes.
@@ -45,7 +46,6 @@ final class EntityTraffic implements AutoCloseable {
 
   static EntityTraffic start(List<JvmNode> nodes, Consumer<String> problems) {
     EntityTraffic traffic = new EntityTraffic(nodes, problems);
-    traffic.thread.setDaemon(true);
     traffic.thread.start();
     return traffic;
   }

@@ -1,5 +1,6 @@
 package dev.starling.app.demo;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.EventStream;
@@ -159,9 +160,7 @@ final class JvmNode implements DemoNode {
    * node ends.
    */
   void follow(Consumer<JsonNode> listener) {
-    Thread follower =
-        new Thread(
-            () -> {
+    Daemons.start("events-" + name, () -> {
               try (EventStream events = client.events("0")) {
                 for (JsonNode event = events.next(); event != null; event = events.next()) {
                   listener.accept(event);
@@ -172,9 +171,6 @@ final class JvmNode implements DemoNode {
                   | ApiException e) {
                 // The node has ended. The demo detects this itself.
               }
-            },
-            "events-" + name);
-    follower.setDaemon(true);
-    follower.start();
+            });
   }
 }

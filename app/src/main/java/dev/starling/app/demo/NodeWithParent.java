@@ -1,5 +1,6 @@
 package dev.starling.app.demo;
 
+import dev.starling.erldist.support.Daemons;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -39,9 +40,7 @@ public final class NodeWithParent {
   public static void watch() {
     // Ctrl-C reaches this process, too, but the demo queries it once more before it stops it.
     Signals.register("INT", () -> {});
-    Thread watch = new Thread(NodeWithParent::exitWithParent, "parent");
-    watch.setDaemon(true);
-    watch.start();
+    Daemons.start("parent", NodeWithParent::exitWithParent);
   }
 
   private static void exitWithParent() {

@@ -1,5 +1,6 @@
 package dev.starling.app.top;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
@@ -53,9 +54,7 @@ final class Dashboard {
       throws NotReachableException, ApiException, IOException, InterruptedException {
     SwarmModel model = new SwarmModel(url, Feed.fetchReport(api), System.currentTimeMillis());
     console.open(this::put);
-    Thread keys = new Thread(this::readKeys, "top-keys");
-    keys.setDaemon(true);
-    keys.start();
+    Thread keys = Daemons.start("top-keys", this::readKeys);
     try (Feed feed = new Feed(api, inputs, FROM_THE_START)) {
       feed.start();
       size = console.size();

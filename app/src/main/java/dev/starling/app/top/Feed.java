@@ -1,5 +1,6 @@
 package dev.starling.app.top;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.EventStream;
@@ -39,8 +40,8 @@ final class Feed implements AutoCloseable {
   private final Semaphore askNow = new Semaphore(0);
   private final Semaphore commanderChanged = new Semaphore(0);
   private final Semaphore followNow = new Semaphore(0);
-  private final Thread asker = new Thread(() -> run(this::ask), "top-asks");
-  private final Thread follower = new Thread(() -> run(this::follow), "top-follows");
+  private final Thread asker = Daemons.create("top-asks", () -> run(this::ask));
+  private final Thread follower = Daemons.create("top-follows", () -> run(this::follow));
 
   /** Clock of the node minus local clock. */
   private volatile long clockOffsetMillis;
@@ -62,8 +63,6 @@ final class Feed implements AutoCloseable {
     this.api = api;
     this.inputs = inputs;
     this.lastEventId = lastEventId;
-    asker.setDaemon(true);
-    follower.setDaemon(true);
   }
 
   void start() {

@@ -61,7 +61,7 @@ class InspectCommandTest {
     String file = folder.resolve("saved").toString();
     JsonNode ofNode;
     try (ServedSwarm node = new ServedSwarm()) {
-      assertEquals("total on shop@127.0.0.1: 0 entries in 0.0 KiB\n", node.run("inspect").out());
+      assertEquals("total on shop@127.0.0.1: 0 entries in 0 bytes\n", node.run("inspect").out());
       fill(node);
       ofNode = json(node.run("inspect", "--json"));
       assertEquals(

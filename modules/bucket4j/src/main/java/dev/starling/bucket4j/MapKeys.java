@@ -1,6 +1,7 @@
 package dev.starling.bucket4j;
 
 import dev.starling.core.value.SharedKey;
+import dev.starling.erldist.support.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -22,19 +23,6 @@ final class MapKeys {
     boolean fits =
         utf8.length <= SharedKey.MAX_KEY_BYTES
             && new String(utf8, StandardCharsets.UTF_8).equals(key);
-    return fits && !key.startsWith(HASHED) ? key : HASHED + hash(key);
-  }
-
-  /** Hashes UTF-16, since UTF-8 has the same bytes for all unpaired surrogates. */
-  private static String hash(String key) {
-    ByteBuffer chars = ByteBuffer.allocate(key.length() * Character.BYTES);
-    key.chars().forEach(each -> chars.putChar((char) each));
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      digest.update(chars.flip());
-      return HexFormat.of().formatHex(digest.digest());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
+    return fits && !key.startsWith(HASHED) ? key : HASHED + HexFormat.of().formatHex(Sha256.ofChars(key));
   }
 }

@@ -1,6 +1,7 @@
 package dev.starling.discovery;
 
 import dev.starling.discovery.internal.Options;
+import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.swarm.discovery.DiscoveryContext;
@@ -112,8 +113,8 @@ public final class Poller implements DiscoveryStrategy.Running {
     this.timing = timing;
     this.context = context;
     this.source = source;
-    thread = daemon("starling-" + name, this::run);
-    worker = Executors.newSingleThreadExecutor(task -> daemon("starling-" + name + "-poll", task));
+    thread = Daemons.create("starling-" + name, this::run);
+    worker = Executors.newSingleThreadExecutor(task -> Daemons.create("starling-" + name + "-poll", task));
   }
 
   /**
@@ -138,12 +139,6 @@ public final class Poller implements DiscoveryStrategy.Running {
       throw Options.invalidValue(INTERVAL_OPTION, interval, Options.ACCEPTED_INTERVALS);
     }
     return interval;
-  }
-
-  private static Thread daemon(String name, Runnable task) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
   }
 
   private void run() {

@@ -1,5 +1,6 @@
 package dev.starling.app.cli.admin;
 
+import dev.starling.core.topology.VoterAdmin;
 import dev.starling.app.cli.node.TopologyOptions;
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ClientOptions;
@@ -29,9 +30,8 @@ public final class VotersCommand extends AppCommand {
   private static final String PATH = "/api/v1/voters";
   private static final String WARNING =
       "Reset the voters only if the missing ones have ended for good, and only on one node. If they"
-          + " are merely cut off, there will be two commanders. A reset loses what only the missing"
-          + " voters have: confirmed writes can vanish, removed keys can return, and their locks can"
-          + " be granted again.";
+          + " are merely cut off, there will be two commanders. "
+ + VoterAdmin.RESET_LOSES + ".";
 
   @Mixin private final ClientOptions client = new ClientOptions();
   @Mixin private final JsonOption json = new JsonOption();

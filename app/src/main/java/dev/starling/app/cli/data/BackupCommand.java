@@ -1,5 +1,7 @@
 package dev.starling.app.cli.data;
 
+import dev.starling.erldist.input.TypedValues;
+import dev.starling.erldist.support.WholeFiles;
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ClientOptions;
 import dev.starling.app.cli.options.ExitCode;
@@ -89,7 +91,7 @@ public final class BackupCommand extends AppCommand {
 
   private LongConsumer progress() {
     ProgressLine progress = new ProgressLine(err(), System::nanoTime);
-    return bytes -> progress.report(() -> "received " + ProgressLine.mebibytes(bytes));
+    return bytes -> progress.report(() -> "received " + TypedValues.sizeText(bytes));
   }
 
   /** Returns a description of the content. */
@@ -99,7 +101,7 @@ public final class BackupCommand extends AppCommand {
     try {
       client.client().download(request(), temporary, progress());
       String content = check(temporary);
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+      WholeFiles.replace(file, temporary);
       return content;
     } finally {
       Files.deleteIfExists(temporary);
@@ -194,12 +196,10 @@ public final class BackupCommand extends AppCommand {
         : "";
   }
 
-  /** Reads the file as a restore would, forces it to the disk, and describes its content. */
+  /** Reads the file as a restore would, and describes its content. */
   private static String check(Path saved) throws IOException {
-    try (FileChannel channel =
-        FileChannel.open(saved, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      channel.force(true);
-      return check(Channels.newInputStream(channel));
+    try (InputStream in = Files.newInputStream(saved)) {
+      return check(in);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.app.cli.data;
 
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ClientOptions;
 import dev.starling.app.cli.options.ExitCode;
@@ -36,8 +37,6 @@ import tools.jackson.core.StreamWriteFeature;
           + " damaged. Without FILE, it reads all data of the running node."
     })
 public final class InspectCommand extends AppCommand {
-  private static final int KIBIBYTE = 1 << 10;
-  private static final int MEBIBYTE = 1 << 20;
 
   /** A table holds its rows in memory, and a store may have very many small maps. */
   private static final int ROWS_AT_ONCE = 10_000;
@@ -96,7 +95,7 @@ public final class InspectCommand extends AppCommand {
     int rows = 0;
     for (Inventory.Part part : inventory.largestFirst()) {
       table.row(
-          part.kind, part.name.isEmpty() ? "-" : part.name, "" + part.entries, size(part.bytes));
+          part.kind, part.name.isEmpty() ? "-" : part.name, "" + part.entries, TypedValues.sizeText(part.bytes));
       if (++rows % ROWS_AT_ONCE == 0) {
         table.printNewRows(out);
       }
@@ -107,7 +106,7 @@ public final class InspectCommand extends AppCommand {
             .formatted(
                 file == null ? " on " + node : "",
                 SharedCommand.entries(inventory.entries()),
-                size(inventory.bytes())));
+                TypedValues.sizeText(inventory.bytes())));
     out.flush();
   }
 
@@ -139,11 +138,5 @@ public final class InspectCommand extends AppCommand {
     }
     out.println();
     out.flush();
-  }
-
-  private static String size(long bytes) {
-    return bytes >= MEBIBYTE
-        ? ProgressLine.mebibytes(bytes)
-        : String.format(Locale.ROOT, "%.1f KiB", (double) bytes / KIBIBYTE);
   }
 }

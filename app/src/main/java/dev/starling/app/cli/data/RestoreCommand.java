@@ -1,5 +1,6 @@
 package dev.starling.app.cli.data;
 
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ClientOptions;
 import dev.starling.app.cli.options.ExitCode;
@@ -166,13 +167,13 @@ public final class RestoreCommand extends AppCommand {
 
   private boolean upload(ApiClient api, InputStream in, long size)
       throws IOException, NotReachableException, ApiException {
-    String ofAll = size > 0 ? " of " + ProgressLine.mebibytes(size) : "";
+    String ofAll = size > 0 ? " of " + TypedValues.sizeText(size) : "";
     ProgressLine progress = new ProgressLine(err(), System::nanoTime);
     AtomicReference<@Nullable JsonNode> result = new AtomicReference<>();
     api.upload(
         PATH + query(),
         in,
-        bytes -> progress.report(() -> "sent " + ProgressLine.mebibytes(bytes) + ofAll),
+        bytes -> progress.report(() -> "sent " + TypedValues.sizeText(bytes) + ofAll),
         line -> {
           if (line.has("done")) {
             progress.report(

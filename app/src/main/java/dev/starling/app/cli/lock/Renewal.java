@@ -1,5 +1,6 @@
 package dev.starling.app.cli.lock;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import java.time.Duration;
@@ -10,7 +11,7 @@ final class Renewal implements AutoCloseable {
 
   private final RemoteLease lease;
   private final Duration interval;
-  private final Thread thread = new Thread(this::repeat, "renewal");
+  private final Thread thread = Daemons.create("renewal", this::repeat);
   private volatile long endNanos;
   private volatile boolean lost;
   private volatile String failure = SILENT;
@@ -20,7 +21,6 @@ final class Renewal implements AutoCloseable {
     this.lease = lease;
     this.interval = interval;
     this.endNanos = lease.renew();
-    thread.setDaemon(true);
     thread.start();
   }
 

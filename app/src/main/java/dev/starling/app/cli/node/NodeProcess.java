@@ -1,5 +1,6 @@
 package dev.starling.app.cli.node;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.app.cli.log.LastingLogManager;
 import dev.starling.app.cli.log.Logging;
 import dev.starling.app.cli.log.SwarmLog;
@@ -115,9 +116,7 @@ public final class NodeProcess implements AutoCloseable {
 
   /** Leaves the swarm, and returns the exit code. */
   public int leave(Duration timeout) {
-    Thread leaving = new Thread(this::close, "leave");
-    leaving.setDaemon(true);
-    leaving.start();
+    Daemons.start("leave", this::close);
     if (!awaitLeft(timeout)) {
       LOG.log(
           System.Logger.Level.ERROR,

@@ -1,5 +1,6 @@
 package dev.starling.app.cli.node;
 
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.cli.options.WordList;
@@ -139,11 +140,11 @@ public final class SimCommand extends AppCommand {
     line(
         out,
         "time",
-        "%s virtual in %s; %,d messages, %,.1f MB",
+        "%s virtual in %s; %,d messages, %s",
         time(report.virtual()),
         time(report.wall()),
         report.messages(),
-        report.bytes() / 1e6);
+        TypedValues.sizeText(report.bytes()));
     line(out, "trace", "%s", report.fingerprint());
     line(
         out,

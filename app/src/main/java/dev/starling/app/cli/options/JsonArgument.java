@@ -1,6 +1,7 @@
 package dev.starling.app.cli.options;
 
 import dev.starling.core.value.OverlayLimits;
+import dev.starling.erldist.input.ShellWord;
 import dev.starling.erldist.input.Encodings;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.server.json.JsonValueReader;
@@ -89,7 +90,7 @@ public final class JsonArgument {
     }
     String shown = text.length() > MAX_QUOTED_CHARACTERS ? "your text" : text;
     String json = holdingString.apply(StringNode.valueOf(shown).toString());
-    return "this is not JSON; to pass it as text, write '" + json.replace("'", "'\\''") + "'";
+    return "this is not JSON; to pass it as text, write " + ShellWord.of(json);
   }
 
   /** Validates the id of an entity, waypoint or annotation. */

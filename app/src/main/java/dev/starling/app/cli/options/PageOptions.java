@@ -1,5 +1,6 @@
 package dev.starling.app.cli.options;
 
+import dev.starling.erldist.input.ShellWord;
 import dev.starling.app.cli.text.Printable;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
@@ -70,16 +71,9 @@ public final class PageOptions {
       position = Pages.next(page, position);
     } while (position != null && left > 0);
     if (position != null) {
-      err.println("there may be more; continue with --after=" + quoted(position));
+      err.println("there may be more; continue with --after=" + ShellWord.of(position));
       err.flush();
     }
-  }
-
-  /** Quotes a text for a shell. Only bash's and zsh's {@code $'…'} has escapes for controls. */
-  private static String quoted(String text) {
-    return Printable.of(text).equals(text)
-        ? "'" + text.replace("'", "'\\''") + "'"
-        : "$'" + Printable.of(text.replace("\\", "\\\\").replace("'", "\\'")) + "'";
   }
 
   private String query(int left, @Nullable String position) {

@@ -45,15 +45,7 @@ public final class Printable {
 
   /** Escapes the characters that a terminal would interpret, as JSON does. */
   public static String of(String text) {
-    if (text.chars().noneMatch(Controls::includes)) {
-      return text;
-    }
-    StringBuilder printable = new StringBuilder();
-    for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      printable.append(Controls.includes(c) ? "\\u%04x".formatted((int) c) : c);
-    }
-    return printable.toString();
+    return Controls.escaped(text);
   }
 
   /** Truncates {@code text} to {@code length} characters, including an ellipsis. */

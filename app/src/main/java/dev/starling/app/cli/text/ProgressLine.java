@@ -9,7 +9,6 @@ import java.util.function.Supplier;
 /** Reports the progress of a long command on standard error, at most every two seconds. */
 public final class ProgressLine {
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
-  private static final double BYTES_PER_MEBIBYTE = 1 << 20;
 
   private final PrintWriter err;
   private final LongSupplier nanos;
@@ -28,9 +27,5 @@ public final class ProgressLine {
       err.println(text.get());
       err.flush();
     }
-  }
-
-  public static String mebibytes(long bytes) {
-    return String.format(Locale.ROOT, "%.1f MiB", bytes / BYTES_PER_MEBIBYTE);
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.app.cli.text;
 
+import dev.starling.app.top.screen.Text;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,7 +14,7 @@ import picocli.CommandLine.Help.Ansi.IStyle;
 import picocli.CommandLine.Help.Ansi.Style;
 
 /**
- * Prints a table with headings. Each column is as wide as its widest cell. Cells are plain text,
+ * Prints a table with headings. Each column is as wide as its widest cell on a terminal. Cells are plain text,
  * not markup.
  */
 public final class TextTable {
@@ -70,7 +71,7 @@ public final class TextTable {
         String cell = row.cells.get(column);
         line.append(painted(cell, row.styles.get(column)));
         if (column < widths.length - 1) {
-          line.append(" ".repeat(widths[column] - cell.length())).append(GAP);
+          line.append(" ".repeat(widths[column] - Text.width(cell))).append(GAP);
         }
       }
       out.println(line);
@@ -79,7 +80,7 @@ public final class TextTable {
   }
 
   private int width(int column) {
-    return rows.stream().mapToInt(row -> row.cells.get(column).length()).max().orElse(0);
+    return rows.stream().mapToInt(row -> Text.width(row.cells.get(column))).max().orElse(0);
   }
 
   private String painted(String cell, @Nullable String style) {

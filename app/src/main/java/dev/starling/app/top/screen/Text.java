@@ -25,7 +25,7 @@ public final class Text {
    * breaks by blanks.
    */
   public static String plain(String text) {
-    if (text.chars().allMatch(c -> c >= ' ' && c < 0x7f)) {
+    if (isPrintableAscii(text)) {
       return text;
     }
     StringBuilder plain = new StringBuilder(text.length());
@@ -39,6 +39,10 @@ public final class Text {
               }
             });
     return plain.toString();
+  }
+
+  private static boolean isPrintableAscii(String text) {
+    return text.chars().allMatch(c -> c >= ' ' && c < 0x7f);
   }
 
   private static boolean isShown(int codePoint) {
@@ -60,7 +64,7 @@ public final class Text {
 
   /** Returns the width of {@code text} in cells. */
   public static int width(String text) {
-    return clusters(text).stream().mapToInt(Cluster::width).sum();
+    return isPrintableAscii(text) ? text.length() : clusters(text).stream().mapToInt(Cluster::width).sum();
   }
 
   /** Truncates text to {@code cells}, with an ellipsis in the last cell. */

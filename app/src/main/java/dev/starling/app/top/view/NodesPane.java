@@ -1,5 +1,6 @@
 package dev.starling.app.top.view;
 
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.app.top.model.LinkRow;
 import dev.starling.app.top.model.MemberRow;
 import dev.starling.app.top.model.NodeStatusReport;
@@ -99,7 +100,7 @@ final class NodesPane {
   private static StyledText memory(MemberRow member) {
     ProcessRow process = member.process();
     return StyledText.plain(
-        process == null ? Figures.UNKNOWN : (process.heapBytes() >> 20) + " MB");
+        process == null ? Figures.UNKNOWN : TypedValues.sizeText(process.heapBytes() >> 20 << 20));
   }
 
   private static StyledText cpu(MemberRow member) {

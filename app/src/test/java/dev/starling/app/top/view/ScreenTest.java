@@ -169,7 +169,7 @@ class ScreenTest {
 
     assertTrue(screen.contains("★ shop@10.0.0.1 commands for 5 min"), screen);
     assertTrue(screen.contains("★  10.0.0.1 "), screen);
-    assertTrue(screen.contains("100 MB   3%  5 min"), screen);
+    assertTrue(screen.contains("100 MiB   3%  5 min"), screen);
   }
 
   @Test

@@ -5,11 +5,10 @@ import dev.starling.core.port.Now;
 import org.jspecify.annotations.Nullable;
 
 /** Notices that the swarm has fewer voters than it wants, for longer than a start or a rollout. */
-final class VoterShortage {
+public final class VoterShortage {
   /** A rollout replaces one voter at a time, and a new swarm begins with a majority. */
   private static final long PATIENCE_NANOS = 120_000_000_000L;
 
-  /** Neither leaves less than a majority of the wanted number. */
   private static final long MINORITY_PATIENCE_NANOS = 30_000_000_000L;
 
   private final Electorate electorate;
@@ -25,6 +24,11 @@ final class VoterShortage {
     this.electorate = electorate;
   }
 
+  /** A start or a rollout has fewer voters than wanted, too, but always more than half. */
+  public static boolean isMinority(int seats, int wanted) {
+    return seats > 0 && 2 * seats <= wanted;
+  }
+
   /** Needs no timer, since a voter that has a commander decides at each renewal. */
   void update(Now now, boolean commanded) {
     VoterSet set = electorate.voters();
@@ -38,7 +42,7 @@ final class VoterShortage {
       wanted = set.wanted();
       sinceNanos = now.nanos();
     }
-    long patienceNanos = 2 * seats > wanted ? PATIENCE_NANOS : MINORITY_PATIENCE_NANOS;
+    long patienceNanos = isMinority(seats, wanted) ? MINORITY_PATIENCE_NANOS : PATIENCE_NANOS;
     boolean lasts = problem != null || now.nanos() - sinceNanos >= patienceNanos;
     problem = seats < wanted && lasts ? describe(set) : null;
   }

@@ -1,6 +1,7 @@
 package dev.starling.discovery.dns;
 
 import dev.starling.discovery.internal.Options;
+import dev.starling.erldist.internal.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,21 +28,12 @@ sealed interface NameServers {
 
   /** Parses {@code HOST}, {@code HOST:PORT}, an IPv6 address, or {@code [IPV6]:PORT}. */
   static NameServers parse(String text) {
-    Matcher form = ConfiguredServer.FORM.matcher(text);
-    if (!form.matches()) {
+    boolean isBareIpv6 = !text.startsWith("[") && text.indexOf(':') != text.lastIndexOf(':');
+    HostPort server = HostPort.split(isBareIpv6 ? "[" + text + "]" : text, PORT);
+    if (server == null || server.port() == 0 || !server.host().matches("[\\w.:%-]+")) {
       throw refused(text);
     }
-    String bare = form.group("bare");
-    if (bare != null) {
-      return new ConfiguredServer(bare, PORT);
-    }
-    String digits = form.group("port");
-    int port = digits == null ? PORT : Integer.parseInt(digits);
-    if (port < 1 || port > 0xffff) {
-      throw refused(text);
-    }
-    String bracketed = form.group("bracketed");
-    return new ConfiguredServer(bracketed == null ? form.group("host") : bracketed, port);
+    return new ConfiguredServer(server.host(), server.port());
   }
 
   private static IllegalArgumentException refused(String text) {
@@ -51,12 +43,6 @@ sealed interface NameServers {
 
   /** A configured server. It may not know the search domains, so they are tried last. */
   record ConfiguredServer(String host, int port) implements NameServers {
-    private static final Pattern FORM =
-        Pattern.compile(
-            "(?<bare>[0-9A-Fa-f]*:[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*(%[\\w.-]+)?)"
-                + "|(\\[(?<bracketed>[0-9A-Fa-f:.]+(%[\\w.-]+)?)]"
-                + "|(?<host>[A-Za-z0-9._-]+))(:(?<port>\\d{1,5}))?");
-
     @Override
     public ResolvConf applyTo(ResolvConf system) throws IOException {
       try {

@@ -1,6 +1,7 @@
 package dev.starling.discovery.gossip;
 
 import dev.starling.discovery.internal.Options;
+import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.input.Doubts;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryException;
@@ -236,7 +237,7 @@ public final class Gossip implements DiscoveryStrategy {
     }
 
     private static InetAddress address(String text) {
-      InetAddress address = LiteralAddress.parse(text);
+      InetAddress address = Addresses.literal(text);
       if (address instanceof Inet4Address && !address.isAnyLocalAddress()) {
         return address;
       }

@@ -62,7 +62,7 @@ final class Interfaces {
   static NetworkInterface named(String nameOrAddress) throws DiscoveryException {
     try {
       NetworkInterface found = NetworkInterface.getByName(nameOrAddress);
-      InetAddress address = found == null ? LiteralAddress.parse(nameOrAddress) : null;
+      InetAddress address = found == null ? Addresses.literal(nameOrAddress) : null;
       if (address != null) {
         found = NetworkInterface.getByInetAddress(address);
       }

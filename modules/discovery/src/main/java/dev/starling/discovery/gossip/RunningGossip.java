@@ -1,5 +1,7 @@
 package dev.starling.discovery.gossip;
 
+import dev.starling.erldist.internal.Throttle;
+import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.bytes.BoundedMap;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.swarm.discovery.DiscoveryContext;
@@ -60,10 +62,10 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
   private final RandomGenerator random;
   private final @Nullable SealedHeartbeat encryption;
   private final Selector selector;
-  private final Thread thread = new Thread(this::run, "starling-gossip");
+  private final Thread thread = Daemons.create("starling-gossip", this::run);
   private final SightingFilter sightings = new SightingFilter(System.nanoTime());
   private final RepeatedHeartbeats repeated = new RepeatedHeartbeats();
-  private final RateLimit postponed = new RateLimit(POSTPONED_PER_SECOND, System.nanoTime());
+  private final Throttle postponed = Throttle.perSecond(POSTPONED_PER_SECOND, System::nanoTime);
   private final HeartbeatPace pace = new HeartbeatPace();
   private final ConcurrentMap<GossipCount, Long> counts = new ConcurrentHashMap<>();
 
@@ -104,7 +106,6 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
           throw e;
         }
       }
-      running.thread.setDaemon(true);
       running.thread.start();
       return running;
     } catch (IOException e) {
@@ -118,7 +119,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
   }
 
   private void run() {
-    RateLimit budget = new RateLimit(DATAGRAMS_PER_SECOND, System.nanoTime());
+    Throttle budget = Throttle.perSecond(DATAGRAMS_PER_SECOND, System::nanoTime);
     nextHeartbeatNanos = System.nanoTime();
     lastHeartbeatNanos = nextHeartbeatNanos - HeartbeatPace.MAX_PAUSE_NANOS;
     try (selector) {
@@ -131,7 +132,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
         }
         await(
             nextHeartbeatNanos - now,
-            Math.max(budget.nanosUntilAvailable(now), nextReadNanos - now));
+            Math.max(budget.nanosUntilFree(), nextReadNanos - now));
         receive(budget);
       }
     } catch (IOException e) {
@@ -200,7 +201,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
     return current;
   }
 
-  private void receive(RateLimit budget) {
+  private void receive(Throttle budget) {
     try {
       List<GossipSocket.Received> waiting = readWaiting(budget);
       // All nodes receive the same order, and would all dial the same few nodes first.
@@ -212,12 +213,12 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
     }
   }
 
-  private List<GossipSocket.Received> readWaiting(RateLimit budget) throws IOException {
+  private List<GossipSocket.Received> readWaiting(Throttle budget) throws IOException {
     List<GossipSocket.Received> waiting = new ArrayList<>();
     while (!closed
         && socket != null
         && waiting.size() < MAX_WAITING
-        && budget.tryAcquire(System.nanoTime())) {
+        && budget.take()) {
       GossipSocket.Received datagram = socket.receive();
       if (datagram == null) {
         break;
@@ -314,7 +315,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
       case TOO_SOON -> {}
       case POSTPONED -> {
         increment(GossipCount.POSTPONED);
-        if (!postponed.tryAcquire(nowNanos)) {
+        if (!postponed.take()) {
           reportFlood(node, nowNanos);
         }
       }

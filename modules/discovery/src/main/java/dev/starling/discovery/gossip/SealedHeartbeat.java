@@ -1,5 +1,6 @@
 package dev.starling.discovery.gossip;
 
+import dev.starling.erldist.support.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -31,13 +32,12 @@ final class SealedHeartbeat {
   private final SecureRandom random = new SecureRandom();
 
   SealedHeartbeat(String secret) {
+    key = new SecretKeySpec(Sha256.of(secret.getBytes(StandardCharsets.UTF_8)), "AES");
     try {
-      MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-      key = new SecretKeySpec(sha256.digest(secret.getBytes(StandardCharsets.UTF_8)), "AES");
       // PKCS5Padding is the JDK's name for what PKCS #7 does with blocks of 16 bytes.
       cipher = Cipher.getInstance("AES/CBC/PKCS5Padding");
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java runtime does not support AES or SHA-256", e);
+      throw new IllegalStateException("this Java runtime does not support AES", e);
     }
   }
 

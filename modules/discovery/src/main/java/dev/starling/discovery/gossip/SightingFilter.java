@@ -1,5 +1,6 @@
 package dev.starling.discovery.gossip;
 
+import dev.starling.erldist.internal.Throttle;
 import dev.starling.erldist.bytes.BoundedMap;
 import java.time.Duration;
 import java.util.Map;
@@ -36,17 +37,21 @@ final class SightingFilter {
     private long reportedNanos;
   }
 
-  private final RateLimit newNames;
-  private final RateLimit reports;
+  private final Throttle newNames;
+  private final Throttle reports;
 
   private final Map<String, Sighting> names = new BoundedMap<>(MAX_NAMES, true);
 
+  private long receivedNanos;
+
   SightingFilter(long nowNanos) {
-    newNames = new RateLimit(NEW_NAMES_PER_SECOND, nowNanos);
-    reports = new RateLimit(REPORTS_PER_SECOND, nowNanos);
+    receivedNanos = nowNanos;
+    newNames = Throttle.perSecond(NEW_NAMES_PER_SECOND, () -> receivedNanos);
+    reports = Throttle.perSecond(REPORTS_PER_SECOND, () -> receivedNanos);
   }
 
   Verdict receive(String name, long nowNanos) {
+    receivedNanos = nowNanos;
     Sighting sighting = names.get(name);
     boolean isNew = sighting == null;
     if (sighting == null) {
@@ -55,7 +60,7 @@ final class SightingFilter {
     } else if (sighting.reported && nowNanos - sighting.reportedNanos < REPORT_INTERVAL_NANOS) {
       return Verdict.TOO_SOON;
     }
-    if ((isNew && !newNames.tryAcquire(nowNanos)) || !reports.tryAcquire(nowNanos)) {
+    if ((isNew && !newNames.take()) || !reports.take()) {
       return Verdict.POSTPONED;
     }
     sighting.reported = true;

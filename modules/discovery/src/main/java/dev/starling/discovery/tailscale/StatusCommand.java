@@ -1,5 +1,6 @@
 package dev.starling.discovery.tailscale;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.discovery.internal.BoundedInput;
 import dev.starling.discovery.internal.OneLine;
 import dev.starling.erldist.internal.Causes;
@@ -75,19 +76,14 @@ final class StatusCommand implements StatusSource {
    */
   private static CompletableFuture<byte[]> readAsync(Process process, Source source) {
     CompletableFuture<byte[]> result = new CompletableFuture<>();
-    Thread thread =
-        new Thread(
-            () -> {
+    Daemons.start("starling-tailscale-output", () -> {
               try {
                 result.complete(source.read());
               } catch (IOException e) {
                 result.completeExceptionally(e);
                 process.destroyForcibly();
               }
-            },
-            "starling-tailscale-output");
-    thread.setDaemon(true);
-    thread.start();
+            });
     return result;
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.erldist.callback;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.input.Controls;
 import java.util.Arrays;
 import java.util.ResourceBundle;
@@ -48,11 +49,7 @@ public final class BackgroundLogger implements System.Logger {
             1,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(MAX_PENDING),
-            task -> {
-              Thread thread = new Thread(task, "starling-log");
-              thread.setDaemon(true);
-              return thread;
-            },
+            Daemons.named("starling-log"),
             (task, executor) -> LOST.increment());
     writer.allowCoreThreadTimeOut(true);
     return writer;

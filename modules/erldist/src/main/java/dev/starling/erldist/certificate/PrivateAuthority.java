@@ -1,5 +1,6 @@
 package dev.starling.erldist.certificate;
 
+import dev.starling.erldist.support.WholeFiles;
 import dev.starling.erldist.input.TextFile;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.DirectoryLock;

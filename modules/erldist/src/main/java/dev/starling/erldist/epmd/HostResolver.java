@@ -1,5 +1,6 @@
 package dev.starling.erldist.epmd;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.bytes.BoundedMap;
 import io.netty.channel.EventLoop;
@@ -69,14 +70,8 @@ final class HostResolver {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(MAX_WAITING),
-            HostResolver::newThread);
+            Daemons.named("starling-host-names"));
     executor.allowCoreThreadTimeOut(true);
-  }
-
-  private static Thread newThread(Runnable work) {
-    Thread thread = new Thread(work, "starling-host-names");
-    thread.setDaemon(true);
-    return thread;
   }
 
   /**

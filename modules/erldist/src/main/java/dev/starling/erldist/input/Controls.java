@@ -17,6 +17,16 @@ public final class Controls {
         || (c >= 0x2066 && c <= 0x2069);
   }
 
+  /** Escapes each of these characters as JSON does. */
+  public static String escaped(String text) {
+    if (text.chars().noneMatch(Controls::includes)) {
+      return text;
+    }
+    StringBuilder escaped = new StringBuilder();
+    text.chars().forEach(c -> escaped.append(includes(c) ? "\\u%04x".formatted(c) : (char) c));
+    return escaped.toString();
+  }
+
   /** Replaces each of these characters by a question mark. */
   public static String masked(String text) {
     StringBuilder masked = new StringBuilder(text.length());

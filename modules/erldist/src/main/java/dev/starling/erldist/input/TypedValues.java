@@ -117,10 +117,14 @@ public final class TypedValues {
         .filter(bytes -> hasUnit || amount.signum() == 0 || bytes >= MIN_PLAIN_BYTES);
   }
 
-  /** Returns a size for messages, in the largest unit that divides it. */
+  /** Returns a size for people, such as {@code 64 KiB}, or rounded, such as {@code 1.5 MiB}. */
   public static String sizeText(long bytes) {
-    int power = bytes == 0 ? 0 : Math.min(3, Long.numberOfTrailingZeros(bytes) / 10);
-    return (bytes >> (10 * power)) + List.of(" bytes", " KiB", " MiB", " GiB").get(power);
+    int power = bytes <= 0 ? 0 : Math.min(3, (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10);
+    long unit = 1L << (10 * power);
+    return (bytes % unit == 0
+            ? Long.toString(bytes / unit)
+            : String.format(Locale.ROOT, "%.1f", (double) bytes / unit))
+        + List.of(" bytes", " KiB", " MiB", " GiB").get(power);
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.starling.erldist.internal;
 
+import org.jspecify.annotations.Nullable;
 import io.netty.util.NetUtil;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -11,25 +12,40 @@ import java.util.regex.Pattern;
  * @param host a host name, or an IP address without brackets
  */
 public record HostPort(String host, int port) {
+  /** A default for {@link #split} that makes the port required. */
+  public static final int NO_PORT = -1;
+
   private static final Pattern FORM =
-      Pattern.compile("(?:\\[([^\\[\\]]+)]|(\\w[\\w.-]{0,253})):(\\d{1,5})");
+      Pattern.compile(
+          "(?:\\[(\\p{XDigit}*:[\\p{XDigit}:.]*(?:%[\\w.-]+)?)]|([^\\[\\]:@/?#\\s]+))(?::(\\d{1,5}))?");
 
   /**
-   * Parses {@code host:port}.
+   * Splits {@code host}, {@code host:port} or {@code [IPv6]:port}. Accepts the port 0, and any
+   * spelling of a host that has no delimiter of URLs.
+   *
+   * @return null if the text has another form
+   */
+  public static @Nullable HostPort split(String text, int defaultPort) {
+    Matcher parts = FORM.matcher(text);
+    if (!parts.matches()) {
+      return null;
+    }
+    int port = parts.group(3) == null ? defaultPort : Integer.parseInt(parts.group(3));
+    String host = parts.group(1) == null ? parts.group(2) : parts.group(1);
+    return port >= 0 && port <= 0xffff ? new HostPort(host, port) : null;
+  }
+
+  /**
+   * Parses {@code host:port} as an address that can be dialed.
    *
    * @throws IllegalArgumentException if the text has another form
    */
   public static HostPort parse(String text) {
-    Matcher parts = FORM.matcher(text);
-    if (parts.matches()) {
-      String ipv6 = parts.group(1);
-      String host = ipv6 != null ? ipv6 : parts.group(2).toLowerCase(Locale.ROOT);
-      int port = Integer.parseInt(parts.group(3));
-      if (port >= 1
-          && port <= 0xffff
-          && (ipv6 != null ? NetUtil.isValidIpV6Address(host) : isNameOrIpv4(host))) {
-        return new HostPort(host, port);
-      }
+    HostPort parts = split(text, NO_PORT);
+    if (parts != null && parts.port > 0 && isHost(parts.host)) {
+      return parts.host.contains(":")
+          ? parts
+          : new HostPort(parts.host.toLowerCase(Locale.ROOT), parts.port);
     }
     throw new IllegalArgumentException(
         "\""
@@ -38,8 +54,13 @@ public record HostPort(String host, int port) {
             + " depot.example.com:443, 10.0.0.2:9100 or [fd00::2]:9100");
   }
 
-  private static boolean isNameOrIpv4(String host) {
-    return host.matches("[0-9.]+") ? NetUtil.isValidIpV4Address(host) : !host.contains("..");
+  private static boolean isHost(String host) {
+    if (host.contains(":")) {
+      return NetUtil.isValidIpV6Address(host);
+    }
+    return host.matches("[0-9.]+")
+        ? NetUtil.isValidIpV4Address(host)
+        : host.matches("\\w[\\w.-]{0,253}") && !host.contains("..");
   }
 
   /** Returns a host or an address without port, brackets and final dot. Does not check the rest. */

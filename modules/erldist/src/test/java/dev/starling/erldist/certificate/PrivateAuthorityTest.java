@@ -1,5 +1,6 @@
 package dev.starling.erldist.certificate;
 
+import dev.starling.erldist.support.WholeFiles;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;

@@ -1,5 +1,6 @@
 package dev.starling.server.internal;
 
+import dev.starling.erldist.support.WholeFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -40,10 +41,8 @@ public final class LocalToken {
     byte[] random = new byte[RANDOM_BYTES];
     new SecureRandom().nextBytes(random);
     String token = HexFormat.of().formatHex(random);
-    Path next =
-        Files.createTempFile(
-            Files.createDirectories(Objects.requireNonNull(file.getParent())), "next", null);
-    Files.move(Files.writeString(next, token), file, StandardCopyOption.ATOMIC_MOVE);
+    Files.createDirectories(Objects.requireNonNull(file.getParent()));
+    WholeFiles.write(file, token, "rw-------");
     return token;
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.server.json;
 
+import dev.starling.core.topology.VoterShortage;
 import dev.starling.core.api.Voters;
 import java.util.List;
 
@@ -16,7 +17,7 @@ public final class VotersAdvice {
     int spare = (voters.seats().size() - 1) / 2 - missing.size();
     if (!voters.whyNoCommander().isEmpty()) {
       return "no commander: " + voters.whyNoCommander();
-    } else if (missing.isEmpty() && isMinority(voters)) {
+    } else if (missing.isEmpty() && VoterShortage.isMinority(voters.seats().size(), voters.wanted())) {
       return "there are fewer voters than wanted, so confirmed writes are kept on fewer nodes; start more nodes";
     } else if (missing.isEmpty()) {
       return "";
@@ -27,10 +28,5 @@ public final class VotersAdvice {
             missing.size() == 1 ? "is" : "are",
             spare == 0 ? ", and if one more fails, nobody can command" : "",
             missing.size() == 1 ? "it" : "them");
-  }
-
-  /** A start or a rollout has fewer voters than wanted, too, but always more than half. */
-  private static boolean isMinority(Voters voters) {
-    return !voters.seats().isEmpty() && 2 * voters.seats().size() <= voters.wanted();
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.erldist.connection.contract;
 
+import dev.starling.erldist.support.Sha256;
 import dev.starling.erldist.input.Doubts;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -123,7 +124,7 @@ public final class Cookie {
    */
   public byte[] authenticate(byte[] data) {
     byte[] key = authenticationKey();
-    MessageDigest digest = sha256();
+    MessageDigest digest = Sha256.newDigest();
     return hash(digest, xor(key, 0x5c), hash(digest, xor(key, 0x36), data));
   }
 
@@ -143,7 +144,7 @@ public final class Cookie {
             ? last.authenticationKey
             : null;
     if (key == null) {
-      MessageDigest digest = sha256();
+      MessageDigest digest = Sha256.newDigest();
       key = hash(digest, KEY_PURPOSE, cookie.bytes);
       for (int i = 0; i < KEY_ROUNDS; i++) {
         key = hash(digest, key, cookie.bytes);
@@ -165,14 +166,6 @@ public final class Cookie {
   private static byte[] hash(MessageDigest digest, byte[] first, byte[] second) {
     digest.update(first);
     return digest.digest(second);
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.starling.erldist.connection.frame;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.bytes.MemoryBudget;
 import dev.starling.erldist.codec.TermDecoder;
 import dev.starling.erldist.codec.TermFormatException;
@@ -49,14 +50,8 @@ public final class LargeTerms {
     this.eventLoop = eventLoop;
     this.thread =
         new ThreadPoolExecutor(
-            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), LargeTerms::daemon);
+            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Daemons.named("erl-decoder"));
     thread.allowCoreThreadTimeOut(true);
-  }
-
-  private static Thread daemon(Runnable work) {
-    Thread thread = new Thread(work, "erl-decoder");
-    thread.setDaemon(true);
-    return thread;
   }
 
   /** Returns the size of a term, after decompression if it is compressed. */

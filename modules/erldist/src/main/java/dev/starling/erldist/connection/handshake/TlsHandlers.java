@@ -1,5 +1,6 @@
 package dev.starling.erldist.connection.handshake;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.contract.ConnectFailure;
@@ -70,19 +71,13 @@ public final class TlsHandlers {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(),
-            TlsHandlers::daemon) {
+            Daemons.named("erl-tls")) {
           @Override
           protected void beforeExecute(Thread worker, Runnable task) {
             taskTaken.run();
           }
         };
     thread.allowCoreThreadTimeOut(true);
-  }
-
-  private static Thread daemon(Runnable work) {
-    Thread thread = new Thread(work, "erl-tls");
-    thread.setDaemon(true);
-    return thread;
   }
 
   /** Returns the only answer to a caller for which this node has no time. */

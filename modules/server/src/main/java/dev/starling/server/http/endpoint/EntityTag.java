@@ -1,5 +1,6 @@
 package dev.starling.server.http.endpoint;
 
+import dev.starling.erldist.support.Sha256;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.starling.core.api.Value;
@@ -26,12 +27,7 @@ final class EntityTag {
 
   /** Returns the tag with its quotes. */
   static String of(Value value) {
-    try {
-      byte[] hash = MessageDigest.getInstance("SHA-256").digest(encode(value));
-      return '"' + HexFormat.of().formatHex(hash, 0, HASH_BYTES) + '"';
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
+    return '"' + HexFormat.of().formatHex(Sha256.of(encode(value)), 0, HASH_BYTES) + '"';
   }
 
   private static byte[] encode(Value value) {

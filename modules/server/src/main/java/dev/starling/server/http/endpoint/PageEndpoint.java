@@ -1,5 +1,6 @@
 package dev.starling.server.http.endpoint;
 
+import dev.starling.erldist.support.Sha256;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
@@ -101,11 +102,6 @@ record PageEndpoint(String path) implements Endpoint {
   }
 
   private static String tag(byte[] content) {
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(content);
-      return '"' + HexFormat.of().formatHex(digest, 0, 16) + '"';
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every Java has SHA-256", e);
-    }
+    return '"' + HexFormat.of().formatHex(Sha256.of(content), 0, 16) + '"';
   }
 }

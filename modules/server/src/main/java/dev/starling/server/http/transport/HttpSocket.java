@@ -1,5 +1,6 @@
 package dev.starling.server.http.transport;
 
+import dev.starling.erldist.internal.HostPort;
 import dev.starling.erldist.internal.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -93,7 +94,7 @@ public final class HttpSocket implements AutoCloseable {
 
   /** Returns {@code host:port}, with an IPv6 address in brackets. */
   public String authority() {
-    return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+    return new HostPort(host, address.getPort()).toString();
   }
 
   @Override

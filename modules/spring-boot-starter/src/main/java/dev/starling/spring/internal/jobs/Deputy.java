@@ -1,5 +1,6 @@
 package dev.starling.spring.internal.jobs;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.core.api.Token;
 import dev.starling.spring.internal.support.LocalTerm;
 import dev.starling.swarm.Lease;
@@ -90,14 +91,8 @@ final class Deputy implements AutoCloseable {
     boolean isFirst = posts.isEmpty();
     posts.addAll(jobs.stream().map(Post::new).toList());
     if (isFirst && !posts.isEmpty()) {
-      startThread("starling-deputy", this::run);
+      Daemons.start("starling-deputy", this::run);
     }
-  }
-
-  static void startThread(String name, Runnable work) {
-    Thread thread = new Thread(work, name);
-    thread.setDaemon(true);
-    thread.start();
   }
 
   void wake() {
@@ -253,7 +248,7 @@ final class Deputy implements AutoCloseable {
       term.end();
       post.term = null;
       post.endedNanos = System.nanoTime();
-      startThread(
+      Daemons.start(
           "starling-deputy-end",
           () -> {
             term.close();

@@ -1,5 +1,6 @@
 package dev.starling.spring.internal.jobs;
 
+import dev.starling.erldist.support.Daemons;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -135,7 +136,7 @@ final class StartupCalls {
     for (Call call : calls) {
       if (!call.running && !busy.contains(call.job) && call.job.gate.isOpen()) {
         call.running = true;
-        Deputy.startThread("starling-job-" + call.job.name, () -> run(call));
+        Daemons.start("starling-job-" + call.job.name, () -> run(call));
       }
       busy.add(call.job);
       if (call.ordered) {

@@ -1,5 +1,6 @@
 package dev.starling.spring.internal.settings;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.swarm.LeaseStore;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
@@ -31,9 +32,7 @@ record LeaseDiscovery(LeaseStore leases) implements DiscoveryStrategy {
   @Override
   public Running start(DiscoveryContext context) {
     context.searching();
-    Thread thread = new Thread(() -> search(context), "starling-lease-discovery");
-    thread.setDaemon(true);
-    thread.start();
+    Thread thread = Daemons.start("starling-lease-discovery", () -> search(context));
     return () -> {
       thread.interrupt();
       try {

@@ -1,5 +1,6 @@
 package dev.starling.spring.internal.support;
 
+import dev.starling.erldist.support.Sha256;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.starling.core.mapping.RecordForm;
@@ -93,15 +94,7 @@ public final class KeyNames {
         && Character.getType(character) != Character.SURROGATE;
   }
 
-  /** Hashes the characters themselves, because an encoding would replace broken ones. */
   private static String digest(String text) {
-    ByteBuffer bytes = ByteBuffer.allocate(2 * text.length());
-    bytes.asCharBuffer().put(text);
-    try {
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes.array());
-      return HexFormat.of().formatHex(digest, 0, DIGEST_BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("each JDK has SHA-256", e);
-    }
+    return HexFormat.of().formatHex(Sha256.ofChars(text), 0, DIGEST_BYTES);
   }
 }

@@ -1,5 +1,7 @@
 package dev.starling.swarm.internal.disk;
 
+import dev.starling.erldist.input.TypedValues;
+import dev.starling.erldist.support.Daemons;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
@@ -115,8 +117,7 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
     this.files = files;
     this.recoveredState = kept;
     this.incarnation = incarnation;
-    this.thread = new Thread(this::run, "starling-journal " + directory);
-    thread.setDaemon(true);
+    this.thread = Daemons.create("starling-journal " + directory, this::run);
   }
 
   /**
@@ -308,7 +309,7 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
       }
     }
     if (full) {
-      fail("the disk is too slow: more than " + (MAX_WAITING_BYTES >> 20) + " MiB are waiting");
+      fail("the disk is too slow: more than " + TypedValues.sizeText(MAX_WAITING_BYTES) + " are waiting");
     }
   }
 

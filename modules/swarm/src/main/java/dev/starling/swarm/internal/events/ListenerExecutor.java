@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.events;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.callback.BackgroundLogger;
 import io.netty.util.concurrent.EventExecutor;
 import java.lang.System.Logger;
@@ -50,11 +51,7 @@ public final class ListenerExecutor implements Executor, AutoCloseable {
   public ListenerExecutor(@Nullable Executor userExecutor, String node) {
     this(
         userExecutor,
-        task -> {
-          Thread thread = new Thread(task, "starling-listener-" + node);
-          thread.setDaemon(true);
-          return thread;
-        });
+        Daemons.named("starling-listener-" + node));
   }
 
   ListenerExecutor(@Nullable Executor userExecutor, ThreadFactory factory) {

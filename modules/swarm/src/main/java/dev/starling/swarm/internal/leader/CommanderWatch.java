@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.leader;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.TopologySnapshot;
@@ -56,9 +57,7 @@ public final class CommanderWatch {
   }
 
   private Thread thread(Runnable work, String purpose) {
-    Thread created = new Thread(work, "starling-commander-" + purpose + "-" + node);
-    created.setDaemon(true);
-    return created;
+    return Daemons.create("starling-commander-" + purpose + "-" + node, work);
   }
 
   public CommanderTasks tasks() {

@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.leader;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.core.api.StoredLease;
 import dev.starling.core.port.LeasePort;
 import dev.starling.erldist.internal.Causes;
@@ -37,11 +38,7 @@ public final class LeaseCalls implements LeasePort, AutoCloseable {
     this.loop = loop;
     this.thread =
         Executors.newSingleThreadExecutor(
-            work -> {
-              Thread created = new Thread(work, "starling-lease-" + node);
-              created.setDaemon(true);
-              return created;
-            });
+            Daemons.named("starling-lease-" + node));
   }
 
   @Override

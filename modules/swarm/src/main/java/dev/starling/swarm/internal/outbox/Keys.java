@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.outbox;
 
+import dev.starling.erldist.support.Sha256;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.starling.core.api.OutboxException;
@@ -56,15 +57,7 @@ final class Keys {
   }
 
   private static ByteBuffer sha256(byte[]... parts) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      for (byte[] part : parts) {
-        digest.update(part);
-      }
-      return ByteBuffer.wrap(digest.digest());
-    } catch (NoSuchAlgorithmException e) {
-      throw new AssertionError("every JDK has SHA-256", e);
-    }
+    return ByteBuffer.wrap(Sha256.of(parts));
   }
 
   /** Returns the refusal of a key that belongs to another message. */

@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.outbox;
 
+import dev.starling.erldist.support.Daemons;
 import dev.starling.journal.DirectoryStorage;
 import dev.starling.swarm.SwarmException;
 import java.io.File;
@@ -25,7 +26,7 @@ public final class OutboxThread implements OutboxDisk.Worker, AutoCloseable {
 
   private final ScheduledThreadPoolExecutor executor =
       new ScheduledThreadPoolExecutor(
-          1, OutboxThread::newThread, new ThreadPoolExecutor.DiscardPolicy());
+          1, Daemons.named("starling-outbox"), new ThreadPoolExecutor.DiscardPolicy());
   private final AtomicBoolean inspecting = new AtomicBoolean();
   private final OutboxDisk disk;
 
@@ -75,12 +76,6 @@ public final class OutboxThread implements OutboxDisk.Worker, AutoCloseable {
           executor.scheduleWithFixedDelay(
               disk::inspect, INSPECTION_SECONDS, INSPECTION_SECONDS, TimeUnit.SECONDS);
     }
-  }
-
-  private static Thread newThread(Runnable task) {
-    Thread thread = new Thread(task, "starling-outbox");
-    thread.setDaemon(true);
-    return thread;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.security;
 
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.core.port.LeafRoom;
 import dev.starling.core.port.SwarmSize;
 import java.util.function.LongSupplier;
@@ -55,8 +56,7 @@ public final class FleetRoom implements LeafRoom {
         ? "its heap allows "
             + connectedLeaves
             + " leaves; give the base "
-            + (HEAP_FOR_CONNECTED >> 10)
-            + " KiB for each (-Xmx)"
+            + TypedValues.sizeText(HEAP_FOR_CONNECTED) + " for each (-Xmx)"
         : null;
   }
 

@@ -1,4 +1,4 @@
-package dev.starling.erldist.certificate;
+package dev.starling.erldist.support;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -12,15 +12,15 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.regex.Pattern;
 
-/** Writes the files of an authority so that neither a reader nor a crash finds half of one. */
-final class WholeFiles {
+/** Writes files so that neither a reader nor a crash finds half of one. */
+public final class WholeFiles {
   private static final Pattern TEMPORARY = Pattern.compile("next\\d{10,20}\\.new");
   private static final int MAX_ATTEMPTS = 20;
 
   private WholeFiles() {}
 
   /** Replaces a file at once, because running nodes may read it. */
-  static void write(Path file, String text, String permissions) throws IOException {
+  public static void write(Path file, String text, String permissions) throws IOException {
     for (int attempt = 1; ; attempt++) {
       // Only the owner can read a temporary file.
       Path next = Files.createTempFile(file.toAbsolutePath().resolveSibling("."), "next", ".new");
@@ -30,9 +30,7 @@ final class WholeFiles {
         if (next.getFileSystem().supportedFileAttributeViews().contains("posix")) {
           Files.setPosixFilePermissions(next, PosixFilePermissions.fromString(permissions));
         }
-        sync(next);
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
-        syncName(file);
+        replace(file, next);
         return;
       } catch (NoSuchFileException e) {
         // Another run in this directory has taken the temporary file for a leftover.
@@ -45,8 +43,15 @@ final class WholeFiles {
     }
   }
 
+  /** Gives a finished file the name of another in its directory, durably. */
+  public static void replace(Path file, Path next) throws IOException {
+    sync(next);
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    syncName(file);
+  }
+
   /** Removes the temporary files of runs that were killed, which may hold a key. */
-  static void removeLeftovers(Path directory) {
+  public static void removeLeftovers(Path directory) {
     try (DirectoryStream<Path> leftovers =
         Files.newDirectoryStream(
             directory, file -> TEMPORARY.matcher(String.valueOf(file.getFileName())).matches())) {
@@ -54,18 +59,19 @@ final class WholeFiles {
         Files.deleteIfExists(file);
       }
     } catch (IOException | DirectoryIteratorException e) {
-      // A leftover, such as one of another user, must not prevent a certificate.
+      // A leftover, such as one of another user, must not prevent a write.
     }
   }
 
-  /** A power cut must not leave an empty key of the authority, or undo a revocation. */
-  static void sync(Path file) throws IOException {
+  /** Makes the content of a file outlast a power cut. */
+  public static void sync(Path file) throws IOException {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.force(true);
     }
   }
 
-  static void syncName(Path file) {
+  /** Makes the name of a file outlast a power cut. */
+  public static void syncName(Path file) {
     try (FileChannel parent = FileChannel.open(file.toAbsolutePath().resolveSibling("."))) {
       parent.force(true);
     } catch (IOException e) {
