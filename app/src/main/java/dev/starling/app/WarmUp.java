@@ -1,9 +1,9 @@
 package dev.starling.app;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.app.cli.Cli;
 import dev.starling.app.crypto.NativeCrypto;
 import dev.starling.app.demo.NodeWithParent;
+import dev.starling.erldist.support.Daemons;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
 import java.io.PrintWriter;

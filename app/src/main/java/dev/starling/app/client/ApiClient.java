@@ -21,6 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
+import org.apache.hc.client5.http.classic.HttpClient;
+import org.apache.hc.core5.http.HttpEntity;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -41,8 +43,11 @@ public final class ApiClient {
   private final NodeUrl url;
   private final @Nullable String token;
   private final @Nullable SSLSocketFactory tls;
+  private final HttpClient http;
   private final Duration patience;
-  private final @Nullable KeptConnection kept;
+
+  /** Has the connections that stay open; null if each request gets its own. */
+  private final @Nullable HttpClient kept;
 
   public ApiClient(URI base, @Nullable String token) {
     this(NodeUrl.parse(base.toString()), token, null);
@@ -55,34 +60,36 @@ public final class ApiClient {
    * @param tls defines the trusted certificate authorities; null for the defaults of this JVM
    */
   public ApiClient(NodeUrl url, @Nullable String token, @Nullable SSLSocketFactory tls) {
-    this(url, token, tls, Duration.ZERO, null);
+    this(url, token, tls, HttpCall.newClient(url, tls), Duration.ZERO, null);
   }
 
   private ApiClient(
       NodeUrl url,
       @Nullable String token,
       @Nullable SSLSocketFactory tls,
+      HttpClient http,
       Duration patience,
-      @Nullable KeptConnection kept) {
+      @Nullable HttpClient kept) {
     this.url = url;
     this.token = token;
     this.tls = tls;
+    this.http = http;
     this.patience = patience;
     this.kept = kept;
   }
 
   /** Returns a client for requests that ask the node to wait this long, at most 24 days. */
   public ApiClient waiting(Duration wait) {
-    return new ApiClient(url, token, tls, wait, kept);
+    return new ApiClient(url, token, tls, http, wait, kept);
   }
 
   /**
-   * Returns a client for one thread that uses this connection. Its requests must be safe to repeat,
-   * because a server may close an idle connection at any time.
+   * Returns a client that keeps its connections open, since a million requests would otherwise use
+   * up the ports of the machine. Its requests must be safe to repeat, because a server may close an
+   * idle connection at any time.
    */
-  public ApiClient over(KeptConnection connection) {
-    ApiClient client = new ApiClient(url, token, tls, patience, connection);
-    return client;
+  public ApiClient keepingConnections() {
+    return new ApiClient(url, token, tls, http, patience, HttpCall.newClient(url, tls));
   }
 
   /**
@@ -248,7 +255,8 @@ public final class ApiClient {
       headers.put("Last-Event-ID", lastEventId);
     }
     try {
-      return new EventStream(call("GET", path, headers, NO_BODY), lastEventId);
+      ApiClient patient = waiting(EventStream.SILENCE.minus(HttpCall.ANSWER_TIMEOUT));
+      return new EventStream(patient.call("GET", path, headers, NO_BODY), lastEventId);
     } catch (IOException e) {
       throw notReachable(e);
     }
@@ -257,8 +265,7 @@ public final class ApiClient {
   /** Returns the successful response of a node. */
   private HttpCall call(String method, String path, Map<String, String> headers, byte[] body)
       throws IOException, ApiException {
-    HttpCall.Content content = HttpCall.whole(body, !method.equals("GET"));
-    return successful(exchange(method, ApiPath.parse(path).safe(), headers, content));
+    return successful(exchange(method, ApiPath.parse(path).safe(), headers, HttpCall.whole(body)));
   }
 
   /** Returns a response if it is a success of a node; otherwise closes it. */
@@ -290,8 +297,7 @@ public final class ApiClient {
   }
 
   private HttpCall exchange(
-      String method, String path, Map<String, String> headers, HttpCall.Content body)
-      throws IOException {
+      String method, String path, Map<String, String> headers, HttpEntity body) throws IOException {
     String userInfo = url.userInfo();
     // A node makes its own token anew at each start.
     String bearer =
@@ -304,14 +310,15 @@ public final class ApiClient {
               .getBytes(StandardCharsets.UTF_8);
       headers.put("Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
     }
-    if (kept != null && kept.isOpen()) {
+    if (kept != null) {
       try {
-        return new HttpCall(url, tls, method, path, headers, body, patience, kept);
+        return new HttpCall(kept, url, method, path, headers, body, patience);
       } catch (HttpCall.NoAnswerException | SocketException | SSLException e) {
-        // The server has closed the connection since the last request.
+        // The server may have closed the connection since the last request.
       }
     }
-    return new HttpCall(url, tls, method, path, headers, body, patience, kept);
+    headers.put("Connection", "close");
+    return new HttpCall(http, url, method, path, headers, body, patience);
   }
 
   private NotReachableException notReachable(IOException cause) {

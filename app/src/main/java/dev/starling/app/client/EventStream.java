@@ -1,7 +1,7 @@
 package dev.starling.app.client;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.support.Daemons;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -21,7 +21,7 @@ public final class EventStream implements AutoCloseable {
   private static final int MAX_AHEAD = 64;
 
   /** Read timeout. A node sends at least a comment every 15 s. */
-  private static final Duration SILENCE = Duration.ofMinutes(1);
+  static final Duration SILENCE = Duration.ofMinutes(1);
 
   private static final Frame END = new Frame(null, null, null, true);
 
@@ -44,7 +44,6 @@ public final class EventStream implements AutoCloseable {
     try {
       IOException failure = null;
       try {
-        call.timeout(SILENCE);
         readFrames();
       } catch (IOException e) {
         failure = e;

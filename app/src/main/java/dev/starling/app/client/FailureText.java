@@ -1,7 +1,6 @@
 package dev.starling.app.client;
 
 import dev.starling.erldist.internal.Causes;
-import dev.starling.erldist.internal.SystemErrors;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -39,7 +38,7 @@ final class FailureText {
     if (error instanceof UnknownHostException) {
       return "the host " + url.host() + " is not known here";
     }
-    if (SystemErrors.isRefused(error)) {
+    if (error instanceof ConnectException) {
       return "nothing listens there";
     }
     boolean silent =

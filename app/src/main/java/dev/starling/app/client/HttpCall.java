@@ -1,35 +1,45 @@
 package dev.starling.app.client;
 
-import dev.starling.discovery.internal.HttpAnswer;
 import dev.starling.erldist.internal.Causes;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
-import java.nio.charset.StandardCharsets;
+import java.net.URI;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
+import org.apache.hc.client5.http.ClientProtocolException;
+import org.apache.hc.client5.http.classic.HttpClient;
+import org.apache.hc.client5.http.classic.methods.HttpUriRequestBase;
+import org.apache.hc.client5.http.config.ConnectionConfig;
+import org.apache.hc.client5.http.config.RequestConfig;
+import org.apache.hc.client5.http.impl.classic.HttpClients;
+import org.apache.hc.client5.http.impl.io.ManagedHttpClientConnectionFactory;
+import org.apache.hc.client5.http.impl.io.PoolingHttpClientConnectionManagerBuilder;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpEntity;
+import org.apache.hc.core5.http.HttpHost;
+import org.apache.hc.core5.http.MessageConstraintException;
+import org.apache.hc.core5.http.NoHttpResponseException;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.impl.io.MonitoringResponseOutOfOrderStrategy;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.apache.hc.core5.http.io.entity.EntityTemplate;
+import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An HTTP/1.1 request (RFC 9112). If it has its own connection, another thread can close it at any
- * time.
- */
+/** An HTTP request and its response. Another thread can close it at any time. */
 final class HttpCall implements AutoCloseable {
   static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
@@ -37,96 +47,97 @@ final class HttpCall implements AutoCloseable {
   static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(16);
 
   private static final int PIECE_BYTES = 1 << 16;
+  private static final int MAX_HEADERS = 200;
 
-  private final Socket socket;
-  private final HttpAnswer answer;
-  private final @Nullable KeptConnection kept;
+  /** More than any command uses at once. */
+  private static final int MAX_CONNECTIONS = 256;
+
+  private final HttpUriRequestBase request;
+  private final ClassicHttpResponse answer;
 
   /**
    * Sends a request and waits for the head of the response.
    *
-   * @param tls null for the defaults of this JVM
    * @param patience is added to the time for the answer
-   * @param kept lends the connection and gets it back; null for a connection of its own
    * @throws IOException if there is no response, or it is not HTTP
    */
   HttpCall(
+      HttpClient client,
       NodeUrl url,
-      @Nullable SSLSocketFactory tls,
       String method,
       String path,
       Map<String, String> requestHeaders,
-      Content body,
-      Duration patience,
-      @Nullable KeptConnection kept)
+      HttpEntity body,
+      Duration patience)
       throws IOException {
-    this.kept = kept;
-    Socket open = kept == null ? null : kept.take();
-    socket = open == null ? connect(url, tls) : open;
+    request = new HttpUriRequestBase(method, URI.create("/"));
+    request.setPath(url.prefix() + path);
+    request.setHeader("Host", url.authority());
+    requestHeaders.forEach(request::setHeader);
+    request.setEntity(method.equals("GET") || method.equals("OPTIONS") ? null : body);
+    request.setConfig(
+        RequestConfig.custom()
+            .setResponseTimeout(Timeout.of(ANSWER_TIMEOUT.plus(patience)))
+            .build());
+    HttpHost host = new HttpHost(url.secure() ? "https" : "http", url.host(), url.port());
     try {
-      socket.setSoTimeout((int) ANSWER_TIMEOUT.plus(patience).toMillis());
-      StringBuilder head = new StringBuilder();
-      head.append(method).append(' ').append(url.prefix()).append(path).append(" HTTP/1.1\r\n");
-      head.append("Host: ").append(url.authority()).append("\r\n");
-      head.append(kept == null ? "Connection: close\r\n" : "");
-      requestHeaders.forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
-      answer = readHead(send(head.toString(), body));
-    } catch (IOException | RuntimeException e) {
-      socket.close();
-      throw e;
+      answer = client.executeOpen(host, request, null);
+    } catch (FailedHandshake e) {
+      throw e.reason;
+    } catch (NoHttpResponseException e) {
+      throw new NoAnswerException();
+    } catch (ClientProtocolException | MessageConstraintException e) {
+      throw new NotHttpException();
     }
   }
 
   /**
-   * Sends the request. Returns the error instead of throwing it: a server that refuses a large body
-   * may respond and close the connection before it has read all of it.
-   */
-  private @Nullable IOException send(String head, Content content) {
-    try {
-      OutputStream out = new BufferedOutputStream(socket.getOutputStream(), PIECE_BYTES);
-      writeText(out, head);
-      content.writeTo(out);
-      out.flush();
-      return null;
-    } catch (IOException e) {
-      return e;
-    }
-  }
-
-  /** Writes the last header of a request, the empty line, and the body. */
-  interface Content {
-    void writeTo(OutputStream out) throws IOException;
-  }
-
-  /**
-   * Returns a body of known length.
+   * Returns a client that follows no redirect, repeats no request and uses no proxy.
    *
-   * @param expected whether the method has a body, so that an empty one is announced, too
+   * @param tls null for the defaults of this JVM
    */
-  static Content whole(byte[] body, boolean expected) {
-    return out -> {
-      writeText(
-          out,
-          body.length > 0 || expected ? "Content-Length: " + body.length + "\r\n\r\n" : "\r\n");
-      out.write(body);
-    };
+  static HttpClient newClient(NodeUrl url, @Nullable SSLSocketFactory tls) {
+    return HttpClients.createMinimal(
+        PoolingHttpClientConnectionManagerBuilder.create()
+            .setTlsSocketStrategy((plain, host, port, any, context) -> secure(plain, url, tls))
+            .setConnectionFactory(
+                ManagedHttpClientConnectionFactory.builder()
+                    // A server that refuses a large body may respond before it has read all of it.
+                    .responseOutOfOrderStrategy(
+                        new MonitoringResponseOutOfOrderStrategy(PIECE_BYTES))
+                    .http1Config(
+                        Http1Config.custom()
+                            .setMaxLineLength(PIECE_BYTES)
+                            .setMaxHeaderCount(MAX_HEADERS)
+                            .setMaxEmptyLineCount(1)
+                            .build())
+                    .build())
+            .setDefaultConnectionConfig(
+                ConnectionConfig.custom().setConnectTimeout(Timeout.of(CONNECT_TIMEOUT)).build())
+            .setMaxConnPerRoute(MAX_CONNECTIONS)
+            .setMaxConnTotal(MAX_CONNECTIONS)
+            .build());
+  }
+
+  static HttpEntity whole(byte[] body) {
+    return new ByteArrayEntity(body, null);
   }
 
   /** Returns a body that is sent while it is read. A failure to read it is unchecked. */
-  static Content chunked(InputStream body, LongConsumer sent) {
-    return out -> {
-      writeText(out, "Transfer-Encoding: chunked\r\n\r\n");
-      byte[] piece = new byte[PIECE_BYTES];
-      long total = 0;
-      for (int length = fill(piece, body); length > 0; length = fill(piece, body)) {
-        writeText(out, Integer.toHexString(length) + "\r\n");
-        out.write(piece, 0, length);
-        writeText(out, "\r\n");
-        total += length;
-        sent.accept(total);
-      }
-      writeText(out, "0\r\n\r\n");
-    };
+  static HttpEntity chunked(InputStream body, LongConsumer sent) {
+    return new EntityTemplate(
+        -1,
+        null,
+        null,
+        out -> {
+          byte[] piece = new byte[PIECE_BYTES];
+          long total = 0;
+          for (int length = fill(piece, body); length > 0; length = fill(piece, body)) {
+            out.write(piece, 0, length);
+            total += length;
+            sent.accept(total);
+          }
+        });
   }
 
   private static int fill(byte[] piece, InputStream in) {
@@ -148,31 +159,8 @@ final class HttpCall implements AutoCloseable {
     }
   }
 
-  private static void writeText(OutputStream out, String text) throws IOException {
-    out.write(text.getBytes(StandardCharsets.ISO_8859_1));
-  }
-
-  private static Socket connect(NodeUrl url, @Nullable SSLSocketFactory tls) throws IOException {
-    IOException last = null;
-    for (InetAddress address : InetAddress.getAllByName(url.host())) {
-      Socket plain = new Socket();
-      try {
-        plain.connect(new InetSocketAddress(address, url.port()), (int) CONNECT_TIMEOUT.toMillis());
-      } catch (IOException e) {
-        plain.close();
-        last = e;
-        continue;
-      }
-      if (!url.secure()) {
-        return plain;
-      }
-      return secure(
-          plain, url, tls == null ? (SSLSocketFactory) SSLSocketFactory.getDefault() : tls);
-    }
-    throw last == null ? new IOException(url.host() + " has no address") : last;
-  }
-
-  private static Socket secure(Socket plain, NodeUrl url, SSLSocketFactory tls) throws IOException {
+  private static SSLSocket secure(Socket plain, NodeUrl url, @Nullable SSLSocketFactory given) {
+    SSLSocketFactory tls = given == null ? (SSLSocketFactory) SSLSocketFactory.getDefault() : given;
     try {
       plain.setSoTimeout((int) ANSWER_TIMEOUT.toMillis());
       SSLSocket socket = (SSLSocket) tls.createSocket(plain, url.host(), url.port(), true);
@@ -182,9 +170,19 @@ final class HttpCall implements AutoCloseable {
       socket.startHandshake();
       requireValid(socket.getSession().getPeerCertificates()[0]);
       return socket;
-    } catch (IOException | RuntimeException e) {
-      plain.close();
-      throw e;
+    } catch (IOException e) {
+      throw new FailedHandshake(e);
+    }
+  }
+
+  /** Unchecked, since the client would try the host's next address, and report only its error. */
+  private static final class FailedHandshake extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    final IOException reason;
+
+    FailedHandshake(IOException reason) {
+      this.reason = reason;
     }
   }
 
@@ -196,27 +194,6 @@ final class HttpCall implements AutoCloseable {
       }
     } catch (CertificateException e) {
       throw new SSLException(Causes.describe(e), e);
-    }
-  }
-
-  /**
-   * @param broken the failure of sending the request, which explains a failure of reading
-   */
-  private HttpAnswer readHead(@Nullable IOException broken) throws IOException {
-    try {
-      InputStream in = new BufferedInputStream(socket.getInputStream());
-      in.mark(1);
-      if (in.read() < 0) {
-        throw new NoAnswerException();
-      }
-      in.reset();
-      return new HttpAnswer(in);
-    } catch (HttpAnswer.MalformedException | EOFException e) {
-      throw new NotHttpException();
-    } catch (NoAnswerException | SocketTimeoutException e) {
-      throw e;
-    } catch (IOException e) {
-      throw broken == null ? e : broken;
     }
   }
 
@@ -239,41 +216,29 @@ final class HttpCall implements AutoCloseable {
   }
 
   int status() {
-    return answer.status();
+    return answer.getCode();
   }
 
   /** Returns a header of the response, or an empty string. */
   String header(String name) {
-    return answer.header(name);
+    Header field = answer.getFirstHeader(name);
+    return field == null ? "" : field.getValue();
   }
 
   Map<String, String> headers() {
-    return answer.headers();
+    Map<String, String> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    answer.headerIterator().forEachRemaining(it -> fields.put(it.getName(), it.getValue()));
+    return fields;
   }
 
-  InputStream body() {
-    return answer;
+  InputStream body() throws IOException {
+    HttpEntity body = answer.getEntity();
+    return body == null ? InputStream.nullInputStream() : body.getContent();
   }
 
-  /** Sets the read timeout of the connection. */
-  void timeout(Duration timeout) throws IOException {
-    socket.setSoTimeout((int) timeout.toMillis());
-  }
-
+  /** Ends the connection, unless the answer was read to its end. */
   @Override
-  public void close() throws IOException {
-    if (kept != null && isReusable()) {
-      kept.keep(socket);
-    } else {
-      socket.close();
-    }
-  }
-
-  private boolean isReusable() {
-    try {
-      return !header("Connection").equalsIgnoreCase("close") && answer.read() < 0;
-    } catch (IOException e) {
-      return false;
-    }
+  public void close() {
+    request.cancel();
   }
 }

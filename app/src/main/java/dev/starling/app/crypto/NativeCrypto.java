@@ -1,8 +1,8 @@
 package dev.starling.app.crypto;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.FirstTlsCaller;
+import dev.starling.erldist.support.Daemons;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.URISyntaxException;

@@ -1,9 +1,9 @@
 package dev.starling.app.demo;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.support.Daemons;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package dev.starling.app.demo;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.EventStream;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.support.Daemons;
 import dev.starling.server.json.PathId;
 import java.io.IOException;
 import java.net.URI;
@@ -160,17 +160,16 @@ final class JvmNode implements DemoNode {
    * node ends.
    */
   void follow(Consumer<JsonNode> listener) {
-    Daemons.start("events-" + name, () -> {
-              try (EventStream events = client.events("0")) {
-                for (JsonNode event = events.next(); event != null; event = events.next()) {
-                  listener.accept(event);
-                }
-              } catch (InterruptedException
-                  | IOException
-                  | NotReachableException
-                  | ApiException e) {
-                // The node has ended. The demo detects this itself.
-              }
-            });
+    Daemons.start(
+        "events-" + name,
+        () -> {
+          try (EventStream events = client.events("0")) {
+            for (JsonNode event = events.next(); event != null; event = events.next()) {
+              listener.accept(event);
+            }
+          } catch (InterruptedException | IOException | NotReachableException | ApiException e) {
+            // The node has ended. The demo detects this itself.
+          }
+        });
   }
 }

@@ -1,6 +1,5 @@
 package dev.starling.app.top;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
@@ -8,6 +7,7 @@ import dev.starling.app.top.model.SwarmModel;
 import dev.starling.app.top.screen.DiffWriter;
 import dev.starling.app.top.view.Controls;
 import dev.starling.app.top.view.Screen;
+import dev.starling.erldist.support.Daemons;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.ZoneId;

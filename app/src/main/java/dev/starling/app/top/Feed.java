@@ -1,6 +1,5 @@
 package dev.starling.app.top;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.EventStream;
@@ -12,6 +11,7 @@ import dev.starling.app.top.model.NodeStatusReport;
 import dev.starling.app.top.model.SwarmModel;
 import dev.starling.app.top.screen.Text;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.support.Daemons;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.app.cli.text.ProgressLine;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Value;
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.erldist.support.Ports;
 import dev.starling.server.SwarmServer;
 import dev.starling.server.backup.BackupWriter;
@@ -239,9 +240,9 @@ class BackupCommandTest {
     for (int second = 1; second <= 5; second++) {
       long bytes = (long) second << 20;
       nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
-      progress.report(() -> ProgressLine.mebibytes(bytes));
+      progress.report(() -> TypedValues.sizeText(bytes));
     }
 
-    assertEquals(List.of("2.0 MiB", "4.0 MiB"), err.toString().lines().toList());
+    assertEquals(List.of("2 MiB", "4 MiB"), err.toString().lines().toList());
   }
 }

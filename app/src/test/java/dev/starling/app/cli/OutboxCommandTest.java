@@ -175,7 +175,7 @@ class OutboxCommandTest {
     Await.until("both have expired", () -> server.swarm().outbox().pending().isEmpty());
     Run page = run("outbox list --outcome expired --limit 1");
     assertEquals(run("outbox show " + first).out(), page.out());
-    assertTrue(page.err().contains("--after='" + first + "'"), page.err());
+    assertTrue(page.err().contains("--after=" + first + "\n"), page.err());
     assertEquals(
         run("outbox show " + second), run("outbox list --outcome expired --after " + first));
     assertEquals(new Run(0, "no message is damaged\n", ""), run("outbox list --outcome damaged"));

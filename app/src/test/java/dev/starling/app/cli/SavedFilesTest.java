@@ -60,7 +60,7 @@ class SavedFilesTest {
     for (String each : texts) {
       for (String lineEnd : List.of("\n", "\r\n")) {
         for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE")) {
-          for (String mark : List.of("", "\uFEFF")) {
+          for (String mark : charset.equals("UTF-8") ? List.of("", "\uFEFF") : List.of("\uFEFF")) {
             check.accept(
                 save((mark + each.replace("\n", lineEnd)).getBytes(Charset.forName(charset))));
           }

@@ -2,10 +2,7 @@ package dev.starling.bucket4j;
 
 import dev.starling.core.value.SharedKey;
 import dev.starling.erldist.support.Sha256;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
@@ -23,6 +20,8 @@ final class MapKeys {
     boolean fits =
         utf8.length <= SharedKey.MAX_KEY_BYTES
             && new String(utf8, StandardCharsets.UTF_8).equals(key);
-    return fits && !key.startsWith(HASHED) ? key : HASHED + HexFormat.of().formatHex(Sha256.ofChars(key));
+    return fits && !key.startsWith(HASHED)
+        ? key
+        : HASHED + HexFormat.of().formatHex(Sha256.ofChars(key));
   }
 }

@@ -1,9 +1,9 @@
 package dev.starling.discovery;
 
 import dev.starling.discovery.internal.Options;
-import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.support.Daemons;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import java.lang.System.Logger;
@@ -114,7 +114,9 @@ public final class Poller implements DiscoveryStrategy.Running {
     this.context = context;
     this.source = source;
     thread = Daemons.create("starling-" + name, this::run);
-    worker = Executors.newSingleThreadExecutor(task -> Daemons.create("starling-" + name + "-poll", task));
+    worker =
+        Executors.newSingleThreadExecutor(
+            task -> Daemons.create("starling-" + name + "-poll", task));
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.starling.server;
 
 import dev.starling.erldist.internal.HostPort;
+
 /**
  * Address at which a {@link SwarmServer} listens.
  *

@@ -1,6 +1,5 @@
 package dev.starling.app.cli.admin;
 
-import dev.starling.core.topology.VoterAdmin;
 import dev.starling.app.cli.node.TopologyOptions;
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ClientOptions;
@@ -10,6 +9,7 @@ import dev.starling.app.cli.text.Printable;
 import dev.starling.app.cli.text.TextTable;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
+import dev.starling.core.topology.VoterAdmin;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,8 @@ public final class VotersCommand extends AppCommand {
   private static final String WARNING =
       "Reset the voters only if the missing ones have ended for good, and only on one node. If they"
           + " are merely cut off, there will be two commanders. "
- + VoterAdmin.RESET_LOSES + ".";
+          + VoterAdmin.RESET_LOSES
+          + ".";
 
   @Mixin private final ClientOptions client = new ClientOptions();
   @Mixin private final JsonOption json = new JsonOption();

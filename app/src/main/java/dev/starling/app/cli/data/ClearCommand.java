@@ -6,7 +6,6 @@ import dev.starling.app.cli.text.ProgressLine;
 import dev.starling.app.client.AnyJson;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
-import dev.starling.app.client.KeptConnection;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.app.client.Pages;
 import java.net.HttpURLConnection;
@@ -88,7 +87,7 @@ abstract class ClearCommand extends SharedCommand {
 
   private void removeAll(String kinds, String name, ProgressLine progress)
       throws NotReachableException, ApiException {
-    ApiClient api = api();
+    ApiClient api = api().keepingConnections();
     Runnable report = () -> progress.report(() -> "removing: " + removed + " of " + entries(total));
     Pages.read(
         api,
@@ -98,8 +97,8 @@ abstract class ClearCommand extends SharedCommand {
           int done = removeBatches(api, path(kinds, name), keys, report);
           ParallelRequests.send(
               keys.subList(done, keys.size()),
-              (key, connection) -> {
-                remove(api.over(connection), path(kinds, name, key));
+              key -> {
+                remove(api, path(kinds, name, key));
                 report.run();
               });
           return keys.isEmpty() || keys.get(keys.size() - 1).compareTo(lastKey) < 0;
@@ -110,11 +109,11 @@ abstract class ClearCommand extends SharedCommand {
   private int removeBatches(ApiClient api, String path, List<String> keys, Runnable report)
       throws NotReachableException, ApiException {
     int done = 0;
-    try (KeptConnection connection = new KeptConnection()) {
+    try {
       while (takesBatches && done < keys.size()) {
         List<String> batch = keys.subList(done, Math.min(done + BATCH_KEYS, keys.size()));
         byte[] body = AnyJson.MAPPER.writeValueAsBytes(Map.of("remove", batch));
-        removed.addAndGet(api.over(connection).send("POST", path, body).asLong(0));
+        removed.addAndGet(api.send("POST", path, body).asLong(0));
         done += batch.size();
         report.run();
       }

@@ -1,6 +1,5 @@
 package dev.starling.app.cli.data;
 
-import dev.starling.erldist.input.TypedValues;
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ClientOptions;
 import dev.starling.app.cli.options.ExitCode;
@@ -11,6 +10,7 @@ import dev.starling.app.cli.text.TextTable;
 import dev.starling.app.client.AnyJson;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.server.backup.BackupException;
 import java.io.IOException;
@@ -19,7 +19,6 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -95,7 +94,10 @@ public final class InspectCommand extends AppCommand {
     int rows = 0;
     for (Inventory.Part part : inventory.largestFirst()) {
       table.row(
-          part.kind, part.name.isEmpty() ? "-" : part.name, "" + part.entries, TypedValues.sizeText(part.bytes));
+          part.kind,
+          part.name.isEmpty() ? "-" : part.name,
+          "" + part.entries,
+          TypedValues.sizeText(part.bytes));
       if (++rows % ROWS_AT_ONCE == 0) {
         table.printNewRows(out);
       }

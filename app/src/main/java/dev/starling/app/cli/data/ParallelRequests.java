@@ -1,7 +1,6 @@
 package dev.starling.app.cli.data;
 
 import dev.starling.app.client.ApiException;
-import dev.starling.app.client.KeptConnection;
 import dev.starling.app.client.NotReachableException;
 import java.util.Collection;
 import java.util.Collections;
@@ -18,9 +17,9 @@ final class ParallelRequests {
   /** A node accepts 88 requests at once, also from its programs and dashboards. */
   private static final int THREADS = 16;
 
-  /** Sends the request for one item. It may use the connection of its thread. */
+  /** Sends the request for one item. */
   interface Request<T> {
-    void send(T item, KeptConnection connection) throws NotReachableException, ApiException;
+    void send(T item) throws NotReachableException, ApiException;
   }
 
   private ParallelRequests() {}
@@ -31,9 +30,9 @@ final class ParallelRequests {
     Queue<T> left = new ConcurrentLinkedQueue<>(items);
     Callable<Boolean> worker =
         () -> {
-          try (KeptConnection connection = new KeptConnection()) {
+          try {
             for (T item = left.poll(); item != null; item = left.poll()) {
-              request.send(item, connection);
+              request.send(item);
             }
             return true;
           } finally {

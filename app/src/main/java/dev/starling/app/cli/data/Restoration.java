@@ -174,7 +174,7 @@ final class Restoration {
     AtomicInteger refused = new AtomicInteger();
     ParallelRequests.send(
         values.entrySet(),
-        (entry, connection) -> {
+        entry -> {
           try {
             OverlayChanges.write(client, entry.getKey(), entry.getValue(), overwrite);
           } catch (ApiException e) {

@@ -1,6 +1,5 @@
 package dev.starling.app.cli.data;
 
-import dev.starling.erldist.input.TypedValues;
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ClientOptions;
 import dev.starling.app.cli.options.ExitCode;
@@ -10,6 +9,7 @@ import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.core.problem.Plural;
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.server.backup.BackupException;
 import dev.starling.server.internal.KeySelection;

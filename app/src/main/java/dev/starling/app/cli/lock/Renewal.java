@@ -1,8 +1,8 @@
 package dev.starling.app.cli.lock;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
+import dev.starling.erldist.support.Daemons;
 import java.time.Duration;
 
 /** Renews a lease on a thread of its own, because a request may hang. Thread-safe. */

@@ -1,14 +1,16 @@
 package dev.starling.app.cli.log;
 
+import dev.starling.erldist.support.Daemons;
 import java.io.PrintStream;
-import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.logging.Formatter;
 import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the log on its own thread, so that a slow reader does not block the threads that log: a
@@ -16,117 +18,86 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackgroundHandler extends Handler {
   static final int MAX_WAITING_CHARS = 1 << 20;
-  private static final long FLUSH_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final PrintStream out;
-  private final Queue<String> waiting = new ArrayDeque<>();
+  private final ThreadPoolExecutor writer =
+      new ThreadPoolExecutor(
+          1,
+          1,
+          0,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          Daemons.named("log"),
+          new ThreadPoolExecutor.DiscardPolicy());
   private int waitingChars;
   private long lost;
-  private boolean writing;
-  private boolean closed;
 
   BackgroundHandler(PrintStream out, Formatter formatter) {
     this.out = out;
     setFormatter(formatter);
-    Thread thread = new Thread(this::run, "log");
-    thread.setDaemon(true);
-    thread.start();
+    writer.prestartCoreThread(); // A process that runs out of threads must be able to say so.
   }
 
   @Override
   public void publish(LogRecord entry) {
-    if (!isLoggable(entry)) {
-      return;
-    }
-    String text = getFormatter().format(entry);
-    synchronized (waiting) {
-      if (waitingChars + text.length() > MAX_WAITING_CHARS) {
-        lost++;
-        return;
-      }
-      if (lost > 0) {
-        add(getFormatter().format(lostEntry()));
-        lost = 0;
-      }
-      add(text);
+    if (isLoggable(entry)) {
+      offer(getFormatter().format(entry));
     }
   }
 
-  /** The caller holds the lock on {@code waiting}. */
-  private void add(String text) {
-    waiting.add(text);
+  private synchronized void offer(String text) {
+    if (waitingChars + text.length() > MAX_WAITING_CHARS) {
+      lost++;
+    } else {
+      reportLost();
+      write(text);
+    }
+  }
+
+  private synchronized void reportLost() {
+    if (lost > 0) {
+      LogRecord entry =
+          new LogRecord(
+              Level.WARNING, lost + " log entries were dropped here, because the log was not read");
+      entry.setLoggerName("log");
+      lost = 0;
+      write(getFormatter().format(entry));
+    }
+  }
+
+  private synchronized void write(String text) {
     waitingChars += text.length();
-    waiting.notifyAll();
+    writer.execute(
+        () -> {
+          out.print(text);
+          out.flush();
+          written(text);
+        });
   }
 
-  private LogRecord lostEntry() {
-    LogRecord entry =
-        new LogRecord(
-            Level.WARNING, lost + " log entries were dropped here, because the log was not read");
-    entry.setLoggerName("log");
-    return entry;
-  }
-
-  private void run() {
-    try {
-      for (String text = next(); text != null; text = next()) {
-        out.print(text);
-        out.flush();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  /**
-   * Waits for the next entry. Returns null if the handler is closed and all entries are written.
-   */
-  private @Nullable String next() throws InterruptedException {
-    synchronized (waiting) {
-      writing = false;
-      while (waiting.isEmpty()) {
-        if (lost > 0) {
-          add(getFormatter().format(lostEntry()));
-          lost = 0;
-          break;
-        }
-        waiting.notifyAll();
-        if (closed) {
-          return null;
-        }
-        waiting.wait();
-      }
-      String text = waiting.remove();
-      waitingChars -= text.length();
-      writing = true;
-      return text;
+  private synchronized void written(String text) {
+    waitingChars -= text.length();
+    if (waitingChars == 0) {
+      reportLost();
     }
   }
 
   /** Waits until all entries are written, for one second at most. */
   @Override
   public void flush() {
-    long end = System.nanoTime() + FLUSH_TIMEOUT_NANOS;
-    synchronized (waiting) {
-      long leftNanos = FLUSH_TIMEOUT_NANOS;
-      while ((writing || !waiting.isEmpty()) && leftNanos > 0) {
-        try {
-          TimeUnit.NANOSECONDS.timedWait(waiting, leftNanos);
-        } catch (InterruptedException e) {
-          Thread.currentThread().interrupt();
-          return;
-        }
-        leftNanos = end - System.nanoTime();
-      }
+    reportLost();
+    try {
+      writer.submit(out::flush).get(1, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException e) {
+      // Nobody reads the log.
     }
   }
 
   @Override
   public void close() {
-    synchronized (waiting) {
-      closed = true;
-      waiting.notifyAll();
-    }
     flush();
+    writer.shutdown();
   }
 }

@@ -1,11 +1,11 @@
 package dev.starling.app.cli.node;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.app.cli.log.LastingLogManager;
 import dev.starling.app.cli.log.Logging;
 import dev.starling.app.cli.log.SwarmLog;
 import dev.starling.app.cli.options.DurationText;
 import dev.starling.app.cli.options.ExitCode;
+import dev.starling.erldist.support.Daemons;
 import dev.starling.server.SwarmServer;
 import dev.starling.server.internal.LocalToken;
 import dev.starling.swarm.Handover;

@@ -1,9 +1,9 @@
 package dev.starling.app.cli.node;
 
-import dev.starling.erldist.input.TypedValues;
 import dev.starling.app.cli.options.AppCommand;
 import dev.starling.app.cli.options.ExitCode;
 import dev.starling.app.cli.options.WordList;
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.testkit.scenario.Fault;
 import dev.starling.testkit.scenario.Simulation;
 import java.io.PrintWriter;

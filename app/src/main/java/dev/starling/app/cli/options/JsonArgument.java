@@ -2,14 +2,16 @@ package dev.starling.app.cli.options;
 
 import dev.starling.core.value.OverlayLimits;
 import dev.starling.erldist.input.ShellWord;
-import dev.starling.erldist.input.Encodings;
+import dev.starling.erldist.input.TextFile;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.server.json.JsonValueReader;
 import dev.starling.server.json.ValueJsonException;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
@@ -59,9 +61,14 @@ public final class JsonArgument {
     byte[] json;
     if (text.equals(STANDARD_INPUT)) {
       try {
-        json = Encodings.toUtf8(System.in).readNBytes(reader.maxBytes() + 1);
+        json = TextFile.toUtf8(System.in).readNBytes(reader.maxBytes() + 1);
+      } catch (CharacterCodingException e) {
+        throw new IllegalArgumentException("standard input " + TextFile.NOT_TEXT, e);
       } catch (IOException e) {
         throw new IllegalArgumentException("standard input: " + Causes.describe(e), e);
+      }
+      if (IntStream.range(0, json.length).anyMatch(i -> json[i] == 0)) {
+        throw new IllegalArgumentException("standard input " + TextFile.NOT_TEXT);
       }
     } else {
       json = text.getBytes(StandardCharsets.UTF_8);

@@ -1,11 +1,10 @@
 package dev.starling.app.cli.options;
 
-import dev.starling.erldist.input.ShellWord;
-import dev.starling.app.cli.text.Printable;
 import dev.starling.app.client.ApiClient;
 import dev.starling.app.client.ApiException;
 import dev.starling.app.client.NotReachableException;
 import dev.starling.app.client.Pages;
+import dev.starling.erldist.input.ShellWord;
 import dev.starling.server.json.PathId;
 import java.io.PrintWriter;
 import java.util.function.ToIntFunction;

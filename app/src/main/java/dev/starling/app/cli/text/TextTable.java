@@ -14,8 +14,8 @@ import picocli.CommandLine.Help.Ansi.IStyle;
 import picocli.CommandLine.Help.Ansi.Style;
 
 /**
- * Prints a table with headings. Each column is as wide as its widest cell on a terminal. Cells are plain text,
- * not markup.
+ * Prints a table with headings. Each column is as wide as its widest cell on a terminal. Cells are
+ * plain text, not markup.
  */
 public final class TextTable {
   private static final String GAP = "  ";

@@ -64,7 +64,9 @@ public final class Text {
 
   /** Returns the width of {@code text} in cells. */
   public static int width(String text) {
-    return isPrintableAscii(text) ? text.length() : clusters(text).stream().mapToInt(Cluster::width).sum();
+    return isPrintableAscii(text)
+        ? text.length()
+        : clusters(text).stream().mapToInt(Cluster::width).sum();
   }
 
   /** Truncates text to {@code cells}, with an ellipsis in the last cell. */

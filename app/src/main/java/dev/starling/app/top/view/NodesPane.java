@@ -1,6 +1,5 @@
 package dev.starling.app.top.view;
 
-import dev.starling.erldist.input.TypedValues;
 import dev.starling.app.top.model.LinkRow;
 import dev.starling.app.top.model.MemberRow;
 import dev.starling.app.top.model.NodeStatusReport;
@@ -10,6 +9,7 @@ import dev.starling.app.top.screen.Style;
 import dev.starling.app.top.screen.Style.Color;
 import dev.starling.app.top.view.StatusText.StyledText;
 import dev.starling.app.top.view.Table.Column;
+import dev.starling.erldist.input.TypedValues;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package dev.starling.discovery.gossip;
 
-import dev.starling.erldist.internal.Throttle;
-import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.bytes.BoundedMap;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.Throttle;
+import dev.starling.erldist.support.Daemons;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryException;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
@@ -130,9 +130,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
           long intervalMs = random.nextInt(1, MAX_INTERVAL_MS + 1);
           nextHeartbeatNanos = now + TimeUnit.MILLISECONDS.toNanos(intervalMs);
         }
-        await(
-            nextHeartbeatNanos - now,
-            Math.max(budget.nanosUntilFree(), nextReadNanos - now));
+        await(nextHeartbeatNanos - now, Math.max(budget.nanosUntilFree(), nextReadNanos - now));
         receive(budget);
       }
     } catch (IOException e) {
@@ -215,10 +213,7 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
 
   private List<GossipSocket.Received> readWaiting(Throttle budget) throws IOException {
     List<GossipSocket.Received> waiting = new ArrayList<>();
-    while (!closed
-        && socket != null
-        && waiting.size() < MAX_WAITING
-        && budget.take()) {
+    while (!closed && socket != null && waiting.size() < MAX_WAITING && budget.take()) {
       GossipSocket.Received datagram = socket.receive();
       if (datagram == null) {
         break;

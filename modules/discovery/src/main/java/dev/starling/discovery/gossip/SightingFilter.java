@@ -1,7 +1,7 @@
 package dev.starling.discovery.gossip;
 
-import dev.starling.erldist.internal.Throttle;
 import dev.starling.erldist.bytes.BoundedMap;
+import dev.starling.erldist.internal.Throttle;
 import java.time.Duration;
 import java.util.Map;
 

@@ -16,8 +16,6 @@ import io.netty.handler.codec.http.LastHttpContent;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * An HTTP/1.1 response on a blocking stream, decoded by Netty's codec. As a stream, it is the body;
@@ -80,18 +78,6 @@ public final class HttpAnswer extends BlockInput {
 
   public String reason() {
     return head.status().reasonPhrase();
-  }
-
-  /** Returns a header field, or an empty string. */
-  public String header(String name) {
-    return head.headers().get(name, "");
-  }
-
-  /** Returns the header fields. Their names ignore case. */
-  public Map<String, String> headers() {
-    Map<String, String> fields = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-    head.headers().forEach(field -> fields.put(field.getKey(), field.getValue()));
-    return fields;
   }
 
   @Override

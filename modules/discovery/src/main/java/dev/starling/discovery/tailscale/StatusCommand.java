@@ -1,9 +1,9 @@
 package dev.starling.discovery.tailscale;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.discovery.internal.BoundedInput;
 import dev.starling.discovery.internal.OneLine;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.support.Daemons;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -76,14 +76,16 @@ final class StatusCommand implements StatusSource {
    */
   private static CompletableFuture<byte[]> readAsync(Process process, Source source) {
     CompletableFuture<byte[]> result = new CompletableFuture<>();
-    Daemons.start("starling-tailscale-output", () -> {
-              try {
-                result.complete(source.read());
-              } catch (IOException e) {
-                result.completeExceptionally(e);
-                process.destroyForcibly();
-              }
-            });
+    Daemons.start(
+        "starling-tailscale-output",
+        () -> {
+          try {
+            result.complete(source.read());
+          } catch (IOException e) {
+            result.completeExceptionally(e);
+            process.destroyForcibly();
+          }
+        });
     return result;
   }
 

@@ -1,7 +1,7 @@
 package dev.starling.erldist.callback;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.input.Controls;
+import dev.starling.erldist.support.Daemons;
 import java.util.Arrays;
 import java.util.ResourceBundle;
 import java.util.concurrent.ArrayBlockingQueue;

@@ -1,11 +1,11 @@
 package dev.starling.erldist.certificate;
 
-import dev.starling.erldist.support.WholeFiles;
 import dev.starling.erldist.input.TextFile;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.DirectoryLock;
 import dev.starling.erldist.internal.NominalStart;
 import dev.starling.erldist.internal.UnloadableNetty;
+import dev.starling.erldist.support.WholeFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

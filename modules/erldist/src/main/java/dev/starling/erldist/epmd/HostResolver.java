@@ -1,8 +1,8 @@
 package dev.starling.erldist.epmd;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.bytes.BoundedMap;
+import dev.starling.erldist.support.Daemons;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import java.net.Inet4Address;

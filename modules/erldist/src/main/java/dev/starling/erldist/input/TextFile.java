@@ -1,8 +1,13 @@
 package dev.starling.erldist.input;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
 import java.nio.charset.CodingErrorAction;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -12,11 +17,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
+import org.apache.commons.io.input.ReaderInputStream;
 
 /**
- * A text file as editors and shells save it: in UTF-8, UTF-16 or UTF-32, with or without a byte
- * order mark, and with any line ends. Each reader states a size limit, so a wrong or endless file
- * is refused quickly.
+ * A text file as editors and shells save it: in UTF-8, or in the encoding that its byte order mark
+ * names, and with any line ends. Each reader states a size limit, so a wrong or endless file is
+ * refused quickly.
  *
  * <p>The message of each exception starts with the name of the file. It never quotes the content,
  * which may be secret.
@@ -27,6 +35,10 @@ public final class TextFile {
 
   /** The limit for other files with settings, and for certificates. */
   public static final int MAX_BYTES = 1 << 20;
+
+  /** Why a file is refused that has zero bytes, or bytes that are invalid in its encoding. */
+  public static final String NOT_TEXT =
+      "is not text in UTF-8, or in UTF-16 with a byte order mark; save the file as UTF-8";
 
   /** Stands for bytes that are invalid in the encoding. Unicode assigns no character to it. */
   private static final String UNDECODED = "\uFFFF";
@@ -57,7 +69,7 @@ public final class TextFile {
     /** Throws if a part of this line has bytes that are not text, which only a comment may have. */
     public void requireText(String part) throws IOException {
       if (!isText(part)) {
-        throw problem("is not text in UTF-8 or UTF-16; save the file as UTF-8");
+        throw problem(NOT_TEXT);
       }
     }
 
@@ -79,14 +91,44 @@ public final class TextFile {
 
   /** Decodes the content of a file. */
   public static TextFile of(String name, byte[] content) throws IOException {
+    BOMInputStream in = afterMark(new ByteArrayInputStream(content));
     String text =
-        Encodings.of(content)
+        charsetOf(in)
             .newDecoder()
             .onMalformedInput(CodingErrorAction.REPLACE)
             .replaceWith(UNDECODED)
-            .decode(ByteBuffer.wrap(content))
+            .decode(ByteBuffer.wrap(in.readAllBytes()))
             .toString();
     return new TextFile(name, MARKS.matcher(text).replaceAll(""));
+  }
+
+  /**
+   * Returns a text of any length in UTF-8, without a byte order mark. Blocks until its first bytes
+   * have arrived. UTF-8 passes unchecked; for other invalid bytes, reading throws a {@link
+   * java.nio.charset.CharacterCodingException}.
+   */
+  @SuppressWarnings("deprecation") // A program may bring a Commons IO that has no builders.
+  public static InputStream toUtf8(InputStream text) throws IOException {
+    BOMInputStream in = afterMark(text);
+    Charset charset = charsetOf(in);
+    return charset.equals(UTF_8)
+        ? in
+        : new ReaderInputStream(new InputStreamReader(in, charset.newDecoder()), UTF_8);
+  }
+
+  @SuppressWarnings("deprecation") // As above.
+  private static BOMInputStream afterMark(InputStream in) throws IOException {
+    return new BOMInputStream(
+        in,
+        ByteOrderMark.UTF_8,
+        ByteOrderMark.UTF_16LE,
+        ByteOrderMark.UTF_16BE,
+        ByteOrderMark.UTF_32LE,
+        ByteOrderMark.UTF_32BE);
+  }
+
+  private static Charset charsetOf(BOMInputStream in) throws IOException {
+    return in.hasBOM() ? Charset.forName(in.getBOMCharsetName()) : UTF_8;
   }
 
   /** Reads a file that may be binary. Blocks. */
@@ -110,7 +152,7 @@ public final class TextFile {
     return content;
   }
 
-  /** Opens a file that is too large for the memory; see {@link Encodings#toUtf8}. */
+  /** Opens a file that is too large for the memory; see {@link #toUtf8}. */
   public static InputStream open(Path file) throws IOException {
     if (Files.isDirectory(file)) {
       throw new IOException(file + " is a directory, not a file");

@@ -119,7 +119,8 @@ public final class TypedValues {
 
   /** Returns a size for people, such as {@code 64 KiB}, or rounded, such as {@code 1.5 MiB}. */
   public static String sizeText(long bytes) {
-    int power = bytes <= 0 ? 0 : Math.min(3, (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10);
+    int power =
+        bytes <= 0 ? 0 : Math.min(3, (Long.SIZE - 1 - Long.numberOfLeadingZeros(bytes)) / 10);
     long unit = 1L << (10 * power);
     return (bytes % unit == 0
             ? Long.toString(bytes / unit)

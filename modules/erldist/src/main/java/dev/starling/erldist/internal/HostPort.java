@@ -1,10 +1,10 @@
 package dev.starling.erldist.internal;
 
-import org.jspecify.annotations.Nullable;
 import io.netty.util.NetUtil;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An address at which a node of any name may answer, such as that of a load balancer.

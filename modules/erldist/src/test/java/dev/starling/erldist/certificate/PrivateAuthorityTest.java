@@ -1,6 +1,5 @@
 package dev.starling.erldist.certificate;
 
-import dev.starling.erldist.support.WholeFiles;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -13,6 +12,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.input.TextFile;
+import dev.starling.erldist.support.WholeFiles;
 import dev.starling.erldist.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -16,17 +16,27 @@ import org.junit.jupiter.api.io.TempDir;
 
 class TextFileTest {
   @Test
-  void readsEachEncodingWithAndWithoutAMark() throws IOException {
+  void readsUtf8AndEachEncodingWithAMark() throws IOException {
     String text = "a ü\r\n" + "😀x".repeat(5_000);
     for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE")) {
-      for (String mark : List.of("", "\uFEFF")) {
+      for (String mark : charset.equals("UTF-8") ? List.of("", "\uFEFF") : List.of("\uFEFF")) {
         byte[] saved = (mark + text).getBytes(Charset.forName(charset));
         assertEquals(text, TextFile.of("f", saved).text(), charset);
         assertArrayEquals(
             text.getBytes(UTF_8),
-            Encodings.toUtf8(new ByteArrayInputStream(saved)).readAllBytes(),
+            TextFile.toUtf8(new ByteArrayInputStream(saved)).readAllBytes(),
             charset);
       }
+    }
+  }
+
+  @Test
+  void utf16WithoutAMarkIsRefusedWithItsCause() throws IOException {
+    for (String charset : List.of("UTF-16LE", "UTF-16BE")) {
+      TextFile file = TextFile.of("f", "# a\nb".getBytes(Charset.forName(charset)));
+      assertEquals(
+          "f, line 1: " + TextFile.NOT_TEXT,
+          assertThrows(IOException.class, file::entries).getMessage());
     }
   }
 
@@ -40,7 +50,7 @@ class TextFileTest {
   @Test
   void errorsNameFileAndLineButNoContent(@TempDir Path folder) {
     assertEquals(
-        "f, line 2: is not text in UTF-8 or UTF-16; save the file as UTF-8",
+        "f, line 2: is not text in UTF-8, or in UTF-16 with a byte order mark; save the file as UTF-8",
         assertThrows(
                 IOException.class,
                 () -> TextFile.of("f", "a\nsecrüt".getBytes(ISO_8859_1)).entries())

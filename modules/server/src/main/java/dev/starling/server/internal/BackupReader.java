@@ -155,7 +155,8 @@ public final class BackupReader {
 
   private static BackupException noBackup() {
     return new BackupException(
-        "is no backup: its first line is not {\"backup\":…}; unpack it if it is compressed");
+        "is no backup: its first line is not {\"backup\":…}; unpack it if it is compressed,"
+            + " or save it as UTF-8 if it is UTF-16 without a byte order mark");
   }
 
   /** Returns the format: 1 has only values, 2 also their causal history. */

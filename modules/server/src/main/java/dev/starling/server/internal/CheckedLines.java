@@ -1,10 +1,10 @@
 package dev.starling.server.internal;
 
-import dev.starling.erldist.input.Encodings;
+import dev.starling.erldist.input.TextFile;
 import dev.starling.server.backup.BackupException;
-import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
 import java.util.zip.CRC32C;
 
 /**
@@ -28,15 +28,7 @@ public final class CheckedLines extends InputStream {
   private long bytes;
 
   CheckedLines(InputStream in) throws IOException {
-    try {
-      this.in = Encodings.toUtf8(in);
-    } catch (CharConversionException e) {
-      throw notText(e);
-    }
-  }
-
-  private static BackupException notText(CharConversionException e) {
-    return new BackupException("is damaged: " + e.getMessage());
+    this.in = TextFile.toUtf8(in);
   }
 
   /** Returns the number of the current line, counted from 1. */
@@ -76,8 +68,8 @@ public final class CheckedLines extends InputStream {
       position = 0;
       try {
         end = Math.max(0, in.read(buffer));
-      } catch (CharConversionException e) {
-        throw notText(e);
+      } catch (CharacterCodingException e) {
+        throw new BackupException("is damaged: it is cut, or changes its encoding");
       }
       if (end == 0) {
         return -1;

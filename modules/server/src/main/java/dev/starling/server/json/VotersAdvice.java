@@ -1,7 +1,7 @@
 package dev.starling.server.json;
 
-import dev.starling.core.topology.VoterShortage;
 import dev.starling.core.api.Voters;
+import dev.starling.core.topology.VoterShortage;
 import java.util.List;
 
 /** Says what an operator should do about the voters, in the same words on every surface. */
@@ -17,7 +17,8 @@ public final class VotersAdvice {
     int spare = (voters.seats().size() - 1) / 2 - missing.size();
     if (!voters.whyNoCommander().isEmpty()) {
       return "no commander: " + voters.whyNoCommander();
-    } else if (missing.isEmpty() && VoterShortage.isMinority(voters.seats().size(), voters.wanted())) {
+    } else if (missing.isEmpty()
+        && VoterShortage.isMinority(voters.seats().size(), voters.wanted())) {
       return "there are fewer voters than wanted, so confirmed writes are kept on fewer nodes; start more nodes";
     } else if (missing.isEmpty()) {
       return "";

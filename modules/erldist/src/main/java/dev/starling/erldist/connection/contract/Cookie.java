@@ -1,7 +1,7 @@
 package dev.starling.erldist.connection.contract;
 
-import dev.starling.erldist.support.Sha256;
 import dev.starling.erldist.input.Doubts;
+import dev.starling.erldist.support.Sha256;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package dev.starling.erldist.connection.frame;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.bytes.MemoryBudget;
 import dev.starling.erldist.codec.TermDecoder;
 import dev.starling.erldist.codec.TermFormatException;
 import dev.starling.erldist.codec.TermLimits;
+import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.term.Term;
 import io.netty.buffer.ByteBuf;
 import java.util.concurrent.Executor;
@@ -50,7 +50,12 @@ public final class LargeTerms {
     this.eventLoop = eventLoop;
     this.thread =
         new ThreadPoolExecutor(
-            1, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Daemons.named("erl-decoder"));
+            1,
+            1,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Daemons.named("erl-decoder"));
     thread.allowCoreThreadTimeOut(true);
   }
 

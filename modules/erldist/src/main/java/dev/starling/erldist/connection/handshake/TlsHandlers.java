@@ -1,6 +1,5 @@
 package dev.starling.erldist.connection.handshake;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.contract.ConnectFailure;
@@ -9,6 +8,7 @@ import dev.starling.erldist.connection.socket.Sockets;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.FirstTlsCaller;
 import dev.starling.erldist.internal.HostPort;
+import dev.starling.erldist.support.Daemons;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

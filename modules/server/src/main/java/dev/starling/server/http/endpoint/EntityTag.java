@@ -1,12 +1,10 @@
 package dev.starling.server.http.endpoint;
 
-import dev.starling.erldist.support.Sha256;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.starling.core.api.Value;
+import dev.starling.erldist.support.Sha256;
 import java.io.ByteArrayOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;

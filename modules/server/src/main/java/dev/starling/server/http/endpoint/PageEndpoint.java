@@ -8,8 +8,6 @@ import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.http.transport.MediaTypes;
 import java.io.IOException;
 import java.io.InputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;

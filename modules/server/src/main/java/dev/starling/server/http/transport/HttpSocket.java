@@ -1,7 +1,7 @@
 package dev.starling.server.http.transport;
 
-import dev.starling.erldist.internal.HostPort;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.internal.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package dev.starling.spring.internal.jobs;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.core.api.Token;
+import dev.starling.erldist.support.Daemons;
 import dev.starling.spring.internal.support.LocalTerm;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.Swarm;

@@ -4,19 +4,22 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import org.springframework.asm.ClassReader;
-import org.springframework.asm.ClassVisitor;
-import org.springframework.asm.Type;
+import org.objectweb.asm.ClassReader;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
 import org.springframework.core.BridgeMethodResolver;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /** The classes and methods of a bean, by the names that they have in byte code. */
 final class BeanCode {
-  private static final System.Logger LOG = System.getLogger("dev.starling.spring");
+  static final System.Logger LOG = System.getLogger("dev.starling.spring");
+  private static final int VERSION_AT = 6;
 
   private BeanCode() {}
 
@@ -47,7 +50,10 @@ final class BeanCode {
   static void read(Class<?> bean, String name, ClassVisitor visitor) {
     try (InputStream code = bean.getResourceAsStream("/" + name + ".class")) {
       if (code != null) {
-        new ClassReader(code).accept(visitor, ClassReader.SKIP_DEBUG);
+        // ASM refuses the version of a newer Java, whose instructions are the same (JVMS 4.1).
+        ByteBuffer bytes =
+            ByteBuffer.wrap(code.readAllBytes()).putShort(VERSION_AT, (short) Opcodes.V17);
+        new ClassReader(bytes.array()).accept(visitor, ClassReader.SKIP_DEBUG);
       }
     } catch (IOException | IllegalArgumentException e) {
       LOG.log(Level.DEBUG, "cannot look for calls on this in " + name, e);

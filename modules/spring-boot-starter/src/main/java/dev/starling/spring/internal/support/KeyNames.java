@@ -1,12 +1,9 @@
 package dev.starling.spring.internal.support;
 
-import dev.starling.erldist.support.Sha256;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.starling.core.mapping.RecordForm;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import dev.starling.erldist.support.Sha256;
 import java.util.HexFormat;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;

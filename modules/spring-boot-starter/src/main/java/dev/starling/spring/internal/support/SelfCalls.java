@@ -8,12 +8,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.springframework.asm.ClassVisitor;
-import org.springframework.asm.Handle;
-import org.springframework.asm.MethodVisitor;
-import org.springframework.asm.Opcodes;
-import org.springframework.asm.SpringAsmInfo;
-import org.springframework.asm.Type;
+import org.objectweb.asm.ClassVisitor;
+import org.objectweb.asm.Handle;
+import org.objectweb.asm.MethodVisitor;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
 
 /**
  * Finds calls on {@code this}, which pass no proxy, in the byte code of a bean.
@@ -72,7 +71,7 @@ public final class SelfCalls {
     private final String name;
 
     InClass(String name) {
-      super(SpringAsmInfo.ASM_VERSION);
+      super(Opcodes.ASM9);
       this.name = name;
     }
 
@@ -109,7 +108,7 @@ public final class SelfCalls {
     private final List<Map.Entry<Method, String>> calls = new ArrayList<>();
 
     InMethod(String name, String descriptor) {
-      super(SpringAsmInfo.ASM_VERSION);
+      super(Opcodes.ASM9);
       this.name = name;
       this.descriptor = descriptor;
       sources.append(descriptor, 0, descriptor.indexOf(')'));

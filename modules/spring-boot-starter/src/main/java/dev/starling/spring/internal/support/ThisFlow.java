@@ -1,5 +1,6 @@
 package dev.starling.spring.internal.support;
 
+import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,11 +10,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.springframework.asm.ClassVisitor;
-import org.springframework.asm.MethodVisitor;
-import org.springframework.asm.Opcodes;
-import org.springframework.asm.SpringAsmInfo;
-import org.springframework.asm.Type;
+import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
+import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.MethodNode;
+import org.objectweb.asm.tree.analysis.AnalyzerException;
 
 /**
  * Follows {@code this} from each method of a bean to the calls of its annotated methods: through
@@ -110,21 +111,15 @@ public final class ThisFlow {
 
   private List<MethodCalls> read(String name) {
     List<MethodCalls> methods = new ArrayList<>();
-    ClassVisitor collector =
-        new ClassVisitor(SpringAsmInfo.ASM_VERSION) {
-          @Override
-          public MethodVisitor visitMethod(
-              int access,
-              String method,
-              String descriptor,
-              @Nullable String signature,
-              String @Nullable [] exceptions) {
-            MethodCalls calls = new MethodCalls(access, method, descriptor);
-            methods.add(calls);
-            return calls;
-          }
-        };
-    BeanCode.read(bean, name, collector);
+    ClassNode type = new ClassNode();
+    BeanCode.read(bean, name, type);
+    for (MethodNode method : type.methods) {
+      try {
+        methods.add(new MethodCalls(name, method));
+      } catch (AnalyzerException e) {
+        BeanCode.LOG.log(Level.DEBUG, "cannot follow this in " + name + "." + method.name, e);
+      }
+    }
     return methods;
   }
 }

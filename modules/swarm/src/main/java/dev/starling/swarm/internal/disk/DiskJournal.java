@@ -1,7 +1,5 @@
 package dev.starling.swarm.internal.disk;
 
-import dev.starling.erldist.input.TypedValues;
-import dev.starling.erldist.support.Daemons;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
@@ -17,7 +15,9 @@ import dev.starling.crdt.Delta;
 import dev.starling.crdt.Write;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.input.ShellWord;
+import dev.starling.erldist.input.TypedValues;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.support.Daemons;
 import dev.starling.journal.DirectoryStorage;
 import dev.starling.journal.Finding;
 import dev.starling.journal.JournalException;
@@ -309,7 +309,10 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
       }
     }
     if (full) {
-      fail("the disk is too slow: more than " + TypedValues.sizeText(MAX_WAITING_BYTES) + " are waiting");
+      fail(
+          "the disk is too slow: more than "
+              + TypedValues.sizeText(MAX_WAITING_BYTES)
+              + " are waiting");
     }
   }
 

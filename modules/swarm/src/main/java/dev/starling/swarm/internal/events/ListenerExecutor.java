@@ -1,7 +1,7 @@
 package dev.starling.swarm.internal.events;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.erldist.callback.BackgroundLogger;
+import dev.starling.erldist.support.Daemons;
 import io.netty.util.concurrent.EventExecutor;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -49,9 +49,7 @@ public final class ListenerExecutor implements Executor, AutoCloseable {
   private volatile boolean refused;
 
   public ListenerExecutor(@Nullable Executor userExecutor, String node) {
-    this(
-        userExecutor,
-        Daemons.named("starling-listener-" + node));
+    this(userExecutor, Daemons.named("starling-listener-" + node));
   }
 
   ListenerExecutor(@Nullable Executor userExecutor, ThreadFactory factory) {

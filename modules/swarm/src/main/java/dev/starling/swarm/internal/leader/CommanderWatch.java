@@ -1,10 +1,10 @@
 package dev.starling.swarm.internal.leader;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.TopologySnapshot;
 import dev.starling.erldist.callback.BackgroundLogger;
+import dev.starling.erldist.support.Daemons;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.starling.swarm.internal.leader;
 
-import dev.starling.erldist.support.Daemons;
 import dev.starling.core.api.StoredLease;
 import dev.starling.core.port.LeasePort;
 import dev.starling.erldist.internal.Causes;
+import dev.starling.erldist.support.Daemons;
 import dev.starling.swarm.LeaseStore;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import java.time.Duration;
@@ -36,9 +36,7 @@ public final class LeaseCalls implements LeasePort, AutoCloseable {
     this.name = store.name();
     this.timeout = Collections.max(List.of(lease.dividedBy(2), MIN_TIMEOUT));
     this.loop = loop;
-    this.thread =
-        Executors.newSingleThreadExecutor(
-            Daemons.named("starling-lease-" + node));
+    this.thread = Executors.newSingleThreadExecutor(Daemons.named("starling-lease-" + node));
   }
 
   @Override

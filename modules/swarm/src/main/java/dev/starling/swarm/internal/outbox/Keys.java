@@ -1,6 +1,5 @@
 package dev.starling.swarm.internal.outbox;
 
-import dev.starling.erldist.support.Sha256;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.starling.core.api.OutboxException;
@@ -9,11 +8,10 @@ import dev.starling.core.outbox.Letter;
 import dev.starling.core.outbox.LetterKey;
 import dev.starling.core.outbox.OutboxManager;
 import dev.starling.core.value.OverlayLimits;
+import dev.starling.erldist.support.Sha256;
 import dev.starling.swarm.internal.wire.OutboxCodec;
 import dev.starling.swarm.internal.wire.ValueCodec;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.regex.Pattern;
 

@@ -1,8 +1,8 @@
 package dev.starling.swarm.internal.security;
 
-import dev.starling.erldist.input.TypedValues;
 import dev.starling.core.port.LeafRoom;
 import dev.starling.core.port.SwarmSize;
+import dev.starling.erldist.input.TypedValues;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +56,8 @@ public final class FleetRoom implements LeafRoom {
         ? "its heap allows "
             + connectedLeaves
             + " leaves; give the base "
-            + TypedValues.sizeText(HEAP_FOR_CONNECTED) + " for each (-Xmx)"
+            + TypedValues.sizeText(HEAP_FOR_CONNECTED)
+            + " for each (-Xmx)"
         : null;
   }
 

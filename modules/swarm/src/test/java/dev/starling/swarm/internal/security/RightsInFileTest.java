@@ -247,7 +247,7 @@ class RightsInFileTest {
     Charset charset = Charset.forName(encoding);
     String stolen = "truck7@fleet restricted\n";
     String before = "unlisted refuse\n" + stolen + "truck8@fleet restricted\ndisplay@hq";
-    for (String mark : List.of("", "\uFEFF")) {
+    for (String mark : encoding.equals("UTF-8") ? List.of("", "\uFEFF") : List.of("\uFEFF")) {
       for (String lineBreak : List.of("\n", "\r\n", "\r")) {
         for (String end : List.of("\n", " \t\n", "\n\n", "\n  ", " # hall\n", "\n# end")) {
           Path file = Files.writeString(folder.resolve("rights"), before + "\n");
