@@ -18,6 +18,7 @@ module dev.starling.core {
       dev.starling.testkit;
   exports dev.starling.core.config to
       dev.starling.server,
+      dev.starling.spring,
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.dial to

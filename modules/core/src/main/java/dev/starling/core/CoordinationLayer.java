@@ -53,7 +53,6 @@ final class CoordinationLayer {
             config.rights().allows(self, Right.LEAD)
                 ? config.topology()
                 : config.topology().withRole(Role.OBSERVER),
-            config.election(),
             config.health(),
             network.monitor.members(),
             network.peers,
@@ -81,7 +80,7 @@ final class CoordinationLayer {
               topology.precedeConfirmations(node -> network.links.isWriting(node, Lane.VOTES)));
     }
     comms.preferRelays(later::isRelay);
-    comms.waitForAbsent(config.waitForAbsent(), this::isKnown);
+    comms.waitForAbsent(config.comms().waitForAbsent(), this::isKnown);
     this.rosters =
         new Rosters(
             self,

@@ -5,15 +5,11 @@ import dev.starling.core.api.Role;
 import dev.starling.core.config.CommsConfig;
 import dev.starling.core.config.HealthConfig;
 import dev.starling.core.config.OverlayConfig;
-import dev.starling.core.config.WaitForAbsent;
 import dev.starling.core.grant.RightsAccess;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.LeafPace;
-import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.topology.TopologyConfig;
 import dev.starling.core.view.PartialView;
 import dev.starling.core.view.ViewConfig;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,10 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param node the full name of this node
  * @param creation the creation of this node in the distribution protocol, unsigned 32 bits
  * @param release the version of Starling, which is sent to other nodes
- * @param features protocol features of this node beyond version 1, in addition to those of the core
  * @param rights the rights of all members, including this one
  * @param swarm the name of the swarm; empty if this node takes the first that it meets
- * @param pacing whether links have a window
  * @param leaf whether this node is a leaf; it is then an observer without partial views
  * @param register the map in which this node keeps an entry for each leaf; null for none, as on
  *     each leaf
@@ -34,21 +28,16 @@ public record CoreConfig(
     String node,
     long creation,
     String release,
-    List<String> features,
     HealthConfig health,
     OverlayConfig overlay,
     CommsConfig comms,
-    WaitForAbsent waitForAbsent,
     TopologyConfig topology,
     ViewConfig view,
     Rights rights,
-    ElectionOptions election,
     String swarm,
-    boolean pacing,
     boolean leaf,
     @Nullable String register) {
   public CoreConfig {
-    features = List.copyOf(features);
     checkRestriction(node, rights, leaf);
     rights = RightsAccess.of(rights).appliedBy(node);
     if (leaf) {
@@ -57,42 +46,6 @@ public record CoreConfig(
     if (leaf || !PartialView.mayTakePart(rights.of(node), rights.mayRelay(node))) {
       view = ViewConfig.OFF;
     }
-  }
-
-  /** Creates the settings of a node without a swarm name, and with default options. */
-  public CoreConfig(
-      String node,
-      long creation,
-      String release,
-      List<String> features,
-      HealthConfig health,
-      OverlayConfig overlay,
-      CommsConfig comms,
-      TopologyConfig topology,
-      ViewConfig view,
-      Rights rights) {
-    this(
-        node,
-        creation,
-        release,
-        features,
-        health,
-        overlay,
-        comms,
-        WaitForAbsent.WITH_LEAVES,
-        topology,
-        view,
-        rights,
-        ElectionOptions.DEFAULT,
-        "",
-        true,
-        false,
-        null);
-  }
-
-  /** Returns whether this node confirms only what is on its disk, as it then announces. */
-  boolean durableAcks() {
-    return features.contains(Feature.DURABLE_ACKS.wireName());
   }
 
   /** Returns the intervals that this node announces; null unless it is a leaf. */

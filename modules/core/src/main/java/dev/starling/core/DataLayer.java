@@ -56,7 +56,8 @@ final class DataLayer {
     this.later = later;
     CoreConfig config = start.config();
     String self = config.node();
-    this.durability = new Durability(start.journal(), later::image, config.durableAcks());
+    this.durability =
+        new Durability(start.journal(), later::image, config.overlay().durableAcks().isOn());
     this.majority =
         new WriteMajority(
             self,
@@ -160,7 +161,7 @@ final class DataLayer {
   private static Quorum writeQuorum(CoreConfig config, String self) {
     boolean observes =
         config.topology().role() == Role.OBSERVER || !config.rights().allows(self, Right.LEAD);
-    return observes && !config.election().choseQuorum()
+    return observes && !config.topology().choseQuorum()
         ? Quorum.ofSize(2)
         : config.topology().quorum();
   }

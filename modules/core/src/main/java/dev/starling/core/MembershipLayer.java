@@ -110,7 +110,7 @@ final class MembershipLayer {
             delivery.labels,
             new LastMessages(coordination.comms, delivery.topics),
             start.problems(),
-            config.election(),
+            config.topology(),
             start.journal() != null);
     if (delivery.register != null) {
       lifecycle.beforeLeaving(delivery.register::handleLeaving);
@@ -121,8 +121,10 @@ final class MembershipLayer {
   }
 
   private static List<String> announcedFeatures(CoreConfig config) {
-    List<String> all = new ArrayList<>(config.features());
-    all.addAll(Feature.wireNames());
+    List<String> all = new ArrayList<>(Feature.wireNames());
+    if (config.overlay().durableAcks().isOn()) {
+      all.add(Feature.DURABLE_ACKS.wireName());
+    }
     if (!config.view().isEnabled()) {
       all.remove(Feature.VIEWS.wireName());
     }

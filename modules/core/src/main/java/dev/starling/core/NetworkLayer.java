@@ -44,7 +44,7 @@ final class NetworkLayer {
     this.links =
         new LinkScheduler(
             self,
-            config.pacing(),
+            config.comms().pacing(),
             start.slices(),
             start.transport(),
             start.problems(),

@@ -2,6 +2,7 @@ package dev.starling.core;
 
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
+import dev.starling.core.config.DurableAcks;
 import dev.starling.core.dial.Connector;
 import dev.starling.core.label.LabelExchange;
 import dev.starling.core.leaf.LeafProblems;
@@ -135,7 +136,8 @@ public final class SwarmCore implements Timed {
     this.delivery = new DeliveryLayer(start, network, data, coordination, later);
     this.membership = new MembershipLayer(start, network, data, coordination, delivery, later);
     listProtocols(
-        readyRecord(config, kept.home(), journal != null), config.election().demandsDisks());
+        readyRecord(config, kept.home(), journal != null),
+        config.overlay().durableAcks() == DurableAcks.DEMANDED);
     if (Conversion.needsSnapshot(kept.store(), data.overlay.staged())) {
       data.durability.storeEverything();
     }
@@ -143,13 +145,13 @@ public final class SwarmCore implements Timed {
 
   /** Voters and lease stores remember their swarm themselves, but an old record must not stay. */
   private @Nullable ReadyRecord readyRecord(CoreConfig config, Home home, boolean durable) {
-    boolean byAge = config.election().leases() == null && config.topology().quorum().size() == 1;
+    boolean byAge = config.topology().leases() == null && config.topology().quorum().size() == 1;
     boolean wasAlone = home.lastReady() != null && !home.lastReady().hadPartners();
     return (durable && byAge && !network.peers.isLeaf()) || home.lastReady() != null
         ? new ReadyRecord(
             config.swarm(),
             network.peers.isLeaf(),
-            config.election().joinOnly() && !wasAlone,
+            config.topology().joinOnly() && !wasAlone,
             membership.lifecycle,
             coordination.topology,
             membership.move)

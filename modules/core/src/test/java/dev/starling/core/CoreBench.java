@@ -7,9 +7,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.config.CommsConfig;
 import dev.starling.core.config.HealthConfig;
 import dev.starling.core.config.OverlayConfig;
-import dev.starling.core.config.WaitForAbsent;
 import dev.starling.core.message.CommsMessage;
-import dev.starling.core.message.Feature;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.port.ConnectedPeer;
@@ -19,7 +17,6 @@ import dev.starling.core.port.LinkWriter;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
-import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.topology.TopologyConfig;
 import dev.starling.core.view.ViewConfig;
 import java.time.Duration;
@@ -94,13 +91,15 @@ final class CoreBench implements Transport, EventSink {
             SELF,
             1,
             "test",
-            List.of("feature"),
             health,
             OverlayConfig.DEFAULT,
             CommsConfig.DEFAULT,
             TopologyConfig.DEFAULT,
             ViewConfig.OFF,
-            rights),
+            rights,
+            "",
+            false,
+            null),
         incarnation,
         kept,
         journal,
@@ -114,17 +113,13 @@ final class CoreBench implements Transport, EventSink {
             SELF,
             1,
             "test",
-            Feature.wireNames(),
             HealthConfig.DEFAULT,
             OverlayConfig.DEFAULT,
             CommsConfig.DEFAULT,
-            WaitForAbsent.WITH_LEAVES,
             TopologyConfig.DEFAULT,
             ViewConfig.OFF,
             rights,
-            ElectionOptions.DEFAULT,
             swarm,
-            true,
             true,
             null);
     return new CoreBench(config, INCARNATION + kept.incarnation(), kept, journal, 1);

@@ -8,7 +8,6 @@ import dev.starling.core.api.Rights;
 import dev.starling.core.config.CommsConfig;
 import dev.starling.core.config.HealthConfig;
 import dev.starling.core.config.OverlayConfig;
-import dev.starling.core.config.WaitForAbsent;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.LabelKind;
 import dev.starling.core.message.LabelMessage;
@@ -28,7 +27,6 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.port.Transport;
 import dev.starling.core.register.LeafCertificate;
-import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.topology.TopologyConfig;
 import dev.starling.core.view.ViewConfig;
 import java.lang.management.ManagementFactory;
@@ -166,17 +164,13 @@ final class Depot {
               name,
               creation,
               "test",
-              List.of(),
               HealthConfig.DEFAULT,
               OverlayConfig.DEFAULT,
               CommsConfig.DEFAULT,
-              WaitForAbsent.WITH_LEAVES,
               TopologyConfig.DEFAULT,
               ViewConfig.OFF,
               rights,
-              ElectionOptions.DEFAULT,
               "",
-              true,
               false,
               register);
       core =

@@ -26,7 +26,6 @@ import dev.starling.core.port.DialFailure;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SwarmCoreTest {
@@ -63,9 +62,7 @@ class SwarmCoreTest {
     bench.connect(B, 1);
 
     List<String> features =
-        Stream.concat(Stream.of("feature"), Feature.wireNames().stream())
-            .filter(name -> !name.equals("views"))
-            .toList();
+        Feature.wireNames().stream().filter(name -> !name.equals("views")).toList();
     assertEquals(
         List.of(
             new SessionMessage.Hello(

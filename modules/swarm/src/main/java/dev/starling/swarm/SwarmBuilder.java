@@ -5,6 +5,7 @@ import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
 import dev.starling.core.config.CommsConfig;
+import dev.starling.core.config.DurableAcks;
 import dev.starling.core.config.HealthConfig;
 import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.config.OverlayMemory;
@@ -769,14 +770,10 @@ public final class SwarmBuilder {
       throw new IllegalArgumentException(
           "bases: only a leaf has bases; set leaf, too, or leave out bases");
     }
-    boolean demandsDisks = Boolean.TRUE.equals(durableAcks);
-    if (demandsDisks) {
-      checkDurableAcks();
-    }
     return new SwarmSettings(
         new SwarmSettings.Identity(name, hidden, leaf, tags),
         new SwarmSettings.Security(cookie, cookieFile, formerCookie, tls, rights, rightsFile),
-        new SwarmSettings.Network(listen, distPort, epmd, epmdPort, mesh, pacing),
+        new SwarmSettings.Network(listen, distPort, epmd, epmdPort, mesh),
         new SwarmSettings.Discovery(bases, List.copyOf(strategies), List.copyOf(namedStrategies)),
         new HealthConfig(
             pingInterval, suspectAfter, downAfter, forgetAfter, HealthConfig.DEFAULT.maxMembers()),
@@ -784,32 +781,41 @@ public final class SwarmBuilder {
             OverlayConfig.DEFAULT
                 .withMemory(OverlayMemory.of(storeMemory))
                 .withIntervals(syncInterval, antiEntropyInterval)
-                .withReplicaRetention(replicaRetention),
+                .withReplicaRetention(replicaRetention)
+                .withDurableAcks(chooseDurableAcks()),
             dataDirectory,
             fsync,
-            Objects.requireNonNullElse(
-                durableAcks, dataDirectory != null && fsync == Fsync.ALWAYS && !leaf),
-            demandsDisks,
             leaf ? null : register),
         new SwarmSettings.Messaging(
-            CommsConfig.DEFAULT.withCriticalDeadline(criticalDeadline),
-            waitForAbsent,
+            CommsConfig.DEFAULT
+                .withCriticalDeadline(criticalDeadline)
+                .withWaitForAbsent(waitForAbsent)
+                .withPacing(pacing),
             redeliverOnFailure,
             outboxLimitBytes),
-        new SwarmSettings.Election(
-            new TopologyConfig(votes, role, discoveryGrace, TopologyConfig.DEFAULT.claimTimeout()),
-            quorum != null),
+        new TopologyConfig(
+            votes,
+            role,
+            discoveryGrace,
+            TopologyConfig.DEFAULT.claimTimeout(),
+            quorum != null,
+            lease,
+            joinOnly,
+            /* discovers= */ true,
+            /* leases= */ null),
         new SwarmSettings.Resources(listenerExecutor, busyPolling, bufferMemory),
         new SwarmSettings.Deployment(
-            swarmName,
-            formerSwarmName,
-            lease,
-            leases,
-            joinOnly,
-            leaveTimeout,
-            handOverOnShutdown,
-            grantsCarryData),
+            swarmName, formerSwarmName, leases, leaveTimeout, handOverOnShutdown, grantsCarryData),
         strict);
+  }
+
+  private DurableAcks chooseDurableAcks() {
+    if (Boolean.TRUE.equals(durableAcks)) {
+      checkDurableAcks();
+      return DurableAcks.DEMANDED;
+    }
+    boolean syncs = dataDirectory != null && fsync == Fsync.ALWAYS && !leaf;
+    return durableAcks == null && syncs ? DurableAcks.BY_DEFAULT : DurableAcks.OFF;
   }
 
   private void checkDurableAcks() {

@@ -16,6 +16,7 @@ import dev.starling.core.api.Role;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.TopologyNode;
 import dev.starling.core.api.Value;
+import dev.starling.core.config.DurableAcks;
 import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.MemberRecord;
@@ -63,7 +64,8 @@ class PartialViewTest {
           Duration.ofSeconds(10),
           1_000,
           1 << 20,
-          Duration.ofSeconds(16));
+          Duration.ofSeconds(16),
+          DurableAcks.OFF);
 
   private List<String> names = IntStream.range(0, NODES).mapToObj(i -> "n" + i).toList();
   private final List<SwarmEvent> events = new ArrayList<>();

@@ -15,6 +15,8 @@ import java.time.Duration;
  * @param maxUnhandledBytes maximum heap, in bytes, for critical messages that were received and not
  *     handled yet; a single message is accepted even if it is larger
  * @param maxMessageBytes maximum size of one message
+ * @param waitForAbsent which critical messages wait for a node that is no member
+ * @param pacing whether links have a window
  */
 public record CommsConfig(
     Duration criticalDeadline,
@@ -23,7 +25,9 @@ public record CommsConfig(
     long maxQueuedBytes,
     long maxTotalQueuedBytes,
     long maxUnhandledBytes,
-    int maxMessageBytes) {
+    int maxMessageBytes,
+    WaitForAbsent waitForAbsent,
+    boolean pacing) {
   public static final CommsConfig DEFAULT =
       new CommsConfig(
           Duration.ofSeconds(60),
@@ -32,7 +36,9 @@ public record CommsConfig(
           64L << 20,
           256L << 20,
           256L << 20,
-          1 << 20);
+          1 << 20,
+          WaitForAbsent.WITH_LEAVES,
+          true);
 
   /** Returns these settings with another deadline for critical messages. */
   public CommsConfig withCriticalDeadline(Duration deadline) {
@@ -43,7 +49,9 @@ public record CommsConfig(
         maxQueuedBytes,
         maxTotalQueuedBytes,
         maxUnhandledBytes,
-        maxMessageBytes);
+        maxMessageBytes,
+        waitForAbsent,
+        pacing);
   }
 
   /**
@@ -55,6 +63,42 @@ public record CommsConfig(
    */
   public CommsConfig withMemory(long queued, long open) {
     return new CommsConfig(
-        criticalDeadline, highPriorityWait, maxQueued, queued / 2, queued, open, maxMessageBytes);
+        criticalDeadline,
+        highPriorityWait,
+        maxQueued,
+        queued / 2,
+        queued,
+        open,
+        maxMessageBytes,
+        waitForAbsent,
+        pacing);
+  }
+
+  /** Returns these settings with another {@code waitForAbsent}. */
+  public CommsConfig withWaitForAbsent(WaitForAbsent which) {
+    return new CommsConfig(
+        criticalDeadline,
+        highPriorityWait,
+        maxQueued,
+        maxQueuedBytes,
+        maxTotalQueuedBytes,
+        maxUnhandledBytes,
+        maxMessageBytes,
+        which,
+        pacing);
+  }
+
+  /** Returns these settings with or without {@code pacing}. */
+  public CommsConfig withPacing(boolean paces) {
+    return new CommsConfig(
+        criticalDeadline,
+        highPriorityWait,
+        maxQueued,
+        maxQueuedBytes,
+        maxTotalQueuedBytes,
+        maxUnhandledBytes,
+        maxMessageBytes,
+        waitForAbsent,
+        paces);
   }
 }

@@ -16,6 +16,7 @@ import java.time.Duration;
  * @param maxRecordBytes maximum total size of these changes on the heap, in bytes
  * @param replicaRetention how long the change counters of a process that has ended are kept after
  *     all members have the same ones
+ * @param durableAcks whether this node confirms only what is on its disk
  */
 public record OverlayConfig(
     OverlayLimits limits,
@@ -24,7 +25,8 @@ public record OverlayConfig(
     Duration antiEntropyInterval,
     int maxRecords,
     long maxRecordBytes,
-    Duration replicaRetention) {
+    Duration replicaRetention,
+    DurableAcks durableAcks) {
   public static final OverlayConfig DEFAULT =
       new OverlayConfig(
           OverlayLimits.DEFAULT,
@@ -33,12 +35,20 @@ public record OverlayConfig(
           Duration.ofSeconds(60),
           65_536,
           32L << 20,
-          Duration.ofHours(24));
+          Duration.ofHours(24),
+          DurableAcks.OFF);
 
   /** Returns these settings with other intervals. */
   public OverlayConfig withIntervals(Duration sync, Duration antiEntropy) {
     return new OverlayConfig(
-        limits, memory, sync, antiEntropy, maxRecords, maxRecordBytes, replicaRetention);
+        limits,
+        memory,
+        sync,
+        antiEntropy,
+        maxRecords,
+        maxRecordBytes,
+        replicaRetention,
+        durableAcks);
   }
 
   /** Returns these settings with other limits for the memory. */
@@ -50,18 +60,46 @@ public record OverlayConfig(
         antiEntropyInterval,
         maxRecords,
         maxRecordBytes,
-        replicaRetention);
+        replicaRetention,
+        durableAcks);
   }
 
   /** Returns these settings with other limits for recent changes. */
   public OverlayConfig withRecords(int records, long bytes) {
     return new OverlayConfig(
-        limits, memory, syncInterval, antiEntropyInterval, records, bytes, replicaRetention);
+        limits,
+        memory,
+        syncInterval,
+        antiEntropyInterval,
+        records,
+        bytes,
+        replicaRetention,
+        durableAcks);
   }
 
   /** Returns these settings with another {@code replicaRetention}. */
   public OverlayConfig withReplicaRetention(Duration retention) {
     return new OverlayConfig(
-        limits, memory, syncInterval, antiEntropyInterval, maxRecords, maxRecordBytes, retention);
+        limits,
+        memory,
+        syncInterval,
+        antiEntropyInterval,
+        maxRecords,
+        maxRecordBytes,
+        retention,
+        durableAcks);
+  }
+
+  /** Returns these settings with another {@code durableAcks}. */
+  public OverlayConfig withDurableAcks(DurableAcks durable) {
+    return new OverlayConfig(
+        limits,
+        memory,
+        syncInterval,
+        antiEntropyInterval,
+        maxRecords,
+        maxRecordBytes,
+        replicaRetention,
+        durable);
   }
 }

@@ -23,8 +23,8 @@ import dev.starling.core.problem.Problems;
 import dev.starling.core.session.Refusals;
 import dev.starling.core.session.Session;
 import dev.starling.core.session.Sessions;
-import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.topology.Participation;
+import dev.starling.core.topology.TopologyConfig;
 import dev.starling.core.topology.TopologyManager;
 import dev.starling.core.topology.Unfinished;
 import dev.starling.crdt.VersionVector;
@@ -83,7 +83,7 @@ public final class Lifecycle implements Protocol {
   private final LastMessages messages;
   private final StrandedWrites stranded;
   private final Problems problems;
-  private final ElectionOptions options;
+  private final TopologyConfig options;
   private final boolean durable;
   private final boolean hasStoredData;
 
@@ -142,7 +142,7 @@ public final class Lifecycle implements Protocol {
       LabelExchange labels,
       LastMessages messages,
       Problems problems,
-      ElectionOptions options,
+      TopologyConfig options,
       boolean durable) {
     this.sessions = sessions;
     this.connector = connector;

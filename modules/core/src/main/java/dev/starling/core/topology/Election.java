@@ -35,7 +35,7 @@ interface Election {
           new LeaseElection(
               now,
               electorate,
-              Objects.requireNonNull(electorate.options.leases()),
+              Objects.requireNonNull(electorate.config.leases()),
               sessions,
               random,
               effects);

@@ -23,7 +23,6 @@ final class Electorate {
   final PeerStates peers;
   final RoleTable roles;
   final JoinOrder joinOrder;
-  final ElectionOptions options;
   final HealthConfig health;
   final Profile.Mode mode;
   final Search search;
@@ -63,7 +62,6 @@ final class Electorate {
       String self,
       long incarnation,
       TopologyConfig config,
-      ElectionOptions options,
       HealthConfig health,
       PeerStates peers,
       RoleTable roles,
@@ -75,16 +73,15 @@ final class Electorate {
     this.self = self;
     this.incarnation = incarnation;
     this.config = config;
-    this.options = options;
     this.health = health;
     this.peers = peers;
     this.roles = roles;
     this.joinOrder = joinOrder;
     this.voter = voter;
     this.durable = durable;
-    this.mode = mode(config.quorum(), options);
-    this.search = new Search(config.discoveryGrace(), options.discovers(), !isLeaf);
-    Duration lease = options.lease();
+    this.mode = mode(config);
+    this.search = new Search(config.discoveryGrace(), config.discovers(), !isLeaf);
+    Duration lease = config.lease();
     this.leaseNanos = leaseNanos(lease == null ? 0 : lease.toMillis());
     this.renewNanos = Math.min(health.pingInterval().toNanos(), leaseNanos / 4);
     this.notes = new OwnNotes(leaseNanos);
@@ -92,11 +89,12 @@ final class Electorate {
 
   /** A leaf can have chosen a majority, and yet meet bases without voters. */
   boolean acceptsNoVoters() {
-    return options.choseQuorum() && mode == Profile.Mode.SENIORITY;
+    return config.choseQuorum() && mode == Profile.Mode.SENIORITY;
   }
 
-  static Profile.Mode mode(Quorum quorum, ElectionOptions options) {
-    if (options.leases() != null) {
+  static Profile.Mode mode(TopologyConfig config) {
+    Quorum quorum = config.quorum();
+    if (config.leases() != null) {
       return Profile.Mode.STORE;
     }
     if (quorum.size() == 1) {
@@ -145,7 +143,7 @@ final class Electorate {
 
   /** Returns the lease by which locks and shards are timed. A leaf's slow pace does not count. */
   long lockLeaseNanos() {
-    if (!isLeaf || options.lease() != null) {
+    if (!isLeaf || config.lease() != null) {
       return leaseNanos;
     }
     return ofBase == null

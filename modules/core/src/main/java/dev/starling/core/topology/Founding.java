@@ -44,7 +44,7 @@ final class Founding {
   }
 
   private Beginning own() {
-    if (!electorate.options.joinOnly()) {
+    if (!electorate.config.joinOnly()) {
       return Beginning.ALLOWED;
     } else if (last == null || !last.swarm().equals(swarm)) {
       return Beginning.NONE;

@@ -296,7 +296,7 @@ final class LeaseElection implements Election {
     }
     return electorate.selfVotes()
         && !electorate.isLeaving()
-        && !(electorate.options.joinOnly() && lease.version().isEmpty())
+        && !(electorate.config.joinOnly() && lease.version().isEmpty())
         && vacancy.allowsCandidacy(now)
         && vacancy.lengthNanos(now) >= isolation.delayNanos()
         && (!order.reachesBefore(order.selfRank()) || vacancy.allowsTakeOver(now));
@@ -375,7 +375,7 @@ final class LeaseElection implements Election {
     if (problem == null
         && seen != null
         && seen.version().isEmpty()
-        && electorate.options.joinOnly()) {
+        && electorate.config.joinOnly()) {
       problem = store.name() + " does not exist, and this node may not create it (join-only)";
     }
     String why = problem != null ? problem : "nobody holds " + store.name() + " yet";

@@ -143,7 +143,7 @@ public final class Mandate {
         shown.commander() != null
             || (electorate.selfVotes()
                 && electorate.search.isOver()
-                && !electorate.options.joinOnly());
+                && !electorate.config.joinOnly());
     for (PeerState peer : electorate.peers.all()) {
       Profile profile = peer.state.profile();
       boolean votes = electorate.isVoter(peer);

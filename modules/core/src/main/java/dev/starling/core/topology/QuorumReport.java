@@ -73,7 +73,7 @@ final class QuorumReport {
         vacancy.lengthNanos(now) > LASTING_LEASES * Math.max(electorate.leaseNanos, 5_000_000_000L);
     // An observer may be the node of "starling doctor", which ends before a vacancy has lasted.
     boolean mayBeGone = hadMajority || longVacant || !electorate.selfVotes();
-    boolean joins = electorate.options.joinOnly() && !hasKnownCommander && !commanded;
+    boolean joins = electorate.config.joinOnly() && !hasKnownCommander && !commanded;
     refusal = joins ? findRefusal(set, quorum) : null;
     String why =
         commanded && met
@@ -136,7 +136,7 @@ final class QuorumReport {
     if (set != null) {
       return recovered.voters() != null;
     }
-    return !electorate.options.joinOnly() || (!electorate.usesSeats() && recovered.term() > 0);
+    return !electorate.config.joinOnly() || (!electorate.usesSeats() && recovered.term() > 0);
   }
 
   private List<Voters.Voter> seats(VoterSet set) {
@@ -187,7 +187,7 @@ final class QuorumReport {
                   + VoterAdmin.RESET_LOSES
               : ". This node is still trying to reach them");
     }
-    if (electorate.options.joinOnly() && !hasKnownCommander && isFounding(seats)) {
+    if (electorate.config.joinOnly() && !hasKnownCommander && isFounding(seats)) {
       return "this node has found no swarm, and may not found one (join-only); check discovery"
           + " and the swarm name. Only the first nodes of a new swarm start without that option";
     }

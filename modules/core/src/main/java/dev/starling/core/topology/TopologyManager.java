@@ -64,7 +64,6 @@ public final class TopologyManager implements Protocol, ElectionView {
 
   private final String self;
   private final TopologyConfig config;
-  private final ElectionOptions options;
   private final HealthConfig health;
   private final MembershipView members;
   private final RandomGenerator random;
@@ -110,14 +109,13 @@ public final class TopologyManager implements Protocol, ElectionView {
       joinOrder = new JoinOrder(now, config.discoveryGrace());
       Vote stored = sessions.isLeaf() ? Vote.NONE : disk.stored();
       Vote vote = MessageCheck.isPlausible(stored, now.epochMillis()) ? stored : Vote.NONE;
-      boolean takesSeats = Electorate.mode(config.quorum(), options) == Profile.Mode.SEATS;
+      boolean takesSeats = Electorate.mode(config) == Profile.Mode.SEATS;
       Voter voter = new Voter(vote, takesSeats, disk.store(), random);
       electorate =
           new Electorate(
               self,
               incarnation,
               config,
-              options,
               health,
               peers,
               roles,
@@ -154,7 +152,6 @@ public final class TopologyManager implements Protocol, ElectionView {
       String self,
       long incarnation,
       TopologyConfig config,
-      ElectionOptions options,
       HealthConfig health,
       MembershipView members,
       PeerView sessions,
@@ -169,7 +166,6 @@ public final class TopologyManager implements Protocol, ElectionView {
     this.config = config;
     this.health = health;
     this.members = members;
-    this.options = options;
     this.sessions = sessions;
     this.slowness = slowness;
     this.contacts = contacts;

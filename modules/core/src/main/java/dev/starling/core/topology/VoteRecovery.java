@@ -76,7 +76,7 @@ final class VoteRecovery {
     if (!hasWaited(now)) {
       electorate.peers.all().forEach(peer -> waitFor(peer.state.profile()));
     }
-    boolean mayFound = !electorate.options.joinOnly();
+    boolean mayFound = !electorate.config.joinOnly();
     if (electorate.mode == Profile.Mode.SEATS) {
       boolean mayVote =
           electorate.voters() != null

@@ -6,7 +6,7 @@
  * <h2>Towards the rest of the node</h2>
  *
  * <ul>
- *   <li>{@code TopologyManager} and its {@code ElectionOptions}.
+ *   <li>{@code TopologyManager} and its {@code TopologyConfig}.
  *   <li>{@code Mandate} tells the locks who may grant them; {@code LockKeeper} is what the election
  *       asks of them.
  *   <li>{@code Participation} tells what a node waits for when it starts or leaves, and {@code

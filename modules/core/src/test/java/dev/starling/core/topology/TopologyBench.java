@@ -80,7 +80,6 @@ final class TopologyBench implements ProtocolEffects {
             SELF,
             1,
             TopologyConfig.DEFAULT.withQuorum(quorum),
-            ElectionOptions.DEFAULT,
             HealthConfig.DEFAULT,
             new Connected(),
             new FakePeers(),

@@ -254,10 +254,9 @@ final class NodeParts {
   }
 
   private @Nullable LeaseCalls leaseCalls() {
-    SwarmSettings.Deployment deployment = settings.deployment();
-    LeaseStore store = deployment.leases();
+    LeaseStore store = settings.deployment().leases();
     Duration lease =
-        Objects.requireNonNullElse(deployment.lease(), settings.health().suspectAfter());
+        Objects.requireNonNullElse(settings.election().lease(), settings.health().suspectAfter());
     return store == null ? null : new LeaseCalls(store, lease, node.name(), () -> loop);
   }
 

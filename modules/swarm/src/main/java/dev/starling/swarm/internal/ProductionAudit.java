@@ -30,14 +30,14 @@ public final class ProductionAudit {
 
   private static List<String> unmet(String node, SwarmSettings settings) {
     List<String> unmet = new ArrayList<>();
-    TopologyConfig election = settings.election().topology();
+    TopologyConfig election = settings.election();
     boolean votes = !settings.identity().leaf() && election.role() != Role.OBSERVER;
     if (votes && election.quorum().seats() < 3 && settings.deployment().leases() == null) {
       unmet.add("it has fewer than three voters, so set Quorum.majorityOf (--voters)");
     }
     if (settings.storage().dataDirectory() == null) {
       unmet.add("its data are only in memory, so set dataDirectory (--data-dir) and take backups");
-    } else if (votes && !settings.storage().durableAcks()) {
+    } else if (votes && !settings.storage().overlay().durableAcks().isOn()) {
       unmet.add(
           "it confirms writes before they are on its disk, so leave fsync and durable acks at their defaults");
     }

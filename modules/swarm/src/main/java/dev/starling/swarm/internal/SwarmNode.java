@@ -365,7 +365,7 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   private String describeStart() {
-    Quorum quorum = settings.election().topology().quorum();
+    Quorum quorum = settings.election().quorum();
     String election =
         settings.deployment().leases() != null
             ? "the lease is in a store"

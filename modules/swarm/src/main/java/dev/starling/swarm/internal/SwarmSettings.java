@@ -5,10 +5,7 @@ import dev.starling.core.api.Rights;
 import dev.starling.core.config.CommsConfig;
 import dev.starling.core.config.HealthConfig;
 import dev.starling.core.config.OverlayConfig;
-import dev.starling.core.config.WaitForAbsent;
-import dev.starling.core.message.Feature;
 import dev.starling.core.port.LeasePort;
-import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.topology.TopologyConfig;
 import dev.starling.core.view.ViewConfig;
 import dev.starling.erldist.certificate.NodeCertificates;
@@ -39,7 +36,7 @@ public record SwarmSettings(
     HealthConfig health,
     Storage storage,
     Messaging messaging,
-    Election election,
+    TopologyConfig election,
     Resources resources,
     Deployment deployment,
     boolean strict) {
@@ -49,7 +46,7 @@ public record SwarmSettings(
    * join-only node gets them only after its program has connected it.
    */
   public boolean awaitsData() {
-    return !identity.leaf() && (discovery.findsNodes() || !deployment.joinOnly());
+    return !identity.leaf() && (discovery.findsNodes() || !election.joinOnly());
   }
 
   /** Returns which data directories the node may use. */
@@ -74,23 +71,13 @@ public record SwarmSettings(
         node,
         creation,
         release,
-        storage.durableAcks() ? List.of(Feature.DURABLE_ACKS.wireName()) : List.of(),
         health,
         memory().applyTo(storage.overlay()),
         memory().applyTo(messaging.comms()),
-        messaging.waitForAbsent(),
-        election.topology(),
+        election.withProcess(discovers, leases),
         network.mesh() == Mesh.AUTO ? ViewConfig.DEFAULT : ViewConfig.OFF,
         security.rights(),
-        new ElectionOptions(
-            deployment.lease(),
-            deployment.joinOnly(),
-            discovers,
-            leases,
-            election.choseQuorum(),
-            storage.demandsDisks()),
         deployment.swarmName(),
-        network.pacing(),
         identity.leaf(),
         storage.register());
   }
@@ -127,12 +114,7 @@ public record SwarmSettings(
 
   /** Where the node listens, and how it uses connections. */
   public record Network(
-      @Nullable String listen,
-      int distPort,
-      EpmdMode epmd,
-      int epmdPort,
-      Mesh mesh,
-      boolean pacing) {}
+      @Nullable String listen, int distPort, EpmdMode epmd, int epmdPort, Mesh mesh) {}
 
   /** How the node finds others. */
   public record Discovery(
@@ -149,27 +131,15 @@ public record SwarmSettings(
     }
   }
 
-  /**
-   * The shared data, and how it reaches the disk. {@code demandsDisks} is false if {@code
-   * durableAcks} is only the default.
-   */
+  /** The shared data, and how it reaches the disk. */
   public record Storage(
       OverlayConfig overlay,
       @Nullable Path dataDirectory,
       Fsync fsync,
-      boolean durableAcks,
-      boolean demandsDisks,
       @Nullable String register) {}
 
   /** How messages are sent, stored and repeated. */
-  public record Messaging(
-      CommsConfig comms,
-      WaitForAbsent waitForAbsent,
-      boolean redeliverOnFailure,
-      long outboxLimitBytes) {}
-
-  /** How the leader is chosen. {@code choseQuorum} is false if the quorum is only the default. */
-  public record Election(TopologyConfig topology, boolean choseQuorum) {}
+  public record Messaging(CommsConfig comms, boolean redeliverOnFailure, long outboxLimitBytes) {}
 
   /** The threads and the memory that the node uses. */
   public record Resources(
@@ -191,9 +161,7 @@ public record SwarmSettings(
   public record Deployment(
       String swarmName,
       String formerSwarmName,
-      @Nullable Duration lease,
       @Nullable LeaseStore leases,
-      boolean joinOnly,
       Duration leaveTimeout,
       boolean handOverOnShutdown,
       boolean grantsCarryData) {}

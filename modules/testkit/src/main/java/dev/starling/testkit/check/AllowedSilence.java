@@ -113,7 +113,7 @@ final class AllowedSilence {
 
   /** Returns what the interval gains in a jam of the fullest channel that there has been. */
   private long gain(HealthConfig health) {
-    if (!mayBeJammed || !own.pacing()) {
+    if (!mayBeJammed || !own.comms().pacing()) {
       return 0;
     }
     long interval = health.pingInterval().toNanos();

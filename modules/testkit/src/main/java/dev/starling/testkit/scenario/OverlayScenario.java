@@ -1,5 +1,6 @@
 package dev.starling.testkit.scenario;
 
+import dev.starling.core.config.DurableAcks;
 import dev.starling.core.config.HealthConfig;
 import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.config.OverlayMemory;
@@ -76,7 +77,8 @@ public final class OverlayScenario {
             Duration.ofMillis(random.nextInt(2_000, 15_000)),
             MAX_RECORDS[random.nextInt(MAX_RECORDS.length)],
             random.nextInt(3) == 0 ? 4_000 : 32L << 20,
-            OverlayConfig.DEFAULT.replicaRetention());
+            OverlayConfig.DEFAULT.replicaRetention(),
+            DurableAcks.OFF);
     this.world =
         new World(
             new WorldSettings(

@@ -3,7 +3,6 @@ package dev.starling.testkit.world;
 import dev.starling.core.CoreConfig;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.SwarmEvent;
-import dev.starling.core.config.WaitForAbsent;
 import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.SessionMessage;
@@ -147,17 +146,13 @@ public final class SimulatedProcess implements Transport {
         node,
         creation,
         VERSION,
-        List.of(),
         world.healthConfig(host),
         world.overlayConfig(host),
-        world.commsConfig(),
-        WaitForAbsent.WITH_LEAVES,
-        world.topologyConfig(host),
+        world.commsConfig().withPacing(world.pacing()),
+        world.topologyConfig(this),
         world.viewConfig(node),
         world.rights(),
-        world.electionOptions(this),
         world.swarmName(),
-        world.pacing(),
         world.isLeaf(host),
         null);
   }

@@ -11,7 +11,6 @@ import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.message.Vote;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.slice.Slices;
-import dev.starling.core.topology.ElectionOptions;
 import dev.starling.core.topology.TopologyConfig;
 import dev.starling.core.view.ViewConfig;
 import dev.starling.swarm.SwarmBuilder;
@@ -195,14 +194,17 @@ public final class World {
     roles.put(node, role);
   }
 
-  ElectionOptions electionOptions(SimulatedProcess process) {
-    return new ElectionOptions(
+  TopologyConfig topologyConfig(SimulatedProcess process) {
+    return new TopologyConfig(
+        topology.quorum(),
+        topologyConfig(process.host).role(),
+        topology.discoveryGrace(),
+        topology.claimTimeout(),
+        setups.choseQuorum,
         lease,
         joinOnly,
-        true,
-        leases == null ? null : leases.portOf(process),
-        setups.choseQuorum,
-        false);
+        /* discovers= */ true,
+        leases == null ? null : leases.portOf(process));
   }
 
   /** Sets the lease of processes that start from now on. */

@@ -3,6 +3,7 @@ package dev.starling.simulator.scenario;
 import dev.starling.core.api.Priority;
 import dev.starling.core.config.CommsConfig;
 import dev.starling.core.config.OverlayConfig;
+import dev.starling.core.config.WaitForAbsent;
 import dev.starling.simulator.check.MessageLog;
 import dev.starling.testkit.check.HealthChecker;
 import dev.starling.testkit.scenario.Fault;
@@ -57,7 +58,9 @@ public final class CommsScenario {
             64L << 20,
             256L << 20,
             256L << 20,
-            1 << 20);
+            1 << 20,
+            WaitForAbsent.WITH_LEAVES,
+            /* pacing= */ true);
     this.messageLog = new MessageLog(config.criticalDeadline());
     this.world =
         new World(

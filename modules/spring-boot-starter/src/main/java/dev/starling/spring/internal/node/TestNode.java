@@ -1,5 +1,6 @@
 package dev.starling.spring.internal.node;
 
+import dev.starling.core.config.DurableAcks;
 import dev.starling.erldist.connection.contract.Cookie;
 import dev.starling.spring.internal.settings.Settings;
 import dev.starling.spring.internal.settings.TestIsolation;
@@ -76,7 +77,7 @@ public final class TestNode implements DisposableBean {
       builder.cookie(SPARE_COOKIE);
     }
     boolean usesFolder = folder != null && folder.equals(settings.storage().dataDirectory());
-    if (usesFolder && !settings.storage().demandsDisks()) {
+    if (usesFolder && settings.storage().overlay().durableAcks() != DurableAcks.DEMANDED) {
       builder.fsync(Fsync.OS); // Nobody reads the folder again.
     }
     Swarm swarm = builder.start();

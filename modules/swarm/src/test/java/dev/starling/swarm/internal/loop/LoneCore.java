@@ -13,7 +13,6 @@ import dev.starling.core.port.Transport;
 import dev.starling.core.topology.TopologyConfig;
 import dev.starling.core.view.ViewConfig;
 import io.netty.util.concurrent.EventExecutor;
-import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -37,13 +36,15 @@ public final class LoneCore {
             "a@h",
             1,
             "1",
-            List.of(),
             HealthConfig.DEFAULT,
             OverlayConfig.DEFAULT,
             CommsConfig.DEFAULT,
             TopologyConfig.DEFAULT,
             ViewConfig.DEFAULT,
-            rights);
+            rights,
+            "",
+            false,
+            null);
     return new SwarmCore(
         config,
         1,
