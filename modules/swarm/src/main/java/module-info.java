@@ -42,6 +42,8 @@ module dev.starling.swarm {
       dev.starling.testkit;
   exports dev.starling.swarm.internal.state to
       dev.starling.testkit;
+  exports dev.starling.swarm.internal.text to
+      dev.starling.testkit;
   exports dev.starling.swarm.internal.topic to
       dev.starling.testkit;
   exports dev.starling.swarm.internal.wire to
