@@ -99,7 +99,8 @@ class AdmissionTest {
             List.of(new RoleAssignment(READER, 1_000, Role.COMMANDER, 5, MEMBER)));
     bench.receive(MEMBER, roles);
     bench.receive(READER, roles);
-    bench.receive(READER, new VoteMessage.Request(9, 1, 1, true, List.of(), 0));
+    bench.receive(
+        READER, new VoteMessage.Request(9, 1, 1, true, 0, null, VoteMessage.Verdict.NONE));
     bench.advanceWithAnswers(Duration.ofSeconds(20), READER, MEMBER);
 
     assertNotNull(bench.core.topology().commander());

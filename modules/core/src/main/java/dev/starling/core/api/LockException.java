@@ -17,7 +17,7 @@ public final class LockException extends StarlingException {
      * its settings cannot make an update of a map atomic.
      */
     NOT_ALLOWED,
-    /** The commander, or too many voters, run a release without locks. */
+    /** The commander runs a release that lacks what the call needs. */
     UNSUPPORTED
   }
 

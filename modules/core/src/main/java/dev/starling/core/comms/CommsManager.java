@@ -684,7 +684,7 @@ public final class CommsManager implements Protocol {
     // Create peers for members that were never connected.
     routed.forEach(peers::member);
     if (peers.hasManyLeaves()) {
-      // Only the lists of earlier releases lead to leaves. Rosters name the routes that they
+      // Lists lead to no leaves, and rosters name the routes that they
       // change.
       before.forEach(node -> choosePath(now, node));
       routed.forEach(node -> choosePath(now, node));

@@ -146,9 +146,8 @@ final class CriticalReceiver {
     return true;
   }
 
-  /** A probe without a number has come from an earlier release, or through one. */
   void probed(long number) {
-    probe = number == 0 ? CommsMessage.CriticalAck.UNNUMBERED : number;
+    probe = number;
   }
 
   /** Returns how many messages fit; 0 for a sender that hardly uses the base window. */

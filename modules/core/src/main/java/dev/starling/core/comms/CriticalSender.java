@@ -299,9 +299,7 @@ final class CriticalSender {
     window.handleOffer(ack.window());
     boolean progress = count > 0 || ack.accepted() > accepted;
     accepted = Math.max(accepted, ack.accepted());
-    // An earlier release does not say what it answers. Nothing else makes it repeat itself.
-    boolean unnumbered = ack.probe() == CommsMessage.CriticalAck.UNNUMBERED;
-    if (asked && (unnumbered ? !verified || !progress : ack.probe() >= firstAsked)) {
+    if (asked && ack.probe() >= firstAsked) {
       asked = false;
       if (!verified || accepted < askedUpTo) {
         window.reset();

@@ -6,7 +6,7 @@ package dev.starling.core.comms;
  * <p>Every receiver takes the base window. A long and wide path holds more than that, so the window
  * grows while it holds messages back although they are handled within two round trips. Later
  * acknowledgements show that messages queue at a link or a handler, and shrink it again. Beyond the
- * base, it is also limited by what the receiver has offered; earlier releases offer nothing.
+ * base, it is also limited by what the receiver has offered.
  */
 final class CriticalWindow {
   static final int BASE_MESSAGES = 1_024;

@@ -21,8 +21,7 @@ import java.util.function.ToLongFunction;
  * its name had a higher incarnation. Until it has raised its own, no critical message passes.
  *
  * <p>Each message of a critical session names the incarnation of its receiver, so any of them tells
- * it. The <i>reminder</i> is an acknowledgement that belongs to no session. Relays of earlier
- * releases forward that, which they would not do with a new type of message.
+ * it. The <i>reminder</i> is an acknowledgement that belongs to no session.
  */
 final class RelayedIncarnations {
   private static final long FIRST_PAUSE_NANOS = 1_000_000_000;

@@ -36,8 +36,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 public final class LabelExchange implements Protocol {
-  /** A node with indirect members follows this many peers, in case older releases are on a path. */
-  private static final int MIN_FOLLOWED = 8;
 
   /** The monitor reports no change of a path, so paths are checked at this interval. */
   private static final long LOOK_NANOS = 500_000_000;
@@ -488,22 +486,17 @@ public final class LabelExchange implements Protocol {
     return weightOfRound(all, changes) * GAP_NANOS_PER_OWN_BYTE;
   }
 
-  /**
-   * Returns what the own record has cost. A forwarded one counts only if an earlier release gets it
-   * whole, since its owner may have paused for a change alone.
-   */
+  /** Returns what the own record has cost. */
   private long weightOfRound(List<LabelRecord> records, Map<String, LabelMessage.Change> changes) {
-    long most = 0;
     for (LabelRecord record : records) {
-      boolean isOwn = record.node().equals(sent.own().node());
-      LabelMessage.Change change = changes.get(record.node());
-      if (change == null && isOwn) {
-        most = Math.max(most, record.weight());
-      } else if (change != null && isOwn) {
-        most = Math.max(most, change.changed().weight() + record.weight() / PARTS_OF_UNCHANGED);
+      if (record.node().equals(sent.own().node())) {
+        LabelMessage.Change change = changes.get(record.node());
+        return change == null
+            ? record.weight()
+            : change.changed().weight() + record.weight() / PARTS_OF_UNCHANGED;
       }
     }
-    return most;
+    return 0;
   }
 
   /**
@@ -530,13 +523,12 @@ public final class LabelExchange implements Protocol {
     boolean again = memberCameUp && table.lost.takeUnnamed();
     memberCameUp = false;
     LabelMessage.Follow follow = null;
-    int count = 0;
     for (Peer peer : unrestricted.values()) {
       boolean wanted =
           !firstHops.isEmpty()
               && peer.heard
               && peer.forwards
-              && (count++ < MIN_FOLLOWED || peer.followed || firstHops.contains(peer.node));
+              && (peer.followed || firstHops.contains(peer.node));
       if (wanted && (again || !peer.followed)) {
         follow = follow == null ? new LabelMessage.Follow(table.hashes()) : follow;
         effects.send(peer.node, follow);

@@ -46,13 +46,8 @@ public final class LeafProblems implements PeerListener, Timed {
    * @param more how many further ones it has
    */
   public record Reported(List<Problem> problems, int more) {
-    /**
-     * Returns their number, without those that only an earlier release reports. The rules take each
-     * that is no fault for a missed base.
-     */
     public long count() {
-      long counted = problems.stream().filter(ProblemReporter::isReported).count();
-      return counted == 0 ? 0 : counted + more;
+      return problems.size() + (long) more;
     }
 
     /**

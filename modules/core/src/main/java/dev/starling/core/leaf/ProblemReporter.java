@@ -156,7 +156,7 @@ public final class ProblemReporter implements PeerListener, Timed {
     dueNanos = now.nanos() + (waits ? next : 0);
   }
 
-  static boolean isReported(Problem problem) {
+  private static boolean isReported(Problem problem) {
     return !UNREPORTED_CODES.contains(problem.code());
   }
 

@@ -164,13 +164,9 @@ public sealed interface CommsMessage extends Message {
   /**
    * Asks for a {@link CriticalAck} with the state of the session.
    *
-   * @param number repeated in the answer; 0 from earlier releases
+   * @param number repeated in the answer
    */
   record CriticalProbe(long session, long receiver, long floor, long number) implements Relayable {
-    /** Creates the probe of an earlier release. */
-    public CriticalProbe(long session, long receiver, long floor) {
-      this(session, receiver, floor, 0);
-    }
 
     @Override
     public void check(MessageCheck check) {
@@ -217,8 +213,6 @@ public sealed interface CommsMessage extends Message {
       long probe,
       long window)
       implements Relayable {
-    /** The probe in all acknowledgements of earlier releases, and in those that they relay. */
-    public static final long UNNUMBERED = -1;
 
     public CriticalAck {
       refused = refused.isEmpty() ? Set.of() : Set.copyOf(refused);
@@ -230,9 +224,9 @@ public sealed interface CommsMessage extends Message {
       this(session, receiver, accepted, handled, refused, probe, 0);
     }
 
-    /** Creates an acknowledgement of an earlier release that refuses nothing. */
+    /** Creates an acknowledgement that refuses nothing, and answers no probe. */
     public CriticalAck(long session, long receiver, long accepted, long handled) {
-      this(session, receiver, accepted, handled, Set.of(), UNNUMBERED);
+      this(session, receiver, accepted, handled, Set.of(), 0);
     }
 
     @Override
@@ -242,7 +236,7 @@ public sealed interface CommsMessage extends Message {
       check.count("accepted", accepted);
       check.count("handled", handled);
       check.count("window", window);
-      check.range("probe", probe, UNNUMBERED, MessageCheck.MAX_COUNT);
+      check.count("probe", probe);
       refused.forEach(number -> check.count("refused", number));
     }
 

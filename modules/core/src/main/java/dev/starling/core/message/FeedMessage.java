@@ -136,11 +136,6 @@ public sealed interface FeedMessage extends Message {
       List<Mark> asked,
       long beganMillis)
       implements Up {
-    /** Creates a request without the fields that the first release of this protocol lacks. */
-    public Open(
-        long feed, long offers, List<Mark> marks, LongList digests, @Nullable VersionVector past) {
-      this(feed, offers, marks, digests, past, List.of(), 0);
-    }
 
     /** Returns the processes of {@link Opened#has}, in its order. */
     public List<Mark> named() {

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node takes part in elections and deployments. Nodes of the first release send none.
+ * How a node takes part in elections and deployments.
  *
  * @param number the number of {@link Mode#SEATS} or {@link Mode#OPEN}; otherwise 1
  * @param voter see {@link Vote#voter}
@@ -23,8 +23,7 @@ public record Profile(
     @Nullable VoterSet voters,
     Notes notes) {
   /**
-   * What helps the others to choose well. No rule for votes depends on it, since earlier releases
-   * neither send nor read it.
+   * What helps the others to choose well. No rule for votes depends on it.
    *
    * @param diskFails whether its disk has refused writes for a lease, so that it cannot vote in a
    *     new term

@@ -40,7 +40,7 @@ public sealed interface TopologyMessage extends Message
    *     it does not command yet
    * @param path the nodes through which the sender knows the commander, ending with the commander
    *     itself; empty if the sender is the commander
-   * @param profile null from a node of the first release
+   * @param profile null in a state that is derived from the record of a member in a large swarm
    */
   record State(
       long incarnation,
@@ -59,7 +59,7 @@ public sealed interface TopologyMessage extends Message
       path = List.copyOf(path);
     }
 
-    /** Creates a state without a profile. */
+    /** Creates a state without a profile, as the record of a member gives it. */
     public State(
         long incarnation,
         long birth,

@@ -23,7 +23,7 @@ public record Vote(
   /** The node has never voted. */
   public static final Vote NONE = new Vote(0, "", 0);
 
-  /** Creates a vote as the first release stores it. */
+  /** Creates a vote without a lease and a seat, as the oldest journals hold it. */
   public Vote(long term, String node, long incarnation) {
     this(term, node, incarnation, 0, 0, null);
   }

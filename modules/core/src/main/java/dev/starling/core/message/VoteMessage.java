@@ -2,7 +2,6 @@ package dev.starling.core.message;
 
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Right;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Messages with which members elect a commander by vote. */
@@ -39,9 +38,7 @@ public sealed interface VoteMessage extends TopologyMessage {
    *     Denied}
    * @param birth the sender's place in the join order
    * @param won whether the sender has won the term and commands
-   * @param seats names of the voters, for nodes of the first release; empty if every member votes
-   * @param admitted number of these names that are known to a quorum
-   * @param leaseMillis how long the sender counts on the vote; 0 from the first release
+   * @param leaseMillis how long the sender counts on the vote
    * @param voters the sender's set; null if it has none
    * @param verdict what a commander has to say about the receiver
    */
@@ -50,28 +47,17 @@ public sealed interface VoteMessage extends TopologyMessage {
       long number,
       long birth,
       boolean won,
-      List<String> seats,
-      int admitted,
       long leaseMillis,
       @Nullable VoterSet voters,
       Verdict verdict)
       implements VoteMessage {
-    public Request {
-      seats = List.copyOf(seats);
-    }
-
-    /** Creates a request as the first release sends it. */
-    public Request(
-        long term, long number, long birth, boolean won, List<String> seats, int admitted) {
-      this(term, number, birth, won, seats, admitted, 0, null, Verdict.NONE);
-    }
 
     public Request with(Verdict other) {
-      return new Request(term, number, birth, won, seats, admitted, leaseMillis, voters, other);
+      return new Request(term, number, birth, won, leaseMillis, voters, other);
     }
 
     public Request withLease(long millis) {
-      return new Request(term, number, birth, won, seats, admitted, millis, voters, verdict);
+      return new Request(term, number, birth, won, millis, voters, verdict);
     }
 
     @Override
@@ -107,22 +93,12 @@ public sealed interface VoteMessage extends TopologyMessage {
 
   /**
    * The sender votes as asked in the {@link Request} with that number, and has stored the set of
-   * that request or a newer one. {@code seats} and {@code admitted} repeat the request.
+   * that request or a newer one.
    *
-   * @param leaseMillis the lease of the request; 0 from the first release, which ignores it
+   * @param leaseMillis the lease of the request
    * @param voter see {@link Vote#voter}
    */
-  record Granted(
-      long term, long number, List<String> seats, int admitted, long leaseMillis, long voter)
-      implements VoteMessage {
-    public Granted {
-      seats = List.copyOf(seats);
-    }
-
-    /** Creates a vote as the first release sends it. */
-    public Granted(long term, long number, List<String> seats, int admitted) {
-      this(term, number, seats, admitted, 0, 0);
-    }
+  record Granted(long term, long number, long leaseMillis, long voter) implements VoteMessage {
 
     @Override
     public void check(MessageCheck check) {
@@ -150,10 +126,6 @@ public sealed interface VoteMessage extends TopologyMessage {
    */
   record Denied(long term, long number, long promised, @Nullable VoteRule rule)
       implements VoteMessage {
-    /** Creates a denial as the first release sends it. */
-    public Denied(long term, long number, long promised) {
-      this(term, number, promised, null);
-    }
 
     @Override
     public void check(MessageCheck check) {

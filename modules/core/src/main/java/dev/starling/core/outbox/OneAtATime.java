@@ -8,13 +8,13 @@ import dev.starling.core.port.Now;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends to an earlier release or a BEAM node, by ordinary critical messages. The next one leaves
- * when the last is confirmed, so none overtakes one that has to be repeated.
+ * Sends to a BEAM node, by ordinary critical messages. The next one leaves when the last is
+ * confirmed, so none overtakes one that has to be repeated.
  */
 final class OneAtATime implements Carrier {
   /**
-   * For how long a slow link or handler is waited for. An earlier release looks the same when it
-   * has dropped the message for lack of a handler, so the waiting must end.
+   * For how long a slow link or handler is waited for. A BEAM node looks the same when it has
+   * dropped the message for lack of a handler, so the waiting must end.
    */
   private static final long FIRST_PATIENCE_NANOS = 300_000_000_000L;
 

@@ -14,9 +14,7 @@ final class LeafPlaces {
   /** Reported by the base about all leaves together, and by each leaf about that base. */
   static final Problems.Cause NO_ROOM = new Problems.Cause(Problem.Kind.PEER, "no-room");
 
-  /**
-   * Part of the protocol: a leaf recognizes the reason by it, and earlier releases just show it.
-   */
+  /** Part of the protocol: a leaf recognizes the reason by it. */
   static final String FULL = "it is full: ";
 
   private final MemberPlaces members;

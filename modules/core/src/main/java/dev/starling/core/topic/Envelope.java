@@ -42,7 +42,7 @@ public record Envelope(
     return new Envelope(topic, null, to, ageMillis, 0, 0, List.of());
   }
 
-  /** No message has the number 0, so earlier releases drop a gap as a duplicate. */
+  /** No message has the number 0. */
   boolean isGap() {
     return number == 0;
   }
@@ -59,7 +59,6 @@ public record Envelope(
   }
 
   private Value name() {
-    // Earlier releases refuse the pair, so they cannot take the publishing node for the speaker.
     return speaker == null
         ? Value.of(topic)
         : new Value.Tuple(List.of(Value.of(topic), Value.of(speaker)));

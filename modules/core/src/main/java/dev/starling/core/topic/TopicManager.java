@@ -202,7 +202,7 @@ public final class TopicManager implements Protocol {
     return bytes;
   }
 
-  /** Releases without bundles may take a part of a batch, and then report all of it as refused. */
+  /** Only a Starling node with a connection gets batches. */
   private long criticalBatchBytes(String node) {
     return peers.isGreeted(node) ? channel.pieceBytes(node) : 0;
   }

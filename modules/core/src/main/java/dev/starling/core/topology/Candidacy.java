@@ -108,14 +108,11 @@ final class Candidacy {
     grants.values().removeIf(grant -> !counts(grant));
     withdrawn.removeIf(node -> electorate.peers.get(node) == null);
     VoterSet voters = voters();
-    List<String> names = voters == null ? List.of() : voters.names();
     return new VoteMessage.Request(
         term,
         number,
         birth,
         won,
-        names,
-        names.size(),
         electorate.leaseNanos / 1_000_000,
         voters,
         VoteMessage.Verdict.NONE);

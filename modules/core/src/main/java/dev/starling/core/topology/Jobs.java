@@ -4,7 +4,6 @@ import dev.starling.core.api.Commander;
 import dev.starling.core.api.Role;
 import dev.starling.core.message.RoleAssignment;
 import dev.starling.core.port.Now;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -57,19 +56,10 @@ final class Jobs {
       return;
     }
     Commander commander = shown.commander();
-    List<String> silent = new ArrayList<>();
-    for (PeerState peer : electorate.peers.live()) {
-      // A state that stems from a record says nothing about the release.
-      boolean spoke = peer.connected || peer.state.profile() != null;
-      if (spoke && electorate.isVoter(peer) && peer.notes().jobs() == null) {
-        silent.add(peer.node);
-      }
-    }
-    silent.sort(null);
     KnownJobs next =
         commander == null
-            ? new KnownJobs(null, null, silent)
-            : new KnownJobs(commander.token(), announcedBy(commander), silent);
+            ? new KnownJobs(null, null)
+            : new KnownJobs(commander.token(), announcedBy(commander));
     if (!next.equals(known)) {
       known = next;
       listener.accept(next);

@@ -9,7 +9,5 @@ import org.jspecify.annotations.Nullable;
  *
  * @param command the token of the commander; null if there is none
  * @param jobs the hashes that the commander has announced with this token; null if it has not
- * @param silent the members that could command and announce no jobs, sorted
  */
-public record KnownJobs(
-    @Nullable Token command, @Nullable List<Integer> jobs, List<String> silent) {}
+public record KnownJobs(@Nullable Token command, @Nullable List<Integer> jobs) {}

@@ -8,7 +8,6 @@ import dev.starling.core.message.Feature;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
-import dev.starling.core.message.VoteRule;
 import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
@@ -127,16 +126,9 @@ final class LeafElection implements Election {
         seat.node(), isPresent ? Voters.Voter.State.PRESENT : Voters.Voter.State.MISSING);
   }
 
-  /** Only bases of earlier releases ask a leaf anything. */
+  /** Nobody asks a leaf for its vote. */
   @Override
-  public void handleMessage(Now now, String from, VoteMessage message) {
-    if (message instanceof VoteMessage.Request request) {
-      effects.send(
-          from, new VoteMessage.Denied(request.term(), request.number(), 0, VoteRule.OBSERVER));
-    } else if (message instanceof VoteMessage.HistoryRequest request) {
-      effects.send(from, new VoteMessage.History(request.number(), 0, memory(), 0));
-    }
-  }
+  public void handleMessage(Now now, String from, VoteMessage message) {}
 
   @Override
   public void handleState(Now now, PeerState peer, boolean reconnected) {

@@ -92,7 +92,7 @@ final class PeerState {
     return profile == null ? null : profile.voters();
   }
 
-  /** Nodes of the first release announce no stage, and count as serving. */
+  /** A member that is known only from its record counts as serving. */
   Profile.Stage stage() {
     Profile profile = state.profile();
     return profile == null ? Profile.Stage.SERVING : profile.stage();

@@ -359,12 +359,7 @@ final class QuorumElection implements Election {
       effects.send(
           reply.candidate(),
           new VoteMessage.Granted(
-              request.term(),
-              request.number(),
-              request.seats(),
-              request.admitted(),
-              request.leaseMillis(),
-              voter.id()));
+              request.term(), request.number(), request.leaseMillis(), voter.id()));
     } else if (reply != null && state instanceof Candidate candidate) {
       Candidacy own = candidate.candidacy();
       VoteMessage message = own.request(now, false);
@@ -407,7 +402,7 @@ final class QuorumElection implements Election {
       return;
     }
     if (denied.number() > 1) {
-      return; // Earlier releases deny a repeated request, although they grant the first one.
+      return; // Only the answer to the first request ends a candidacy early.
     }
     if (rule != null) {
       report.handleDenied(from, rule);
@@ -429,7 +424,7 @@ final class QuorumElection implements Election {
 
   // News of members.
 
-  /** Nodes of the first release leave without releasing their term. */
+  /** A node that has left commands in no term. */
   @Override
   public void handleLeft(Now now, PeerState peer) {
     handleRelease(now, peer, Long.MAX_VALUE);

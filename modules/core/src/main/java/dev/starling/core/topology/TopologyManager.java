@@ -607,10 +607,6 @@ public final class TopologyManager implements Protocol, ElectionView {
     if (commands() && run.election.mustStepAside()) {
       spread(roles.assign(now, self, incarnation, Role.OBSERVER), "");
     }
-    if (sessions.isLeaf() && roles.shown(self, incarnation, Role.OBSERVER) != Role.OBSERVER) {
-      // A base of an earlier release has promoted this leaf, and would wait for it to command.
-      spread(roles.assign(now, self, incarnation, Role.OBSERVER), "");
-    }
     run.jobs.updateRole(now);
     run.view = run.election.advance(now);
     run.shown.update(now, run.view.commanding());

@@ -45,8 +45,7 @@ class ElectionSafetyTest {
   void aCommanderCountsOnNoLongerALeaseThanTheVoterGrants() {
     SeatsBench bench = SeatsBench.candidate(SET, "a", LockKeeper.NONE);
     Request claim = bench.request();
-    bench.node.receive(
-        "a", new VoteMessage.Granted(claim.term(), claim.number(), List.of(), 0, 500, 'a'));
+    bench.node.receive("a", new VoteMessage.Granted(claim.term(), claim.number(), 500, 'a'));
     assertTrue(bench.commands());
 
     bench.node.stall(Duration.ofMillis(500));
@@ -67,10 +66,8 @@ class ElectionSafetyTest {
   void aVoteForAnotherTermOrRequestDoesNotCount() {
     SeatsBench bench = SeatsBench.candidate(SET, "a", LockKeeper.NONE);
     Request claim = bench.request();
-    bench.node.receive(
-        "a", new VoteMessage.Granted(claim.term() - 1, claim.number(), List.of(), 0, 0, 'a'));
-    bench.node.receive(
-        "a", new VoteMessage.Granted(claim.term(), claim.number() + 1, List.of(), 0, 0, 'a'));
+    bench.node.receive("a", new VoteMessage.Granted(claim.term() - 1, claim.number(), 0, 'a'));
+    bench.node.receive("a", new VoteMessage.Granted(claim.term(), claim.number() + 1, 0, 'a'));
 
     assertFalse(bench.commands());
   }
@@ -111,7 +108,8 @@ class ElectionSafetyTest {
   @Test
   void withoutSeatsACommanderThatFollowsALaterOneFreesItsVoters() {
     TopologyBench bench = commanderWithoutSeats();
-    bench.receive("a", new Request(TERM, 1, TopologyBench.YOUNGER, true, List.of(), 0));
+    bench.receive(
+        "a", new Request(TERM, 1, TopologyBench.YOUNGER, true, 0, null, VoteMessage.Verdict.NONE));
 
     assertEquals(1, bench.sent(VoteMessage.TermReleased.class).size());
   }
@@ -121,7 +119,7 @@ class ElectionSafetyTest {
     bench.joinYounger("a");
     bench.advance(BOUND);
     Request claim = bench.sent(Request.class).get(0);
-    bench.receive("a", new VoteMessage.Granted(claim.term(), claim.number(), List.of(), 0));
+    bench.receive("a", new VoteMessage.Granted(claim.term(), claim.number(), 0, 0));
     assertTrue(bench.topology.commands());
     return bench;
   }
@@ -299,7 +297,8 @@ class ElectionSafetyTest {
 
   private static VoteRule denial(TopologyBench bench, long term, boolean won) {
     bench.sent.clear();
-    bench.receive("a", new Request(term, 1, TopologyBench.ELDER, won, List.of(), 0));
+    bench.receive(
+        "a", new Request(term, 1, TopologyBench.ELDER, won, 0, null, VoteMessage.Verdict.NONE));
     return Objects.requireNonNull(bench.sent(VoteMessage.Denied.class).get(0).rule());
   }
 }

@@ -160,15 +160,7 @@ public final class SeatsBench {
     node.receive(
         from,
         new VoteMessage.Request(
-            term,
-            number,
-            from.charAt(0),
-            won,
-            List.of(),
-            0,
-            LEASE.toMillis(),
-            voters,
-            VoteMessage.Verdict.NONE));
+            term, number, from.charAt(0), won, LEASE.toMillis(), voters, VoteMessage.Verdict.NONE));
     for (TopologyBench.Sent sent : node.sent.subList(before, node.sent.size())) {
       if (sent.to().equals(from) && sent.message() instanceof VoteMessage.Granted) {
         return "granted";
@@ -189,7 +181,7 @@ public final class SeatsBench {
     node.receive(
         from,
         new VoteMessage.Granted(
-            request.term(), request.number(), List.of(), 0, request.leaseMillis(), memory(from)));
+            request.term(), request.number(), request.leaseMillis(), memory(from)));
   }
 
   /** These nodes grant the last request, and each one that follows from that. */

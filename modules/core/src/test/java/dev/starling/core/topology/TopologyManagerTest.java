@@ -85,7 +85,9 @@ class TopologyManagerTest {
     assertEquals(SELF, commander(bench).node());
     bench.join("b", YOUNGER);
     Commander b = new Commander(1, new Token(1L << 42, YOUNGER, "b"));
-    bench.receive("b", new VoteMessage.Request(1L << 42, 1, YOUNGER, true, List.of(), 0));
+    bench.receive(
+        "b",
+        new VoteMessage.Request(1L << 42, 1, YOUNGER, true, 0, null, VoteMessage.Verdict.NONE));
     bench.receive("b", TopologyBench.state(YOUNGER, JoinState.JOINED, 0, b));
     assertEquals(b, commander(bench));
     bench.advance(Duration.ofMinutes(1));
@@ -108,7 +110,7 @@ class TopologyManagerTest {
     bench.joinYounger("b");
     bench.advance(LEASE.plus(LEASE.dividedBy(10)).plusMillis(10));
     VoteMessage.Request claim = last(bench.sent(VoteMessage.Request.class));
-    bench.receive("b", new VoteMessage.Granted(claim.term(), claim.number(), List.of(), 0));
+    bench.receive("b", new VoteMessage.Granted(claim.term(), claim.number(), 0, 0));
     TopologySnapshot published = bench.topology.snapshot(bench.now());
     assertEquals(commander(bench), published.commander(bench.now().nanos()));
     assertEquals(SELF, commander(bench).node());
@@ -125,7 +127,7 @@ class TopologyManagerTest {
     bench.joinYounger("b");
     bench.advance(LEASE.plus(LEASE.dividedBy(10)).plusMillis(10));
     VoteMessage.Request claim = last(bench.sent(VoteMessage.Request.class));
-    bench.receive("b", new VoteMessage.Granted(claim.term(), claim.number(), List.of(), 0));
+    bench.receive("b", new VoteMessage.Granted(claim.term(), claim.number(), 0, 0));
     assertEquals(SELF, commander(bench).node());
 
     bench.suspendMachine(LEASE.multipliedBy(2));
@@ -139,13 +141,13 @@ class TopologyManagerTest {
     TopologyBench bench = new TopologyBench(2, KEPT, false);
     bench.join("b", ELDER);
     bench.advance(LEASE.multipliedBy(2));
-    bench.receive("b", new VoteMessage.Request(1L << 42, 1, ELDER, false, List.of(), 0));
+    bench.receive(
+        "b", new VoteMessage.Request(1L << 42, 1, ELDER, false, 0, null, VoteMessage.Verdict.NONE));
     assertEquals(new Vote(1L << 42, "b", 1, LEASE.toMillis(), 0, null), last(bench.beingKept));
     assertEquals(List.of(), bench.sent(VoteMessage.Granted.class));
     bench.kept();
     assertEquals(
-        List.of(new VoteMessage.Granted(1L << 42, 1, List.of(), 0)),
-        bench.sent(VoteMessage.Granted.class));
+        List.of(new VoteMessage.Granted(1L << 42, 1, 0, 0)), bench.sent(VoteMessage.Granted.class));
   }
 
   /**
@@ -157,10 +159,12 @@ class TopologyManagerTest {
     TopologyBench bench = new TopologyBench(2, KEPT, true);
     bench.join("b", ELDER);
     bench.advance(LEASE);
-    bench.receive("b", new VoteMessage.Request(1L << 42, 1, ELDER, false, List.of(), 0));
+    bench.receive(
+        "b", new VoteMessage.Request(1L << 42, 1, ELDER, false, 0, null, VoteMessage.Verdict.NONE));
     assertEquals(1, bench.sent(VoteMessage.Denied.class).size());
     bench.advance(LEASE.dividedBy(10));
-    bench.receive("b", new VoteMessage.Request(1L << 42, 2, ELDER, false, List.of(), 0));
+    bench.receive(
+        "b", new VoteMessage.Request(1L << 42, 2, ELDER, false, 0, null, VoteMessage.Verdict.NONE));
     assertEquals(1, bench.sent(VoteMessage.Granted.class).size());
   }
 
@@ -180,10 +184,12 @@ class TopologyManagerTest {
     TopologyBench bench = new TopologyBench(2, new Vote(5, "a", 0), true);
     bench.join("a", YOUNGER);
     bench.join("b", ELDER);
-    bench.receive("b", new VoteMessage.Request(1L << 42, 1, ELDER, false, List.of(), 0));
+    bench.receive(
+        "b", new VoteMessage.Request(1L << 42, 1, ELDER, false, 0, null, VoteMessage.Verdict.NONE));
     assertEquals(1, bench.sent(VoteMessage.Denied.class).size());
     bench.advance(LEASE.plus(LEASE.dividedBy(10)));
-    bench.receive("b", new VoteMessage.Request(1L << 42, 2, ELDER, false, List.of(), 0));
+    bench.receive(
+        "b", new VoteMessage.Request(1L << 42, 2, ELDER, false, 0, null, VoteMessage.Verdict.NONE));
     assertEquals(1, bench.sent(VoteMessage.Granted.class).size());
   }
 
@@ -191,7 +197,9 @@ class TopologyManagerTest {
   void aRestartedVoterRenewsItsVoteForTheCommander() {
     TopologyBench bench = new TopologyBench(2, KEPT, true);
     bench.join("a", ELDER);
-    bench.receive("a", new VoteMessage.Request(KEPT.term(), 1, ELDER, true, List.of(), 0));
+    bench.receive(
+        "a",
+        new VoteMessage.Request(KEPT.term(), 1, ELDER, true, 0, null, VoteMessage.Verdict.NONE));
     assertEquals(1, bench.sent(VoteMessage.Granted.class).size());
   }
 
@@ -202,7 +210,10 @@ class TopologyManagerTest {
     bench.join("b", ELDER);
     int before = bench.beingKept.size();
     for (int number = 1; number <= 3; number++) {
-      bench.receive("b", new VoteMessage.Request(1L << 42, number, ELDER, true, List.of(), 0));
+      bench.receive(
+          "b",
+          new VoteMessage.Request(
+              1L << 42, number, ELDER, true, 0, null, VoteMessage.Verdict.NONE));
       assertEquals(before + number, bench.beingKept.size());
       assertEquals(List.of(), bench.sent(VoteMessage.Granted.class));
       if (number < 3) {
@@ -220,12 +231,14 @@ class TopologyManagerTest {
     bench.advance(LEASE.multipliedBy(2));
     bench.join("b", ELDER);
     bench.join("c", ELDER + 1);
-    bench.receive("b", new VoteMessage.Request(1L << 42, 1, ELDER, true, List.of(), 0));
+    bench.receive(
+        "b", new VoteMessage.Request(1L << 42, 1, ELDER, true, 0, null, VoteMessage.Verdict.NONE));
     assertEquals("b", commander(bench).node());
     bench.die("b");
     assertNull(bench.topology.commander());
     VoteMessage.Request request =
-        new VoteMessage.Request((1L << 42) + 1, 1, ELDER + 1, false, List.of(), 0);
+        new VoteMessage.Request(
+            (1L << 42) + 1, 1, ELDER + 1, false, 0, null, VoteMessage.Verdict.NONE);
     bench.receive("c", request);
     assertEquals(1, bench.sent(VoteMessage.Granted.class).size());
     bench.advance(LEASE.plus(LEASE.dividedBy(10)));
@@ -239,11 +252,13 @@ class TopologyManagerTest {
     TopologyBench bench = new TopologyBench(2, KEPT, true);
     bench.advance(LEASE.multipliedBy(2));
     bench.join("b", ELDER);
-    bench.receive("b", new VoteMessage.Request(1L << 42, 1, ELDER, true, List.of(), 0));
+    bench.receive(
+        "b", new VoteMessage.Request(1L << 42, 1, ELDER, true, 0, null, VoteMessage.Verdict.NONE));
     bench.die("b");
     assertNull(bench.topology.commander());
     bench.join("b", ELDER);
-    bench.receive("b", new VoteMessage.Request(1L << 42, 2, ELDER, true, List.of(), 0));
+    bench.receive(
+        "b", new VoteMessage.Request(1L << 42, 2, ELDER, true, 0, null, VoteMessage.Verdict.NONE));
     assertEquals("b", commander(bench).node());
   }
 
@@ -272,7 +287,7 @@ class TopologyManagerTest {
     TopologyBench bench = new TopologyBench(2, new Vote(1L << 62, "a", 1), true);
     bench.joinYounger("b");
     for (long promised : new long[] {1L << 46, (1L << 62) - 1, Long.MAX_VALUE}) {
-      bench.receive("b", new VoteMessage.Denied(1, 1, promised));
+      bench.receive("b", new VoteMessage.Denied(1, 1, promised, null));
     }
     bench.advance(LEASE.multipliedBy(2));
     bench.receive(

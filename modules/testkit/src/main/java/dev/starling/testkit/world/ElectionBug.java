@@ -6,7 +6,6 @@ import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.port.Now;
 import java.time.Duration;
-import java.util.List;
 
 /**
  * Bugs that the test kit plants into every node, to show that the checks find them. They change the
@@ -49,12 +48,11 @@ public enum ElectionBug {
   /** Returns the message that a process sends instead of {@code message}. */
   Message sent(SimulatedProcess from, String to, Message message) {
     if (this == VOTE_FORGOTTEN && message instanceof VoteMessage.Denied refusal) {
-      return new VoteMessage.Granted(refusal.term(), refusal.number(), List.of(), 0);
+      return new VoteMessage.Granted(refusal.term(), refusal.number(), 0, 0);
     } else if (this == LEASE_IGNORED
         && message instanceof VoteMessage.Request claim
         && claim.won()) {
-      Message support =
-          new VoteMessage.Granted(claim.term(), claim.number(), claim.seats(), claim.admitted());
+      Message support = new VoteMessage.Granted(claim.term(), claim.number(), 0, 0);
       from.input(
           CoreInput.message(to, support, 0),
           (core, now) -> core.sessions().handleMessage(now, to, support));

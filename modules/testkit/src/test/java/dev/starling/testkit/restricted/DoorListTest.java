@@ -90,7 +90,7 @@ class DoorListTest {
   /** Builds a value whose texts all name its sender, and whose lists are empty. */
   private static @Nullable Object sample(Class<?> type, String from, String to)
       throws ReflectiveOperationException {
-    CommsMessage.Relayable probe = new CommsMessage.CriticalProbe(1, 1, 1);
+    CommsMessage.Relayable probe = new CommsMessage.CriticalProbe(1, 1, 1, 1);
     if (type == CommsMessage.Relayed.class) {
       return new CommsMessage.Relayed(from, 1, 1, to, 1, probe);
     } else if (type == LabelMessage.Missing.class) {

@@ -54,7 +54,7 @@ class FaultyLeafTest extends RestrictedFleet {
   }
 
   private void open(Mark... marks) {
-    send(new FeedMessage.Open(0, offers, List.of(marks), LongList.wrap(1), null));
+    send(new FeedMessage.Open(0, offers, List.of(marks), LongList.wrap(1), null, List.of(), 0));
   }
 
   private void write(long series, long numbered, Item item) {

@@ -17,7 +17,8 @@ record ChangesToSecure(VersionVector news, boolean isWhole) {
    * Finds the news.
    *
    * @param seen all that the next holder must have
-   * @param known what it gets through earlier releases in the same slot of {@link ReleasedWrites}
+   * @param known what it gets through the locks that were released before in the same slot of
+   *     {@link ReleasedWrites}
    */
   static ChangesToSecure of(VersionVector seen, VersionVector known, GrantData data) {
     if (known.coversRetired(seen)) {

@@ -378,7 +378,7 @@ public final class ShardClient {
 
   /**
    * A node that has waited a lease for data counts as failing until it has caught up. It gives the
-   * shards back once the commander knows a taker. Earlier releases do not say that.
+   * shards back once the commander knows a taker.
    */
   private void noteIfBehind(Now now, ShardClaim claim) {
     if (!claim.behind && hasWaited(now, claim, 1)) {

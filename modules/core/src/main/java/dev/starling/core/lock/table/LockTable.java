@@ -80,7 +80,7 @@ public final class LockTable {
   /** What the clock was set to last. */
   private long setNanos;
 
-  /** The clock at the last version that also earlier releases count all entries from. */
+  /** The clock at the last version that has restated the times of all entries. */
   private long restatedNanos;
 
   private boolean wasLarge;

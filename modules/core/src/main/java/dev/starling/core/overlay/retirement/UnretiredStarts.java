@@ -35,7 +35,7 @@ final class UnretiredStarts {
     return "more than "
         + most
         + " earlier starts of nodes are not retired; they take memory and disk on every node, and are sent to each node that"
-        + " connects without data or with an earlier release; connect all listed members to this node for half an hour, and again after replica-retention;"
+        + " connects without data; connect all listed members to this node for half an hour, and again after replica-retention;"
         + " a vehicle that shuts down cleanly is not listed";
   }
 }

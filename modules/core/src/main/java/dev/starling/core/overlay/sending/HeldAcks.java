@@ -15,9 +15,8 @@ import java.util.function.Predicate;
 /**
  * The acknowledgements of a node with {@code durableAcks} that wait for its disk.
  *
- * <p>Those for one member leave in order, also the ones that need no disk. A member of an earlier
- * release takes any acknowledgement as the answer to all its earlier deltas, so one that overtook
- * would confirm a write that a power cut can still take back.
+ * <p>Those for one member leave in order, also the ones that need no disk. One that overtook could
+ * be taken for the answer to an earlier delta, which a power cut can still take back.
  */
 final class HeldAcks {
   /**

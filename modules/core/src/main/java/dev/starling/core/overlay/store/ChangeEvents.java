@@ -40,7 +40,7 @@ final class ChangeEvents {
           valueOf(old),
           valueOf(shown));
     } else if (SharedKey.isShared(key)) {
-      return null; // Belongs to a kind of collection that only later releases know.
+      return null; // Belongs to a kind of collection that this node does not know.
     }
     return new SwarmEvent.OverlayChanged(
         now.epochMillis(),

@@ -21,10 +21,10 @@ public final class Ledger {
   /** So many bytes are confirmed even if there is nothing else to send. */
   private static final int RECEIPT_ALONE_BYTES = 256 * 1024;
 
-  /** A receipt for no bytes announces the end. Earlier releases accept it, and never send it. */
+  /** A receipt for no bytes announces the end. */
   private static final long END = 0;
 
-  /** A receipt for one byte announces that the process exits. Earlier releases just accept it. */
+  /** A receipt for one byte announces that the process exits. */
   private static final long EXIT = 1;
 
   private final long id;

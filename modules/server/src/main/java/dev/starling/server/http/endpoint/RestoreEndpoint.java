@@ -39,7 +39,7 @@ final class RestoreEndpoint implements Endpoint {
 
   /**
    * The constants of {@link Restore.Mode}, which cannot get more, and further modes. A part of a
-   * backup has modes of its own, because an earlier release would ignore {@link #ONLY}.
+   * backup has modes of its own, so that a request that has lost {@link #ONLY} restores nothing.
    */
   private enum Mode {
     FILL,

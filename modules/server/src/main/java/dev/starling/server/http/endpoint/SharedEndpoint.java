@@ -85,7 +85,7 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
     };
   }
 
-  /** Programs may rely on this, since the first release has done it. */
+  /** Programs rely on this. */
   @Override
   public boolean ignoresTrailingSlash() {
     return true;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** How many nodes must have the write of a request, and how long the request waits for them. */
 record WriteAck(Exchange exchange, Ack ack, Duration timeout) {
-  /** Tells the client that the parameter was understood; earlier releases ignore it. */
+  /** Tells the client that the parameter was understood. */
   private static final String HEADER = "Starling-Ack";
 
   private static final String TIMEOUT = "ackTimeoutMs";

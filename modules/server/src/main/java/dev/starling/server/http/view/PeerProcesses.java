@@ -83,7 +83,7 @@ public final class PeerProcesses {
   /** Asks up to {@code limit} of these nodes whose answers are missing or old. Does not wait. */
   void refresh(List<NodeHealth> nodes, int limit) {
     if (!mayCall()) {
-      return; // They would refuse, and earlier releases would report it.
+      return; // They would refuse.
     }
     long now = System.nanoTime();
     int asked = 0;

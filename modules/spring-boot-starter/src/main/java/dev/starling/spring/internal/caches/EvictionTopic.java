@@ -47,7 +47,7 @@ public final class EvictionTopic implements AutoCloseable {
    */
   public record Notice(String cache, List<String> key, List<String> newcomers) {}
 
-  /** Its sender evicts no more. Earlier releases ignore it, because no node has this name. */
+  /** Its sender evicts no more. No node has this name. */
   private static final Notice FINISHED = new Notice("", List.of(), List.of("(finished)"));
 
   private record Open(

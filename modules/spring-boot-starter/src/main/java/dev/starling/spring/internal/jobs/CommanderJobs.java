@@ -70,14 +70,6 @@ public final class CommanderJobs
   private volatile boolean started;
   private volatile boolean stopping;
 
-  /**
-   * Until when an instance of an earlier release may have claimed a cron time that is still due.
-   */
-  private volatile Instant earlierClaimsUntil = Instant.MIN;
-
-  /** Whether the last commander is of a release that does not claim its runs with locks. */
-  private volatile boolean commanderLacksLocks;
-
   public CommanderJobs(
       Swarm swarm, ConfigurableApplicationContext context, @Nullable Boolean deputies) {
     if (swarm.topology() == null) {
@@ -179,9 +171,8 @@ public final class CommanderJobs
     // Other instances may have the job in another bean or method.
     boolean isOnly = job.declaredSchedules.get() == 1;
     String own = Job.lockName("cron:", isOnly ? job.name : job.name + "@" + method.name);
-    String earlier = Job.lockName("cron:", method.name);
-    boolean isShared = !hasDeputies || meetsEarlierRelease();
-    return isShared && !own.equals(earlier) ? List.of(own, earlier) : List.of(own);
+    String ofMethod = Job.lockName("cron:", method.name);
+    return hasDeputies || own.equals(ofMethod) ? List.of(own) : List.of(own, ofMethod);
   }
 
   private ScheduledJob schedule(Job job, ScheduledMethod method) {
@@ -189,18 +180,11 @@ public final class CommanderJobs
         () -> claims(job, method), method.timing(names::resolve), swarm, job.gate, () -> stopping);
   }
 
-  /** Earlier releases claim a cron time under a name that different services can have in common. */
-  private boolean meetsEarlierRelease() {
-    return board == null || !view.silent().isEmpty() || Instant.now().isBefore(earlierClaimsUntil);
-  }
-
   private boolean runsElsewhere(Job job) {
     JobView now = view;
     Token command = board == null ? commanderToken() : now.command();
     boolean isOther = command != null && !command.node().equals(swarm.self().name());
-    return job.hasOtherDeputy
-        || (isOther
-            && (board == null || !hasDeputies || now.has(job.name) || now.isCommanderSilent()));
+    return job.hasOtherDeputy || (isOther && (board == null || !hasDeputies || now.has(job.name)));
   }
 
   private @Nullable Token commanderToken() {
@@ -209,14 +193,9 @@ public final class CommanderJobs
 
   @Override
   public void forgetIfOthersRun(Job job) {
-    boolean elsewhere = runsElsewhere(job);
-    if (elsewhere) {
+    if (runsElsewhere(job)) {
       startup.forget(job);
-    }
-    for (ScheduledJob each : job.schedules.values()) {
-      if (each.hasCron() ? commanderLacksLocks : elsewhere) {
-        each.forget();
-      }
+      job.schedules.values().stream().filter(each -> !each.hasCron()).forEach(ScheduledJob::forget);
     }
   }
 
@@ -262,9 +241,8 @@ public final class CommanderJobs
   /** Returns when no deputy runs the job, and this node has the data that the last one wrote. */
   private void awaitDeputy(Job job, CommanderTerm term, JobBoard board)
       throws InterruptedException {
-    // Beside an earlier release no deputy begins, and the locks may not work.
     long startNanos = System.nanoTime();
-    while (term.isCurrent() && (job.wasLacked || view.silent().isEmpty())) {
+    while (term.isCurrent()) {
       try {
         if (job.wasLacked || isTaken(job.lock())) {
           swarm.lock(job.lock()).acquire(Duration.ofMinutes(1)).close();
@@ -293,9 +271,6 @@ public final class CommanderJobs
 
   /** Runs on the event loop of the node. */
   private void handleView(JobView next) {
-    if (!view.silent().isEmpty()) {
-      earlierClaimsUntil = Instant.now().plus(CronTimes.MAX_DELAY).plus(ScheduledJob.MAX_SKEW);
-    }
     jobs.values().forEach(job -> job.wasLacked |= next.lacks(job.name));
     view = next;
     wakeDeputy();
@@ -345,18 +320,6 @@ public final class CommanderJobs
     }
     // A deputy's term outlasts an election, in which it could not claim cron times.
     jobs.values().forEach(this::catchUp);
-    var unused =
-        swarm
-            .locks()
-            .whenComplete(
-                (locks, failure) -> {
-                  commanderLacksLocks =
-                      failure != null
-                          && NestedExceptionUtils.getMostSpecificCause(failure)
-                              instanceof LockException refused
-                          && refused.reason() == LockException.Reason.UNSUPPORTED;
-                  jobs.values().forEach(this::forgetIfOthersRun);
-                });
   }
 
   /** Waits until this instance commands and all jobs have a term, or the time has passed. */

@@ -153,13 +153,12 @@ final class Deputy implements AutoCloseable {
         && post.endedNanos == null
         && !post.job.isLate
         && !host.isStopping()
-        && view.lacks(post.job.name)
-        && view.silent().isEmpty();
+        && view.lacks(post.job.name);
   }
 
   /** A term outlasts elections, because a commander that has the job waits for the lock. */
   private static boolean mayContinue(Job job, JobView view) {
-    return !view.has(job.name) && view.silent().isEmpty();
+    return !view.has(job.name);
   }
 
   /** Begins the terms of all locks that were granted together with one token, their highest. */
@@ -266,17 +265,14 @@ final class Deputy implements AutoCloseable {
     String commander = "the commander " + command.node();
     if (view.jobs() == null) {
       return commander
-          + " does not say which jobs it has; it may run an earlier release. If it is another"
-          + " service, upgrade it, or separate the services with starling.swarm";
+          + " does not say which jobs it has, because they are more than 256. Separate the services"
+          + " with starling.swarm";
     } else if (!view.lacks(post.job.name)) {
       return commander + " is an application that has not finished its start";
     } else if (post.job.isLate) {
       return commander
           + " lacks it, and it was found after the start. Declare its bean with its own class, in"
           + " the context that has the bean Swarm, or separate the services with starling.swarm";
-    } else if (!view.silent().isEmpty()) {
-      return "%s lacks it, and %s could become the commander and run it at the same time. Upgrade such nodes of earlier releases, or give them the role observer"
-          .formatted(commander, String.join(", ", view.silent()));
     }
     String refusal = service.refusal().isEmpty() ? post.bid.refusal() : service.refusal();
     return refusal.isEmpty() ? "" : commander + " lacks it, and its lock is refused: " + refusal;

@@ -32,7 +32,7 @@ import org.springframework.util.ReflectionUtils;
  */
 final class ScheduledJob implements SchedulingAwareRunnable {
   /** How far the wall clocks of the instances may differ. */
-  static final Duration MAX_SKEW = Duration.ofSeconds(10);
+  private static final Duration MAX_SKEW = Duration.ofSeconds(10);
 
   private final Supplier<List<String>> names;
   private final Swarm swarm;

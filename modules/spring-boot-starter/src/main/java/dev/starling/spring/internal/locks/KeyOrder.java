@@ -16,7 +16,7 @@ import org.springframework.util.ReflectionUtils;
 
 /**
  * Refuses keys of locks that hold a set or map without a fixed order. Sorting it would rename the
- * lock, so that it would not exclude the instances of an earlier release.
+ * lock, so that it would not exclude instances that do not sort it.
  */
 public final class KeyOrder {
   private static final int MAX_DEPTH = 4;

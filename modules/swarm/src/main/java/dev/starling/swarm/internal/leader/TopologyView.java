@@ -167,7 +167,7 @@ public final class TopologyView implements Topology, JobBoard {
     jobListeners.add(listener);
     Consumer<KnownJobs> view =
         known -> {
-          JobView next = new JobView(known.command(), known.jobs(), known.silent());
+          JobView next = new JobView(known.command(), known.jobs());
           jobListeners.forEach(each -> each.accept(next));
         };
     loop.input((core, now) -> core.topology().watchJobs(now, view));

@@ -155,7 +155,7 @@ final class RaxolFinder {
     for (String beam : beams) {
       turns.add(
           sharers
-              .turn(beam, isFirst)
+              .turn(beam)
               .handleAsync(
                   (turn, none) -> Optional.of(beam).filter(same -> takes(beam, turn, isFirst)),
                   node.eventLoop()));

@@ -27,10 +27,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds out whether another node goes before this one in sharing a Raxol overlay.
  *
- * <p>Each node that shares an overlay monitors its process, also in earlier releases. So the BEAM
- * node lists all that may share, and this node asks them whether they do. It yields only to one
- * that does. A rule by names alone would yield to a node that never meets the BEAM node, and then
- * nobody would share.
+ * <p>Each node that shares an overlay monitors its process. So the BEAM node lists all that may
+ * share, and this node asks them whether they do. It yields only to one that does. A rule by names
+ * alone would yield to a node that never meets the BEAM node, and then nobody would share.
  */
 final class RaxolSharers {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -43,12 +42,10 @@ final class RaxolSharers {
   private static final int MAX_NEIGHBORS = 8;
 
   private static final String STARLING = "starling";
-  private static final String COMMS = "Elixir.Raxol.Swarm.CommsManager";
   private static final Atom SHARES = Atom.of("starling_shares");
   private static final Atom TAKES_WRITES = Atom.of("starling_takes_writes");
   private static final Atom BOTH_WAYS = Atom.of("both_ways");
   private static final Atom ONE_WAY = Atom.of("one_way");
-  private static final Atom DISCONNECTED = Atom.of("disconnected");
 
   /** The place of this node. Of the results for several other nodes, the last in order counts. */
   enum Turn {
@@ -136,18 +133,14 @@ final class RaxolSharers {
         .toCompletableFuture();
   }
 
-  /**
-   * Fails if the node has no overlay, or does not answer.
-   *
-   * @param isFirst whether no neighbor of this node has a smaller name
-   */
-  CompletableFuture<Turn> turn(String beam, boolean isFirst) {
+  /** Fails if the node has no overlay, or does not answer. */
+  CompletableFuture<Turn> turn(String beam) {
     // A node that has yielded for lack of rights must notice when it gets them.
     return (isRefused ? confirmRights() : CompletableFuture.completedFuture(true))
         .thenCompose(asked -> rpc(beam, "erlang", "whereis", Atom.of(RaxolOverlays.MODULE)))
         .thenCompose(pid -> rpc(beam, "erlang", "process_info", (Pid) pid, Atom.of("monitored_by")))
         .thenCompose(info -> withMembers((members, now) -> watchers(beam, info, members, now)))
-        .thenCompose(others -> all(others.stream().map(it -> ask(beam, it, isFirst)).toList()))
+        .thenCompose(others -> all(others.stream().map(it -> ask(beam, it)).toList()))
         .thenApply(turns -> turns.stream().max(Comparator.naturalOrder()).orElse(Turn.MINE));
   }
 
@@ -166,10 +159,9 @@ final class RaxolSharers {
             .toList();
   }
 
-  private CompletableFuture<Turn> ask(String beam, Watcher other, boolean isFirst) {
+  private CompletableFuture<Turn> ask(String beam, Watcher other) {
     return isConnected(beam, other)
-        .thenCompose(
-            is -> is ? goesFirst(beam, other, isFirst) : CompletableFuture.completedFuture(false))
+        .thenCompose(is -> is ? goesFirst(beam, other) : CompletableFuture.completedFuture(false))
         .thenApply(goesFirst -> goesFirst ? Turn.OTHER : Turn.MINE)
         .exceptionally(none -> other.status() == NodeStatus.HEALTHY ? Turn.UNKNOWN : Turn.MINE);
   }
@@ -195,13 +187,9 @@ final class RaxolSharers {
                         .anyMatch(ours -> ours.node().equals(name.name())));
   }
 
-  private CompletableFuture<Boolean> goesFirst(String beam, Watcher other, boolean isFirst) {
+  private CompletableFuture<Boolean> goesFirst(String beam, Watcher other) {
     return call(beam, other.name, RaxolOverlays.MODULE, TupleTerm.of(SHARES, Atom.of(beam)))
-        .thenCompose(
-            answer ->
-                answer instanceof Atom way
-                    ? CompletableFuture.completedFuture(outranks(beam, other.name, way))
-                    : CompletableFuture.completedFuture(false));
+        .thenApply(answer -> answer instanceof Atom way && outranks(beam, other.name, way));
   }
 
   private boolean outranks(String beam, String other, Atom way) {

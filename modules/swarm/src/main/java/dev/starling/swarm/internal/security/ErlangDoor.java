@@ -101,8 +101,8 @@ public final class ErlangDoor implements Doorkeeper, NodeListener, Callers {
   }
 
   /**
-   * An unlisted or suspended node gets no hello. An earlier release would take an answer for that
-   * of a BEAM node, and so for the receipt of its messages.
+   * An unlisted or suspended node gets no hello. A Starling node would take an answer for that of a
+   * BEAM node, and so for the receipt of its messages.
    */
   @Override
   public boolean answersPing(String node, Term tag) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How many leaves the heap and the files of this process allow. The estimates are cautious, so they
- * apply only beyond the size that earlier releases have accepted on any machine. Not thread-safe.
+ * apply only beyond {@link SwarmSize#ORDINARY} leaves. Not thread-safe.
  */
 public final class FleetRoom implements LeafRoom {
   /** Three quarters of the heap are for buffers and shared data, which are rarely full together. */

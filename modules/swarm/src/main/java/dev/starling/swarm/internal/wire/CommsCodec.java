@@ -73,25 +73,21 @@ final class CommsCodec {
                 out.put("session", probe.session());
                 out.put("receiver", probe.receiver());
                 out.put("floor", probe.floor());
-                if (probe.number() != 0) {
-                  out.put("probe", probe.number());
-                }
+                out.put("probe", probe.number());
               },
               in ->
                   new CommsMessage.CriticalProbe(
                       in.integer("session"),
                       in.integer("receiver"),
                       in.integer("floor"),
-                      optional(in, "probe", 0))),
+                      in.integer("probe"))),
           MessageType.of(
               CommsMessage.CriticalAck.class,
               "critical_ack",
               (ack, out) -> {
                 out.put("accepted", ack.accepted());
                 out.put("handled", ack.handled());
-                if (ack.probe() != CommsMessage.CriticalAck.UNNUMBERED) {
-                  out.put("probe", ack.probe());
-                }
+                out.put("probe", ack.probe());
                 out.put("receiver", ack.receiver());
                 if (!ack.refused().isEmpty()) {
                   out.put(
@@ -111,7 +107,7 @@ final class CommsCodec {
                       in.integer("accepted"),
                       in.integer("handled"),
                       refused(in),
-                      optional(in, "probe", CommsMessage.CriticalAck.UNNUMBERED),
+                      optional(in, "probe", 0),
                       optional(in, "window", 0))),
           MessageType.of(
               CommsMessage.Topical.class,

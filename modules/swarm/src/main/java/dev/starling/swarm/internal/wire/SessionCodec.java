@@ -134,8 +134,11 @@ final class SessionCodec {
     Term labels = in.get("labels");
     Term leaf = in.get("leaf");
     long protocol = in.get("protocol") == null ? ProtocolNumber.FIRST : in.integer("protocol");
+    if (protocol != (int) protocol) {
+      throw new FieldException("protocol has more than 32 bits");
+    }
     return new Hello(
-        (int) Math.max(0, Math.min(protocol, Integer.MAX_VALUE)),
+        (int) protocol,
         in.integer("incarnation"),
         seen,
         in.text("release"),

@@ -1,7 +1,6 @@
 package dev.starling.swarm.internal.wire;
 
 import dev.starling.core.api.Commander;
-import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.core.api.Token;
 import dev.starling.core.message.JoinState;
@@ -48,50 +47,40 @@ final class TopologyCodec {
                 out.put("seq", request.number());
                 out.put("birth", request.birth());
                 out.put("won", request.won());
-                out.put("seats", request.seats());
-                out.put("admitted", request.admitted());
+                putForFirstProtocol(out);
                 putUnlessZero(out, "lease", request.leaseMillis());
                 VotersCodec.put(out, request.voters());
                 if (request.verdict() != VoteMessage.Verdict.NONE) {
                   out.put("verdict", request.verdict());
                 }
               },
-              in -> {
-                List<String> seats = names(in, "seats", Quorum.MAX_SEATS);
-                return new VoteMessage.Request(
-                    number(in, "term", 0),
-                    in.integer("seq"),
-                    number(in, "birth", 1),
-                    in.bool("won"),
-                    seats,
-                    admitted(in, seats),
-                    zeroIfAbsent(in, "lease"),
-                    VotersCodec.get(in),
-                    Objects.requireNonNullElse(
-                        known(VoteMessage.Verdict.class, in.get("verdict")),
-                        VoteMessage.Verdict.NONE));
-              }),
+              in ->
+                  new VoteMessage.Request(
+                      number(in, "term", 0),
+                      in.integer("seq"),
+                      number(in, "birth", 1),
+                      in.bool("won"),
+                      zeroIfAbsent(in, "lease"),
+                      VotersCodec.get(in),
+                      Objects.requireNonNullElse(
+                          known(VoteMessage.Verdict.class, in.get("verdict")),
+                          VoteMessage.Verdict.NONE))),
           MessageType.of(
               VoteMessage.Granted.class,
               "topology_support",
               (granted, out) -> {
                 out.put("term", granted.term());
                 out.put("seq", granted.number());
-                out.put("seats", granted.seats());
-                out.put("admitted", granted.admitted());
+                putForFirstProtocol(out);
                 putUnlessZero(out, "lease", granted.leaseMillis());
                 putUnlessZero(out, "voter", granted.voter());
               },
-              in -> {
-                List<String> seats = names(in, "seats", Quorum.MAX_SEATS);
-                return new VoteMessage.Granted(
-                    number(in, "term", 0),
-                    in.integer("seq"),
-                    seats,
-                    admitted(in, seats),
-                    zeroIfAbsent(in, "lease"),
-                    zeroIfAbsent(in, "voter"));
-              }),
+              in ->
+                  new VoteMessage.Granted(
+                      number(in, "term", 0),
+                      in.integer("seq"),
+                      zeroIfAbsent(in, "lease"),
+                      zeroIfAbsent(in, "voter"))),
           MessageType.of(
               VoteMessage.Denied.class,
               "topology_refusal",
@@ -244,6 +233,12 @@ final class TopologyCodec {
         NotesCodec.get(in));
   }
 
+  /** A node of protocol 1 demands these fields, and has no use for their content. */
+  private static void putForFirstProtocol(FieldWriter out) {
+    out.put("seats", ListTerm.EMPTY);
+    out.put("admitted", 0);
+  }
+
   private static void putUnlessZero(FieldWriter out, String key, long value) {
     if (value != 0) {
       out.put(key, value);
@@ -273,14 +268,6 @@ final class TopologyCodec {
     return new TopologyMessage.Roles(roles);
   }
 
-  private static int admitted(FieldReader in, List<String> seats) throws FieldException {
-    long admitted = in.integer("admitted");
-    if (admitted < 0 || admitted > seats.size()) {
-      throw new FieldException("admitted is not 0 to " + seats.size() + ", the number of seats");
-    }
-    return (int) admitted;
-  }
-
   private static long number(FieldReader in, String key, long min) throws FieldException {
     return number(key, in.get(key), min);
   }
@@ -303,7 +290,7 @@ final class TopologyCodec {
     return constant;
   }
 
-  /** Returns null if the field is absent, or names a constant of a later release. */
+  /** Returns null if the field is absent, or names an unknown constant. */
   static <E extends Enum<E>> @Nullable E known(Class<E> type, @Nullable Term term) {
     for (E constant : type.getEnumConstants()) {
       if (term != null && FieldWriter.atom(constant).equals(term)) {

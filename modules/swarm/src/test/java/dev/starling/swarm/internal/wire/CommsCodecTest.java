@@ -48,7 +48,7 @@ class CommsCodecTest {
               false,
               List.of(Value.of("one"), Value.of("two"), Value.of("three"))),
           "critical_probe",
-          new CommsMessage.CriticalProbe(SENDER, RECEIVER, 2),
+          new CommsMessage.CriticalProbe(SENDER, RECEIVER, 2, 1),
           "critical_ack",
           new CommsMessage.CriticalAck(SENDER, RECEIVER, 3, 2));
 
@@ -67,7 +67,7 @@ class CommsCodecTest {
                   new Neighbor(B, RECEIVER, 9, 1_500, null), new Neighbor(C, SENDER, 8, 3_200, B))),
           "relayed",
           new CommsMessage.Relayed(
-              A, SENDER, 1, B, 2, new CommsMessage.CriticalProbe(SENDER, RECEIVER, 2)));
+              A, SENDER, 1, B, 2, new CommsMessage.CriticalProbe(SENDER, RECEIVER, 2, 1)));
 
   @Test
   void examplesInTheDocumentationAreCorrect() throws Exception {

@@ -69,9 +69,10 @@ class FeedCodecTest {
     for (int more = 0; more <= 1; more++) {
       for (Message request :
           List.of(
-              new FeedMessage.Open(0, 1, Collections.nCopies(16 + more, MARK), ONE, null),
-              new FeedMessage.Open(0, 1, List.of(), ascending(256 + more), null),
-              new FeedMessage.Open(0, 1, List.of(), ascending(1 - more), null),
+              new FeedMessage.Open(
+                  0, 1, Collections.nCopies(16 + more, MARK), ONE, null, List.of(), 0),
+              new FeedMessage.Open(0, 1, List.of(), ascending(256 + more), null, List.of(), 0),
+              new FeedMessage.Open(0, 1, List.of(), ascending(1 - more), null, List.of(), 0),
               new FeedMessage.Open(
                   0, 1, List.of(), ONE, null, Collections.nCopies(32 + more, MARK), 0),
               new FeedMessage.Opened(

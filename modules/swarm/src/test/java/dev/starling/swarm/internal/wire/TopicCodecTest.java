@@ -14,8 +14,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class TopicCodecTest {
-  private static final Topical ACK =
-      new Topical(new CriticalAck(7, 8, 3, 3, Set.of(2L), CriticalAck.UNNUMBERED));
+  private static final Topical ACK = new Topical(new CriticalAck(7, 8, 3, 3, Set.of(2L), 0));
 
   @Test
   void examplesInTheDocumentationAreCorrect() throws Exception {

@@ -53,11 +53,11 @@ class TopologyCodecTest {
           "topology_roles",
           new TopologyMessage.Roles(List.of(new RoleAssignment(B, 5, Role.OBSERVER, BIRTH, A))),
           "topology_claim",
-          new VoteMessage.Request(TERM, 7, BIRTH, true, List.of(A, B), 1),
+          new VoteMessage.Request(TERM, 7, BIRTH, true, 0, null, VoteMessage.Verdict.NONE),
           "topology_support",
-          new VoteMessage.Granted(TERM, 7, List.of(), 0),
+          new VoteMessage.Granted(TERM, 7, 0, 0),
           "topology_refusal",
-          new VoteMessage.Denied(TERM, 7, TERM + 1),
+          new VoteMessage.Denied(TERM, 7, TERM + 1, null),
           "topology_release",
           new VoteMessage.TermReleased(TERM),
           "topology_resize",
@@ -99,9 +99,8 @@ class TopologyCodecTest {
                 null,
                 List.of(),
                 profile),
-            new VoteMessage.Request(
-                TERM, 7, BIRTH, true, List.of(A), 1, 900, voters, VoteMessage.Verdict.COUNTED),
-            new VoteMessage.Granted(TERM, 7, List.of(A), 1, 900, 7),
+            new VoteMessage.Request(TERM, 7, BIRTH, true, 900, voters, VoteMessage.Verdict.COUNTED),
+            new VoteMessage.Granted(TERM, 7, 900, 7),
             new VoteMessage.Denied(TERM, 7, TERM, VoteRule.OLDER_VOTERS))) {
       assertEquals(
           new MessageCodec.Known(message), MessageCodec.decode(MessageCodec.encode(message)));
@@ -121,7 +120,6 @@ class TopologyCodecTest {
         "topology_state",
         "path",
         new ListTerm(Collections.nCopies(17, IntegerTerm.of(1))));
-    assertChange("admitted is not 0 to 2", "topology_claim", "admitted", IntegerTerm.of(3));
     assertChange("term is not 0 to 2^62", "topology_release", "term", IntegerTerm.of(-1));
     assertChange(
         "roles has an element that is no tuple of 5",
