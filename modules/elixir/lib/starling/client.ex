@@ -295,21 +295,16 @@ defmodule Starling.Client do
 
   @spec answered(map(), node(), Peer.t(), Watcher.status()) :: map()
   defp answered(state, node, peer, status) do
-    if peer.stranger and foreign?(state, status) do
+    if peer.stranger and state.swarm not in [:any, status.swarm] do
       failed(state, node, :other_swarm)
     else
-      peer = Peer.answered(peer, status, state.tick, state.current not in [nil, node])
+      peer = Peer.answered(peer, status, state.tick)
       state = put_in(state.peers[node], %{peer | stranger: false})
       decides? = state.current in [nil, node]
-      state = if decides?, do: %{state | swarm: status.swarm || state.swarm}, else: state
+      state = if decides?, do: %{state | swarm: status.swarm}, else: state
       status.members |> Enum.reduce(state, &add_member/2) |> dial(&due?/2)
     end
   end
-
-  # An earlier release does not name its swarm. That will do unless the user has listed nodes.
-  @spec foreign?(map(), Watcher.status()) :: boolean()
-  defp foreign?(state, %{swarm: nil}), do: Enum.any?(state.peers, fn {_, peer} -> peer.place end)
-  defp foreign?(state, %{swarm: swarm}), do: state.swarm not in [:any, swarm]
 
   @spec add_member(node(), map()) :: map()
   defp add_member(_node, %{follow: false} = state), do: state

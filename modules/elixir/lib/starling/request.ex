@@ -236,7 +236,7 @@ defmodule Starling.Request do
     case Process.alive?(route.watcher) && post(route, id, request) do
       :ok ->
         receive do
-          {[:alias | ^id], answer} -> translate(answer, request)
+          {[:alias | ^id], answer} -> answer
           {:DOWN, ^id, _, _, _} -> unanswered(route, id, "it is gone or silent")
         after
           Wire.left(deadline) -> unanswered(route, id, "timeout")
@@ -270,13 +270,6 @@ defmodule Starling.Request do
     end
   end
 
-  # The first release knows only atoms as topics.
-  @spec translate(term(), term()) :: term()
-  defp translate({:error, "argument 1 is one of data" <> _}, {:subscribe, {_, _}, _} = request),
-    do: {:error, {:unknown_request, request}}
-
-  defp translate(answer, _request), do: answer
-
   @doc "Notes that later requests must see what this node has now."
   @spec used(Client.t(), node()) :: term()
   def used(client, node),
@@ -284,7 +277,7 @@ defmodule Starling.Request do
 
   @doc """
   Waits until a node has the data of those that the client has used before. That takes a moment
-  unless they cannot reach each other; then, and for nodes that are gone or too old, it gives up.
+  unless they cannot reach each other; then, and for nodes that are gone, it gives up.
   """
   @spec catch_up(Client.t(), Peer.route()) :: :ok
   def catch_up(client, to) do

@@ -19,12 +19,7 @@ defmodule Starling.Set do
   @doc "Returns whether the set has an element."
   @spec contains(Starling.nodes(), String.t(), String.t()) ::
           {:ok, boolean()} | {:error, Starling.reason()}
-  def contains(nodes, name, element) do
-    # An earlier release can only return all elements.
-    with {:error, {:unknown_request, _}} <- Request.read(nodes, {:contains, name, element}),
-         {:ok, elements} <- all(nodes, name),
-         do: {:ok, to_string(element) in elements}
-  end
+  def contains(nodes, name, element), do: Request.read(nodes, {:contains, name, element})
 
   @doc "Returns all elements."
   @spec all(Starling.nodes(), String.t()) ::

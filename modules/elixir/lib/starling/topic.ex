@@ -24,10 +24,7 @@ defmodule Starling.Topic do
     timeout = given || if(priority == :critical, do: 60_000, else: 3_000)
 
     attempt = fn _client, route ->
-      # An earlier release always waits for the final outcome.
-      with {:error, {:unknown_request, _}} <-
-             Request.ask(route, {:publish, name, value, priority, timeout}, timeout),
-           do: Request.ask(route, {:publish, name, value, priority}, given || 60_000)
+      Request.ask(route, {:publish, name, value, priority, timeout}, timeout)
     end
 
     Request.run(nodes, :publish, timeout, attempt, timeout)

@@ -87,18 +87,10 @@ defmodule Starling.ClientTest do
         stop_supervised!(Swarm)
       end
     end
-
-    test "distrusts an earlier release that has just appeared", %{a: a, b: b} do
-      Fake.stop(a)
-      Fake.answer(b, :status, Fake.status(:ready, [a]))
-      start_client(b, 1)
-      Fake.restart(a, status: :unknown, commander: %{node: a}, nodes: [])
-      eventually(fn -> Client.nodes(Swarm) == [{b, :ready}, {a, :unready}] end)
-    end
   end
 
   describe "a request" do
-    test "goes on if the node lacks the data or is too old", %{a: a, b: b} do
+    test "goes on if the node lacks the data or does not know it", %{a: a, b: b} do
       start_client([a, b], 2)
 
       for refusal <- [@not_ready, :unknown] do
@@ -157,20 +149,12 @@ defmodule Starling.ClientTest do
       assert_raise ArgumentError, fn -> Client.start_link(name: Swarm, nodes: ["jvm@host"]) end
     end
 
-    test "publishes with a time limit, unless the node is too old for that", %{a: a} do
+    test "publishes with a time limit", %{a: a} do
       Fake.restart(a, publish: :unknown)
       Fake.observe(a, :publish)
       start_client(a, 1)
       assert {:error, {:unknown_request, _}} = Starling.Topic.publish(Swarm, "t", 1)
       assert_received {:asked, _, {:publish, "t", 1, :high, 3_000}}
-      assert_received {:asked, _, {:publish, "t", 1, :high}}
-    end
-
-    test "asks an earlier release for a whole set", %{a: a} do
-      Fake.restart(a, contains: :unknown, elements: ["x"])
-      start_client(a, 1)
-      assert Starling.Set.contains(Swarm, "s", "x") == {:ok, true}
-      assert Starling.Set.contains(Swarm, "s", "y") == {:ok, false}
     end
   end
 

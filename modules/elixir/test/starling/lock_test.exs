@@ -88,19 +88,6 @@ defmodule Starling.LockTest do
     assert_receive {:asked, _, {:unlock, _}}
   end
 
-  test "an earlier release confirms it with its list of locks", %{name: name} do
-    token = {1, 1, :old}
-    Fake.answer(node(), {:lock, name}, {:ok, token})
-    Fake.answer(node(), {:remaining, name}, :unknown)
-    Fake.answer(node(), :locks, [%{name: name, token: token, remaining_ms: 1_500}])
-    Fake.observe(node(), :locks)
-    Process.flag(:trap_exit, true)
-    {:ok, _} = Lock.acquire(Locks, name)
-    for _ <- 1..2, do: assert_receive({:asked, _, :locks})
-    Fake.answer(node(), :locks, :silence)
-    assert_receive {:EXIT, _, {:lock_lost, ^name, _}}
-  end
-
   test "one that is gone before it is confirmed does not count as taken", %{name: name} do
     Fake.answer(node(), {:remaining, name}, {:error, "that process does not hold that lock"})
     assert {:error, _} = Lock.acquire(Locks, name)

@@ -64,11 +64,4 @@ defmodule Starling.UpdateTest do
     Fake.stop(a)
     assert {:error, {:outcome_unknown, _}} = Task.await(call, 30_000)
   end
-
-  test "says so if all nodes are too old", %{a: a, b: b} do
-    Enum.each([a, b], &Fake.answer(&1, :begin_update, :unknown))
-    assert {:error, {:unsupported, text}} = update()
-    assert text =~ "upgrade"
-    refute_received :ran
-  end
 end

@@ -6,27 +6,19 @@ defmodule Starling.Client.Peer do
 
   @silent_ticks 6
 
-  # A node of an earlier release cannot say whether it has the data or leaves. It must seem ready
-  # for this long before a client moves to it.
-  @probation_ticks 20
-
   @ranks %{ready: 0, unready: 1, leaving: 2, joining: 3, silent: 4}
 
   # `place` is the position in the user's list. A `stranger` is connected, but no member names it.
   # `status` is nil until the watcher has an answer, `heard` the tick of the last one.
-  defstruct [:place, :watcher, :status, :error, stranger: false, heard: 0, trusted: 0, retry: 0]
+  defstruct [:place, :watcher, :status, :error, stranger: false, heard: 0, retry: 0]
 
   @type t :: %__MODULE__{}
   @type state :: :ready | :unready | :leaving | :joining | :silent
   @type route :: %{node: node(), watcher: pid(), state: state()}
 
-  @doc "Takes note of an answer. `choice?` says whether the client has another node."
-  @spec answered(t(), Starling.Client.Watcher.status(), integer(), boolean()) :: t()
-  def answered(peer, status, tick, choice?) do
-    probation? = status.swarm == nil and choice? and not match?(%{state: :ready}, peer.status)
-    trusted = if probation?, do: tick + @probation_ticks, else: peer.trusted
-    %{peer | status: status, error: nil, heard: tick, trusted: trusted}
-  end
+  @doc "Takes note of an answer."
+  @spec answered(t(), Starling.Client.Watcher.status(), integer()) :: t()
+  def answered(peer, status, tick), do: %{peer | status: status, error: nil, heard: tick}
 
   @doc "Returns whether its watcher runs and has no answer yet."
   @spec pending?(t()) :: boolean()
@@ -36,7 +28,6 @@ defmodule Starling.Client.Peer do
   @spec state(t(), integer()) :: state() | nil
   def state(%{status: nil}, _tick), do: nil
   def state(%{heard: heard}, tick) when tick - heard > @silent_ticks, do: :silent
-  def state(%{status: %{state: :ready}, trusted: at}, tick) when tick < at, do: :unready
   def state(%{status: status}, _tick), do: status.state
 
   @doc "Returns the usable nodes, best first. Among unlisted equals, the `current` one stays first."

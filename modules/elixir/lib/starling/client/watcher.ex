@@ -7,10 +7,9 @@ defmodule Starling.Client.Watcher do
 
   @pause_ms 500
 
-  @typedoc "The `:swarm` is `nil` for a node of a release that has no request `status`."
   @type status :: %{
           state: :ready | :unready | :leaving | :joining,
-          swarm: String.t() | nil,
+          swarm: String.t(),
           members: [node()]
         }
 
@@ -40,7 +39,8 @@ defmodule Starling.Client.Watcher do
 
   @spec watch(pid(), node()) :: :noconnection | :noproc
   defp watch(client, node) do
-    send(client, {:status, self(), status(node)})
+    # A node that refuses the question counts as silent.
+    with %{} = status <- ask(node, :status), do: send(client, {:status, self(), known(status)})
 
     receive do
       {:DOWN, _, _, _, reason} -> failure(reason)
@@ -50,23 +50,11 @@ defmodule Starling.Client.Watcher do
     end
   end
 
-  @spec status(node()) :: status()
-  defp status(node) do
-    case ask(node, :status) do
-      %{state: state} = status when state in [:ready, :unready, :leaving, :joining] -> status
-      %{state: _of_a_later_release} = status -> %{status | state: :unready}
-      _unknown_request -> estimate(ask(node, :commander), ask(node, :nodes))
-    end
-  end
+  @spec known(map()) :: status()
+  defp known(%{state: state} = status) when state in [:ready, :unready, :leaving, :joining],
+    do: status
 
-  @spec estimate(term(), term()) :: status()
-  defp estimate(commander, nodes) do
-    %{
-      state: if(is_map(commander), do: :ready, else: :unready),
-      swarm: nil,
-      members: for(%{kind: :starling, status: s, node: n} <- List.wrap(nodes), s != :down, do: n)
-    }
-  end
+  defp known(of_a_later_release), do: %{of_a_later_release | state: :unready}
 
   @spec ask(node(), term()) :: term()
   defp ask(node, request), do: GenServer.call({:starling, node}, request, :infinity)

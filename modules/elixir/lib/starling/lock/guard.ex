@@ -62,8 +62,6 @@ defmodule Starling.Lock.Guard do
     sent = Wire.now()
 
     case Request.ask(route, question) do
-      # An earlier release can only list all locks.
-      {:error, {:unknown_request, _}} when question != :locks -> confirm(route, state, :locks)
       {:error, _} = error -> error
       answer -> {:ok, state |> Map.put(:question, question) |> answered(answer, sent)}
     end
@@ -71,17 +69,6 @@ defmodule Starling.Lock.Guard do
 
   @spec answered(map(), term(), integer()) :: map()
   defp answered(state, {:ok, millis}, sent), do: confirmed(state, sent, millis)
-
-  defp answered(%{lock: %{name: name, token: token}} = state, locks, sent) when is_list(locks) do
-    name = to_string(name)
-
-    for %{name: ^name, token: ^token, remaining_ms: millis} <- locks, reduce: state do
-      # The margin for clocks of different speed, which a node subtracts from its own leases, too.
-      state -> confirmed(state, sent, div(millis * 10, 11))
-    end
-  end
-
-  defp answered(%{question: :locks} = state, _no_commander, _sent), do: state
   defp answered(state, _lost, _sent), do: %{state | phase: :told}
 
   @spec confirmed(map(), integer(), integer()) :: map()
@@ -194,7 +181,7 @@ defmodule Starling.Lock.Guard do
 
     # The node may only be slow, and would renew the lock for a holder that traps exits.
     if state.phase != :told and not state.expires do
-      # With this, the node still guards what the holder saves. Earlier releases ignore it.
+      # With this, the node still guards what the holder saves.
       Wire.tell(lock.node, {:expired, lock.name}, holder)
       Wire.tell(lock.node, {:unlock, lock.name}, holder)
       # A handler may block, and the holder may wait for the end of this process.

@@ -59,12 +59,6 @@ defmodule Starling.Map.Update do
       {:error, {:unavailable, _}} = error ->
         {:next, error}
 
-      {:error, {:unknown_request, _}} ->
-        text =
-          "#{route.node} runs a release of Starling that has no update for Elixir; upgrade it"
-
-        {:next, {:error, {:unsupported, text}}}
-
       error ->
         error
     end

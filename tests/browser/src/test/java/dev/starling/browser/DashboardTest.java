@@ -380,7 +380,7 @@ class DashboardTest {
 
       int before = asked.get();
       for (int second = 0; second < 3; second++) {
-        page.waitForRequest("**/links", () -> {});
+        page.waitForRequest(request -> request.url().contains("/node?"), () -> {});
       }
       assertEquals(before, asked.get());
       stub.shards = "[]";

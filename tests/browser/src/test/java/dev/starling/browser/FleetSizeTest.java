@@ -62,8 +62,7 @@ class FleetSizeTest {
     urls.clear();
     for (int poll = 0; poll < POLLS; poll++) {
       page.waitForRequest(
-          request -> request.url().matches(".*(rows=200.*|/nodes)"),
-          () -> changeLinks(vehicles / 100));
+          request -> request.url().contains("rows=200"), () -> changeLinks(vehicles / 100));
     }
     long fetched = bytes.get();
     assertTrue(

@@ -23,12 +23,10 @@ class LoadingTest {
   void eachPartSaysThatItIsLoadingUntilItsAnswerArrives() throws Exception {
     Scene scene = Scene.service();
     CompletableFuture<Object> self = new CompletableFuture<>();
-    CompletableFuture<Object> nodes = new CompletableFuture<>();
     CompletableFuture<Object> entries = new CompletableFuture<>();
     try (StubNode stub = new StubNode(scene);
         Chromium chromium = new Chromium()) {
       stub.answers.put("/api/v1/node", query -> self.join());
-      stub.answers.put("/api/v1/nodes", query -> nodes.join());
       stub.answers.put("/api/v1/entries", query -> entries.join());
       Page page = chromium.open(stub.url());
       // A filter makes each table draw itself at once.
@@ -40,10 +38,6 @@ class LoadingTest {
       page.screenshot(new Page.ScreenshotOptions().setPath(Path.of("target", "loading.png")));
 
       self.complete(scene.node());
-      assertThat(page.locator("#nodes-rows tr")).hasCount(1);
-      assertAllLoading(page);
-
-      nodes.complete(scene.nodes());
       assertThat(page.locator("#stat-healthy")).isVisible();
       assertThat(page.locator("#stat-healthy")).hasText("6 healthy");
       assertThat(page.locator("#stat-loading")).isHidden();
@@ -59,7 +53,7 @@ class LoadingTest {
       assertThat(page.locator("#event-empty")).hasText("No matching events yet.");
       assertEquals(List.of(), chromium.errors);
     } finally {
-      List.of(self, nodes, entries).forEach(answer -> answer.cancel(false));
+      List.of(self, entries).forEach(answer -> answer.cancel(false));
     }
   }
 

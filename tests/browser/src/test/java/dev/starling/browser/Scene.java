@@ -232,10 +232,8 @@ final class Scene {
   }
 
   /** Sometimes a member lacks changes for a moment. */
-  synchronized String metrics() {
-    return "starling_overlay_unsettled_members "
-        + (steps % 170 < 60 ? 1.0 + steps % 2 : 0.0)
-        + "\n";
+  synchronized long unsettled() {
+    return steps % 170 < 60 ? 1 + steps % 2 : 0;
   }
 
   synchronized ArrayNode links() {

@@ -18,6 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -69,25 +71,64 @@ final class StubNode implements AutoCloseable {
 
   private void answer(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().getPath();
-    if (answers.containsKey(path)) {
-      json(exchange, answers.get(path).apply(exchange.getRequestURI().getQuery()));
+    String query = exchange.getRequestURI().getQuery();
+    if (path.equals("/api/v1/node")) {
+      json(exchange, withFleet(query));
+      return;
+    } else if (answers.containsKey(path)) {
+      json(exchange, answers.get(path).apply(query));
       return;
     }
     switch (path) {
       case "/" -> file(exchange, "index.html");
       case "/api/v1/events" -> follow(exchange);
-      case "/api/v1/node" -> json(exchange, scene.node());
-      case "/api/v1/nodes" -> json(exchange, scene.nodes());
-      case "/api/v1/links" -> json(exchange, scene.links());
       case "/api/v1/topology" -> json(exchange, scene.topology());
       case "/api/v1/voters" -> json(exchange, voters);
       case "/api/v1/locks" -> json(exchange, locks);
       case "/api/v1/shards" -> json(exchange, shards);
       case "/api/v1/topics" -> json(exchange, topics);
-      case "/api/v1/entries" -> json(exchange, entries(exchange.getRequestURI().getQuery()));
-      case "/metrics" -> send(exchange, "text/plain", scene.metrics());
+      case "/api/v1/entries" -> json(exchange, entries(query));
       default -> file(exchange, path.substring(path.lastIndexOf('/') + 1));
     }
+  }
+
+  private JsonNode part(String path, Supplier<JsonNode> ofScene) {
+    return answers.containsKey(path) ? (JsonNode) answers.get(path).apply("") : ofScene.get();
+  }
+
+  /** Lists all nodes, whatever rows the page asks for. */
+  private ObjectNode withFleet(String query) {
+    ObjectNode self = (ObjectNode) part("/api/v1/node", scene::node).deepCopy();
+    JsonNode nodes = part("/api/v1/nodes", scene::nodes);
+    JsonNode links = part("/api/v1/links", scene::links);
+    ArrayNode absent = self.arrayNode();
+    self.path("outbox").path("absent").forEach(absent::add);
+    String search = query.replaceFirst(".*search=([^&]*).*|.*", "$1").replace('+', ' ');
+    ObjectNode fleet =
+        self.putObject("fleet").set("nodes", nodes).set("links", links).set("absent", absent);
+    fleet.put(
+        "matches",
+        count(nodes, node -> node.toString().contains(search))
+            + count(absent, node -> node.toString().contains(search)));
+    ObjectNode totals =
+        fleet
+            .putObject("totals")
+            .put("absent", absent.size())
+            .put("unsettled", scene.unsettled())
+            .putNull("rttMs");
+    for (String status : List.of("healthy", "suspect", "down")) {
+      totals.put(status, count(nodes, node -> node.path("status").asString("").equals(status)));
+    }
+    totals.put("problems", count(nodes, node -> !node.path("problems").isEmpty()));
+    totals.put("leaves", count(nodes, node -> node.path("leaf").asBoolean(false)));
+    for (String key : List.of("sent", "dropped")) {
+      totals.put(key, links.valueStream().mapToLong(link -> link.path(key).asLong(0)).sum());
+    }
+    return self;
+  }
+
+  private static long count(JsonNode all, Predicate<JsonNode> counts) {
+    return all.valueStream().filter(counts).count();
   }
 
   /** Returns all entries of the kind in the query, in one page. */

@@ -39,24 +39,13 @@ export async function readFleet() {
   const [request, asked, search] = [++lastRequest, query(), isLarge ? view.search : ""];
   const { fleet, ...self } = await getJson(`/node?${asked}`);
   store.setSelf(self);
-  const { nodes, links, absent, totals, matches } = fleet ?? (await readWhole(self));
+  const { nodes, links, absent, totals, matches } = fleet;
   // An answer to an earlier question may lack the node that the user has just opened.
   if (request < lastShown || asked !== query()) return;
   lastShown = request;
-  isLarge = totals !== undefined && totals.leaves + totals.absent > SHOWN_ROWS;
-  store.totals = isLarge || (totals && search !== "") ? { ...totals, matches, search } : null;
+  isLarge = totals.leaves + totals.absent > SHOWN_ROWS;
+  store.totals = isLarge || search !== "" ? { ...totals, matches, search } : null;
   store.absent = absent;
-  store.needsMetrics = !totals;
-  if (totals) store.unsettled = totals.unsettled;
+  store.unsettled = totals.unsettled;
   store.setNodes(nodes, links);
-}
-
-/**
- * Reads from a node of an earlier release, which answers after a rollback or behind a shared proxy.
- *
- * @param {{outbox?: {absent?: unknown[]}}} self
- */
-async function readWhole(self) {
-  const [nodes, links] = await Promise.all([getJson("/nodes"), getJson("/links")]);
-  return { nodes, links, absent: self.outbox?.absent ?? [] };
 }

@@ -1,6 +1,6 @@
 // Keeps the store up to date: follows the events, and polls everything else each second.
 
-import { getJson, getText } from "./api.js";
+import { getJson } from "./api.js";
 import { announce } from "./dom.js";
 import { readFleet } from "./fleet.js";
 import { alias } from "./format.js";
@@ -9,7 +9,6 @@ import { store, WINDOW } from "./store.js";
 import { follow } from "./stream.js";
 
 const POLL_MS = 1000;
-const METRICS_EVERY = 5;
 const TOPOLOGY_EVERY = 3;
 /** For each thousand entities. */
 const WRITES_EVERY = 10;
@@ -220,7 +219,6 @@ async function pollForever() {
           soon = false;
           await readTopology();
         }
-        if (store.needsMetrics && round % METRICS_EVERY === 0) await readMetrics();
         if (round % (WRITES_EVERY * Math.ceil(store.overlay.entities.size / 1000)) === 1) await readWrites();
         if (streamOpen) fine();
         sample();
@@ -240,12 +238,6 @@ async function readWrites() {
   if (!store.overlay.isPlaced || document.hidden) return;
   const readAt = store.now();
   store.overlay.noteWrites(await readEntities(), readAt);
-}
-
-async function readMetrics() {
-  const text = await getText("metrics");
-  const found = /^starling_overlay_unsettled_members(?:\{[^}]*\})? ([\d.eE+-]+)$/m.exec(text);
-  store.unsettled = found ? Number(found[1]) : null;
 }
 
 let counted = null;

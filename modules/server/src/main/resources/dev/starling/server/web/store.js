@@ -30,8 +30,6 @@ class Store {
   selected = null;
   /** Number of members that are out of sync with the node; null if unknown. */
   unsettled = null;
-  /** Whether the node tells that number only in its metrics. */
-  needsMetrics = false;
 
   #listeners = [];
   #dirty = new Set();

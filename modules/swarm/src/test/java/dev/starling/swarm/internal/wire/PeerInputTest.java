@@ -38,6 +38,7 @@ class PeerInputTest {
   /** Fields in which any number is valid. */
   private static final Set<String> ANY =
       Set.of(
+          "admitted",
           "digest",
           "vector_digest",
           "checksum",
