@@ -59,7 +59,8 @@ class ClientCommandsTest {
   void nodesPrintsProblemsToStandardError() throws Exception {
     try (FakeNode api = FakeNode.started()) {
       long now = System.currentTimeMillis();
-      api.swarm.problems = List.of(new Problem(now, Problem.Kind.PEER, "c@h", "no\u001b answer"));
+      api.swarm.problems =
+          List.of(new Problem(now, Problem.Kind.PEER, "peer", "c@h", "no\u001b answer"));
 
       Run run = Run.of("nodes", "--url", api.url().toString());
       Run json = Run.of("nodes", "--json", "--url", api.url().toString());

@@ -75,34 +75,18 @@ public final class SwarmEndpoint {
       @Nullable String token,
       QuorumState quorum,
       List<Member> members,
-      List<Problem> problems,
+      List<Report> problems,
       Map<String, String> tags,
       Map<String, SortedSet<String>> topics,
-      @Nullable List<ShardGroup> shards) {
-    /** Creates a state without tags, topics and shards. */
-    public State(
-        String node,
-        String version,
-        String role,
-        @Nullable String commander,
-        @Nullable String token,
-        QuorumState quorum,
-        List<Member> members,
-        List<Problem> problems) {
-      this(
-          node, version, role, commander, token, quorum, members, problems, Map.of(), Map.of(),
-          List.of());
-    }
-  }
+      @Nullable List<ShardGroup> shards) {}
+
+  /** A {@link Problem}, whose text names Spring's properties. */
+  public record Report(
+      long sinceMillis, Problem.Kind kind, String subject, String text, String code) {}
 
   /** Another node. */
   public record Member(
-      String node, String kind, String status, boolean connected, Map<String, String> tags) {
-    /** Creates a member without tags. */
-    public Member(String node, String kind, String status, boolean connected) {
-      this(node, kind, status, connected, Map.of());
-    }
-  }
+      String node, String kind, String status, boolean connected, Map<String, String> tags) {}
 
   /** Returns the state of the swarm. */
   @ReadOperation
@@ -128,8 +112,12 @@ public final class SwarmEndpoint {
         swarm.problems().stream()
             .map(
                 each ->
-                    new Problem(
-                        each.sinceMillis(), each.kind(), each.subject(), Advice.of(each.text())))
+                    new Report(
+                        each.sinceMillis(),
+                        each.kind(),
+                        each.subject(),
+                        Advice.of(each.text()),
+                        each.code()))
             .toList(),
         tags(swarm.self().name()),
         ifSupported(swarm::topics, Map.of()),

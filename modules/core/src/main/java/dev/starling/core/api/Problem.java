@@ -1,40 +1,23 @@
 package dev.starling.core.api;
 
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A lasting problem of this node, which stays in the list of problems until its cause is removed.
  *
- * <p>The kinds are a closed set. A cause that has no kind of its own takes the nearest one, and is
- * told apart by its {@link #code}.
- *
  * @param sinceMillis when it began, in milliseconds since the epoch
  * @param kind the part of the node that has the problem
- * @param subject the node, discovery strategy or directory that it is about, followed by the code
- *     in brackets if the cause has one of its own; unique together with the kind
+ * @param code the cause as a word for programs, of lower-case letters, digits and hyphens. For a
+ *     cause without a code of its own, this is {@link Kind#code}. Later releases add codes, so
+ *     expect unknown ones
+ * @param about the node, discovery strategy or directory that it is about; unique together with the
+ *     kind and the code
  * @param text the cause, and how to fix it, in one line
  */
-public record Problem(long sinceMillis, Kind kind, String subject, String text) {
-  private static final Pattern CODED = Pattern.compile("(?s)(.*) \\[([a-z][a-z0-9-]*)]");
-
-  /**
-   * Returns the cause as a word for programs, of lower-case letters, digits and hyphens. For a
-   * cause without a code of its own, this is the name of the kind, such as {@code disk}. Later
-   * releases add codes, so expect unknown ones.
-   */
-  public String code() {
-    Matcher coded = CODED.matcher(subject);
-    return subject.endsWith("]") && coded.matches()
-        ? coded.group(2)
-        : kind.name().toLowerCase(Locale.ROOT);
-  }
-
-  /** Returns the subject without the code, such as the name of a node. */
-  public String about() {
-    Matcher coded = CODED.matcher(subject);
-    return coded.matches() ? coded.group(1) : subject;
+public record Problem(long sinceMillis, Kind kind, String code, String about, String text) {
+  /** Returns {@link #about}, followed by the code in brackets if the cause has one of its own. */
+  public String subject() {
+    return code.equals(kind.code()) ? about : about + " [" + code + "]";
   }
 
   /** The part of a node that has a problem. */
@@ -70,6 +53,13 @@ public record Problem(long sinceMillis, Kind kind, String subject, String text) 
     /** A node was refused because it belongs to a swarm with another name. */
     SWARM,
     /** This node takes part in a group of shards, and is refused. */
-    SHARDS
+    SHARDS;
+
+    private final String code = name().toLowerCase(Locale.ROOT);
+
+    /** Returns the code of its problems that have none of their own, such as {@code disk}. */
+    public String code() {
+      return code;
+    }
   }
 }

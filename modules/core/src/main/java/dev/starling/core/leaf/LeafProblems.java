@@ -99,11 +99,12 @@ public final class LeafProblems implements PeerListener, Timed {
     }
 
     private Problem problem(ProblemMessage.Entry entry) {
-      return new Problem(
-          receivedMillis - entry.ageMillis(),
-          entry.kind(),
-          PlainLine.of(entry.subject(), ProblemMessage.MAX_SUBJECT_BYTES),
-          PlainLine.of(entry.text(), ProblemMessage.MAX_TEXT_BYTES));
+      return new ProblemMessage.Entry(
+              entry.ageMillis(),
+              entry.kind(),
+              PlainLine.of(entry.subject(), ProblemMessage.MAX_SUBJECT_BYTES),
+              PlainLine.of(entry.text(), ProblemMessage.MAX_TEXT_BYTES))
+          .toProblem(receivedMillis);
     }
   }
 

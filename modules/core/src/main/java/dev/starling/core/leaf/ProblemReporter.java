@@ -175,7 +175,7 @@ public final class ProblemReporter implements PeerListener, Timed {
 
   private ProblemMessage.Entry entry(Now now, Problem problem) {
     long ageNanos = now.elapsedNanos() - Objects.requireNonNull(beganNanos.get(key(problem)));
-    String code = problem.subject().substring(problem.about().length());
+    String code = ProblemMessage.Entry.suffixOf(problem);
     return new ProblemMessage.Entry(
         Math.max(0, Math.min(ageNanos / 1_000_000, ProblemMessage.MAX_AGE_MILLIS)),
         problem.kind(),
@@ -188,6 +188,6 @@ public final class ProblemReporter implements PeerListener, Timed {
   }
 
   private static String key(Problem problem) {
-    return problem.kind() + " " + problem.subject();
+    return problem.kind() + " " + problem.code() + " " + problem.about();
   }
 }

@@ -3,6 +3,8 @@ package dev.starling.core.message;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +22,29 @@ public record ProblemMessage(List<Entry> entries, long more) implements Message 
   /** Ten years. */
   public static final long MAX_AGE_MILLIS = 3_650L * 86_400_000;
 
-  /** A {@link Problem} with an age instead of a date, since the leaf's clock may be wrong. */
-  public record Entry(long ageMillis, Problem.Kind kind, String subject, String text) {}
+  private static final Pattern CODED = Pattern.compile("(?s)(.*) \\[([a-z][a-z0-9-]*)]");
+
+  /**
+   * A {@link Problem} with an age instead of a date, since the leaf's clock may be wrong.
+   *
+   * @param subject what it is about, followed by {@link #suffixOf}
+   */
+  public record Entry(long ageMillis, Problem.Kind kind, String subject, String text) {
+    /** Returns the code in brackets, unless the kind tells it and the name ends like no code. */
+    public static String suffixOf(Problem problem) {
+      boolean isPlain = problem.code().equals(problem.kind().code());
+      return isPlain && !CODED.matcher(problem.about()).matches()
+          ? ""
+          : " [" + problem.code() + "]";
+    }
+
+    public Problem toProblem(long receivedMillis) {
+      Matcher coded = CODED.matcher(subject);
+      return coded.matches()
+          ? new Problem(receivedMillis - ageMillis, kind, coded.group(2), coded.group(1), text)
+          : new Problem(receivedMillis - ageMillis, kind, kind.code(), subject, text);
+    }
+  }
 
   public ProblemMessage {
     entries = List.copyOf(entries);

@@ -6,10 +6,10 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * The lasting problems of a node. A component that detects a problem calls {@link #report}, and
@@ -21,8 +21,9 @@ import java.util.function.Consumer;
  * restart. Report each of them with {@link #occurred}. Such a problem ends when it has not occurred
  * again for {@link #QUIET}.
  *
- * <p>{@link Kind} gets no new constants. Declare a new cause as a constant {@link Cause}, pass that
- * in place of the kind, and add its code to {@code docs/reference/problems.md}.
+ * <p>Leaves send the {@link Kind} to their bases, so it gets no new constants. Declare a new cause
+ * as a constant {@link Cause}, pass that in place of the kind, and add its code to {@code
+ * docs/reference/problems.md}.
  *
  * <p>Not thread-safe: like the rest of the core, it belongs to the event loop. Other threads report
  * through an input: {@code loop.input((core, now) -> core.problems().report(now.epochMillis(),
@@ -33,6 +34,8 @@ import java.util.function.Consumer;
  */
 public final class Problems implements Timed {
   static final int MAX_OF_A_KIND = 64;
+
+  private static final Pattern CODE = Pattern.compile("[a-z][a-z0-9-]*");
 
   /** How long a problem reported by {@link #occurred} remains after its last occurrence. */
   static final Duration QUIET = Duration.ofMinutes(2);
@@ -49,33 +52,30 @@ public final class Problems implements Timed {
    */
   public record Cause(Kind kind, String code) {
     public Cause {
-      if (!new Problem(0, kind, withCode("", code), "").code().equals(code)) {
+      if (!CODE.matcher(code).matches()) {
         throw new IllegalArgumentException("not a code of a problem: " + code);
       }
     }
   }
 
-  private static String withCode(String subject, String code) {
-    return subject + " [" + code + "]";
-  }
-
-  private record Key(Kind kind, String subject) implements Comparable<Key> {
+  private record Key(Kind kind, String code, String about) implements Comparable<Key> {
     static Key of(Cause cause, String subject) {
-      return new Key(cause.kind(), withCode(subject, cause.code()));
+      return new Key(cause.kind(), cause.code(), subject);
     }
 
-    /** The name of a collection can end like a code, and must not be read as one. */
     static Key of(Kind kind, String subject) {
-      boolean looksCoded =
-          subject.endsWith("]") && !new Problem(0, kind, subject, "").about().equals(subject);
-      return new Key(
-          kind, looksCoded ? withCode(subject, kind.name().toLowerCase(Locale.ROOT)) : subject);
+      return new Key(kind, kind.code(), subject);
     }
 
     @Override
     public int compareTo(Key other) {
       int order = kind.compareTo(other.kind);
-      return order != 0 ? order : subject.compareTo(other.subject);
+      order = order != 0 ? order : about.compareTo(other.about);
+      return order != 0 ? order : ownCode().compareTo(other.ownCode());
+    }
+
+    private String ownCode() {
+      return code.equals(kind.code()) ? "" : code;
     }
   }
 
@@ -183,7 +183,7 @@ public final class Problems implements Timed {
     }
     if (known == null || !known.text().equals(text)) {
       long sinceMillis = known == null ? nowMillis : known.sinceMillis();
-      problems.put(key, new Problem(sinceMillis, key.kind(), key.subject(), text));
+      problems.put(key, new Problem(sinceMillis, key.kind(), key.code(), key.about(), text));
       all = List.copyOf(problems.values());
     }
   }
@@ -223,10 +223,9 @@ public final class Problems implements Timed {
   }
 
   private int count(Key like) {
-    String code = new Problem(0, like.kind(), like.subject(), "").code();
     int count = 0;
     for (Problem problem : all) {
-      count += problem.kind() == like.kind() && problem.code().equals(code) ? 1 : 0;
+      count += problem.kind() == like.kind() && problem.code().equals(like.code()) ? 1 : 0;
     }
     return count;
   }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Problem.Kind;
+import dev.starling.core.message.ProblemMessage.Entry;
 import dev.starling.core.port.Now;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +24,8 @@ class ProblemsTest {
 
     problems.solved(Kind.DISK, "b@h");
 
-    assertEquals(List.of(new Problem(5, Kind.PEER, "b@h", "the cookies differ")), problems.all());
+    assertEquals(
+        List.of(new Problem(5, Kind.PEER, "peer", "b@h", "the cookies differ")), problems.all());
   }
 
   @Test
@@ -47,7 +49,8 @@ class ProblemsTest {
 
     problems.solved(Kind.PEER, "b@h");
     problems.advance(after(Problems.QUIET));
-    assertEquals(List.of(new Problem(6, Kind.PEER, "b@h [slow-link]", "too slow")), problems.all());
+    assertEquals(
+        List.of(new Problem(6, Kind.PEER, "slow-link", "b@h", "too slow")), problems.all());
 
     problems.solved(slow, "b@h");
     assertEquals(List.of(), problems.all());
@@ -60,6 +63,23 @@ class ProblemsTest {
 
     problems.solved(Kind.STATE, "orders [old]");
     assertEquals(List.of(), problems.all());
+  }
+
+  @Test
+  void aBaseReadsTheCodeAndTheNameThatItsLeafSends() {
+    problems.report(0, Kind.STATE, "orders [old]", "wrong type");
+    problems.report(0, new Problems.Cause(Kind.STATE, "old"), "orders", "outdated");
+    problems.report(0, Kind.STATE, "prices", "wrong type");
+
+    List<Entry> sent =
+        problems.all().stream()
+            .map(it -> new Entry(0, it.kind(), it.about() + Entry.suffixOf(it), it.text()))
+            .toList();
+
+    assertEquals(
+        List.of("orders [old]", "orders [old] [state]", "prices"),
+        sent.stream().map(Entry::subject).toList());
+    assertEquals(problems.all(), sent.stream().map(entry -> entry.toProblem(0)).toList());
   }
 
   @Test
@@ -82,7 +102,7 @@ class ProblemsTest {
     problems.occurred(after(Duration.ZERO), Kind.STATE, "b@h", 1, "refused: x");
     problems.occurred(after(Duration.ofSeconds(100)), Kind.STATE, "b@h", 1, "refused: y");
     problems.advance(after(Duration.ofSeconds(219)));
-    assertEquals(List.of(new Problem(0, Kind.STATE, "b@h", "refused: y")), problems.all());
+    assertEquals(List.of(new Problem(0, Kind.STATE, "state", "b@h", "refused: y")), problems.all());
 
     problems.advance(after(Duration.ofSeconds(220)));
     assertEquals(List.of(), problems.all());

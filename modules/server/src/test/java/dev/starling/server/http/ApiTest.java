@@ -35,7 +35,7 @@ class ApiTest {
   @Test
   void describesTheNode() throws Exception {
     api.swarm.problems =
-        List.of(new Problem(7_000, Problem.Kind.PEER, "c@h", "the cookies differ"));
+        List.of(new Problem(7_000, Problem.Kind.PEER, "peer", "c@h", "the cookies differ"));
     api.swarm.strategies = List.of(new StrategyStatus("dns", 6_000, "no answer"));
 
     HttpResponse<String> response = api.get("/api/v1/node");
@@ -172,7 +172,7 @@ class ApiTest {
     api.swarm.nodes = List.of(FakeSwarm.healthy("b@h"));
     api.swarm.counters = Map.of("dials", 5L, "pings_sent", 1L);
     api.swarm.problems =
-        List.of(new Problem(7_000, Problem.Kind.PEER, "x@h", "the cookies differ"));
+        List.of(new Problem(7_000, Problem.Kind.PEER, "peer", "x@h", "the cookies differ"));
     api.swarm.strategies =
         List.of(new StrategyStatus("dns", 6_000, "no answer"), new StrategyStatus("epmd", 1, null));
     HttpResponse<String> response = api.get("/metrics");

@@ -109,7 +109,7 @@ class OpenApiTest {
   void describesProblemsAndSilentNodes() throws Exception {
     try (Api server = Api.started()) {
       server.swarm.nodes = List.of(FakeSwarm.healthy("b@h"), FakeSwarm.silent("c@h"));
-      server.swarm.problems = List.of(new Problem(1, Problem.Kind.PEER, "c@h", "why"));
+      server.swarm.problems = List.of(new Problem(1, Problem.Kind.PEER, "peer", "c@h", "why"));
       server.swarm.strategies = List.of(new StrategyStatus("dns", 1, null));
       server.swarm.traffic = List.of(FakeSwarm.radio("b@h"));
       server.swarm.topics = Map.of("news", new TreeSet<>(Set.of("b@h")));

@@ -240,7 +240,7 @@ class LeafProblemsTest {
   @Test
   void otherSettingsForTheElectionAreAFaultAndALostMajorityIsNot() {
     for (String subject : List.of("majority", "settings")) {
-      Problem problem = new Problem(0, Problem.Kind.QUORUM, subject, "");
+      Problem problem = new Problem(0, Problem.Kind.QUORUM, "quorum", subject, "");
       assertEquals(
           subject.equals("settings") ? 1 : 0,
           new LeafProblems.Reported(List.of(problem), 0).faults());

@@ -53,7 +53,7 @@ record FleetRow(
     Set<String> blocked =
         swarm.problems().stream()
             .filter(problem -> problem.code().equals("outbox-blocked"))
-            .map(problem -> problem.subject().replace(" [outbox-blocked]", ""))
+            .map(Problem::about)
             .collect(Collectors.toSet());
     List<FleetRow> rows = new ArrayList<>();
     for (NodeHealth health : nodes) {

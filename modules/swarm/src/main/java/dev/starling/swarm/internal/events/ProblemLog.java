@@ -63,8 +63,7 @@ public final class ProblemLog {
   }
 
   private static boolean isOfAddress(Problem problem) {
-    return problem.kind() == Kind.PEER
-        && problem.about().equals(problem.subject())
+    return problem.code().equals(Kind.PEER.code())
         && problem.subject().contains(":")
         && HostPort.isAddress(problem.subject());
   }
@@ -78,14 +77,16 @@ public final class ProblemLog {
     return problems.stream()
         .anyMatch(
             problem ->
-                problem.kind() == wanted.kind() && problem.subject().equals(wanted.subject()));
+                problem.kind() == wanted.kind()
+                    && problem.code().equals(wanted.code())
+                    && problem.about().equals(wanted.about()));
   }
 
   private void write(Problem problem, Level level, String format) {
     boolean isFlood = problem.kind() == Kind.CANDIDATE && !candidates.take();
     // A cause with a code of its own only borrows the kind, and has no event.
     boolean hasEvent =
-        HAVE_EVENTS.contains(problem.kind()) && problem.about().equals(problem.subject());
+        HAVE_EVENTS.contains(problem.kind()) && problem.code().equals(problem.kind().code());
     Logger logger = hasEvent && !isOfAddress(problem) ? REACHING : LOG;
     logger.log(isFlood ? Level.DEBUG : level, format, self, problem.subject(), problem.text());
   }

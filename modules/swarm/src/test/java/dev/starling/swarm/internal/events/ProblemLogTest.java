@@ -25,7 +25,7 @@ class ProblemLogTest {
       ProblemLog log = new ProblemLog("a@h", () -> 0);
       List<Problem> before = List.of();
       for (String why : List.of("unknown host", "refused", "unknown host", "certificate")) {
-        List<Problem> now = List.of(new Problem(0, Problem.Kind.PEER, "depot:443", why));
+        List<Problem> now = List.of(new Problem(0, Problem.Kind.PEER, "peer", "depot:443", why));
         log.log(before, now);
         before = now;
       }
@@ -52,8 +52,8 @@ class ProblemLogTest {
           .log(
               List.of(),
               List.of(
-                  new Problem(0, Problem.Kind.PEER, "truck@h", "no answer"),
-                  new Problem(0, Problem.Kind.PEER, "truck@h [link-overloaded]", "full")));
+                  new Problem(0, Problem.Kind.PEER, "peer", "truck@h", "no answer"),
+                  new Problem(0, Problem.Kind.PEER, "link-overloaded", "truck@h", "full")));
 
       assertEquals("a@h: truck@h [link-overloaded]: full", lines.poll(60, TimeUnit.SECONDS));
     } finally {
