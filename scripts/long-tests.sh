@@ -2,9 +2,6 @@
 # shellcheck disable=SC2034,SC2154 # ./test has the variables.
 # Sourced by ./test: the parts of ./test --long. Together they run each test of the short form, too.
 
-# shellcheck source=scripts/release-list.sh
-. "$root/scripts/release-list.sh"
-
 part_lint() {
   need_linters
   mvn -B -q -Plint spotless:check test-compile && lint/run --built tests "${lint[@]+"${lint[@]}"}" || status=1
@@ -57,32 +54,14 @@ part_processes() { run_processes 'dev/starling/beam/**/*Test,!*BeamTest,!*Networ
 
 part_deployments() { [ "$beam" = false ] || run_module tests/deployment; }
 
-# upgrade_tests NUMBER: prints the tests for that release. The first three lack features that later tests need.
-upgrade_tests() {
-  local all='RollingUpgradeTest,DoctorNetworkTest#*Release' deployments='*DeploymentTest#*UpgradeFromTheLastRelease'
-  local later='LockUpgradeTest#aLargeTable*,OutboxProcessesTest#*Release*,AgedFleetUpgradeTest,DurableAcksBeamTest#*Release'
-  case $1 in
-    1) echo "$all,DeploymentTest#*UpgradeFromTheFirstRelease,ProxiesTest#*OfTheFirstRelease*" ;;
-    2) echo "$all,$deployments,LockUpgradeTest#noLockIsLost*" ;;
-    3) echo "$all,$deployments,LockUpgradeTest#aLargeTable*,OutboxProcessesTest#a*Release*+ordersWait*" ;;
-    4 | 5) echo "$all,$deployments,$later" ;;
-    6) echo "$all,$deployments,$later,RestrictedRestoreTest#*Release*,SealedOrdersBeamTest#*Release" ;;
-    7) echo "$all,$deployments,$later,RestrictedRestoreTest#theLastRelease*,RaxolSharerBeamTest#*Release*" ;;
-    8) echo "$all,$deployments,$later,RestrictedRestoreTest#theLastRelease*" ;;
-    *) echo "$all,$deployments,$later,RestrictedRestoreTest#theLastRelease*,UpdateUpgradeTest" ;;
-  esac
-}
-
 part_upgrades() {
-  local number jar
-  for number in $(release_numbers 1); do
-    if ! jar=$(scripts/released.sh "$number"); then
-      missing "upgrades from release $number, because scripts/released.sh could not build it; see above"
-    elif [ "$beam" = true ]; then
-      run_only tests/deployment "$(upgrade_tests "$number")" "-Dstarling.previous=$jar"
-      [ "$number" -eq 1 ] || scripts/released-programs.sh "$number" || status=1
-    fi
-  done
+  local jar tests='dev/starling/beam/upgrades/*Test,*NetworkTest#*Release,*BeamTest#*Release,*ProcessesTest#*Release*'
+  if ! jar=$(scripts/released.sh last); then
+    missing "upgrades from the last release, because scripts/released.sh could not build it; see above"
+  elif [ "$beam" = true ]; then
+    run_only tests/deployment "$tests,*DeploymentTest#*UpgradeFromTheLastRelease" "-Dstarling.previous=$jar"
+    scripts/released-programs.sh || status=1
+  fi
 }
 
 part_browser() { if need_browser; then run_module tests/browser "${browser[@]}"; fi; }

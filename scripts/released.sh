@@ -12,7 +12,7 @@ root=$(CDPATH='' cd -P "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 if [[ $* =~ ^[0-9a-f]{40}$ ]]; then
   commit=$1
 elif [ $# -ne 1 ] || ! commit=$(release_commit "$1"); then
-  say "usage: scripts/released.sh RELEASE, such as first or last"
+  say "usage: scripts/released.sh RELEASE, such as last"
   exit 2
 fi
 dir=${XDG_CACHE_HOME:-$HOME/.cache}/starling/releases/$commit

@@ -1,9 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # A part of spring-example.sh, which sets the variables.
 # Runs the programs of tests/spring: whole applications in processes of their own.
 
-# shellcheck source=scripts/release-list.sh
-. "$root/scripts/release-list.sh"
-
 # applications NAME SED_SCRIPT: builds them, with a pom that the script edits.
 applications() {
   rm -rf "${work:?}/$1"
@@ -20,20 +17,6 @@ check() {
   (cd "$folder" && unshare -n -m sh -c 'ip link set lo up && exec "$@"' sh \
     "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 -cp "$folder/target/classes:$(<classpath)" "check.$2" "${@:3}") ||
     { say "$2 fails; see the logs in $folder"; exit 1; }
-}
-
-# released_starter RELEASE: prints the class path of that release, with its starter.
-released_starter() {
-  local commit source
-  commit=$(release_commit "$1")
-  source=$work/released-$commit
-  if [ ! -f "$source/built" ]; then
-    mkdir -p "$source"
-    git -C "$root" archive "$commit" | tar -x -C "$source"
-    maven -f "$source/pom.xml" -pl modules/spring-boot-starter -am package -P-errorprone -DskipTests -Dspotless.check.skip=true >&2 || return 1
-    touch "$source/built"
-  fi
-  printf '%s:' "$source"/modules/{spring-boot-starter,shedlock,swarm,discovery,core,crdt,erldist,journal}/target/classes
 }
 
 build_applications() {
@@ -60,7 +43,6 @@ check_phases() {
 }
 
 check_applications() {
-  local number starter
   build_applications
   for name in applications-4 applications-3; do
     say "checking $name"
@@ -69,13 +51,4 @@ check_applications() {
     check $name LostMajority
   done
   check applications-4 Pods
-  for number in $(release_numbers 2); do
-    starter=$(released_starter "$number")
-    rm -f "$work/applications-4/upgrade.ledger"
-    if [ "$number" -eq 2 ]; then
-      check applications-4 Upgrade "$starter" --without-deputies
-    else
-      check applications-4 Upgrade "$starter"
-    fi
-  done
 }

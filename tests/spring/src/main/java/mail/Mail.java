@@ -3,7 +3,6 @@ package mail;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 
-import dev.starling.core.api.Role;
 import dev.starling.spring.CommanderGate;
 import dev.starling.spring.CommanderOnly;
 import dev.starling.swarm.SharedMap;
@@ -69,14 +68,6 @@ public class Mail {
       long second = Instant.now().plusMillis(200).getEpochSecond();
       String line = "%s %s %s %s%n".formatted(job, application, token, second);
       Files.writeString(Path.of(ledger), line, CREATE, APPEND);
-    }
-  }
-
-  @RestController
-  record Controls(Swarm swarm) {
-    @GetMapping("/promote")
-    void promote() {
-      swarm.topology().requestRole(Role.COMMANDER).toCompletableFuture().join();
     }
   }
 

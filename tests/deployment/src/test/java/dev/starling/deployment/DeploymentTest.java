@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the {@link Orchestrator}, which fails if the {@link Checker} finds a violation. */
@@ -78,14 +77,6 @@ class DeploymentTest {
   }
 
   @ParameterizedTest
-  @MethodSource("upgrades")
-  @Tag("upgrade")
-  @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
-  void oneLeaderThroughUpgradeFromTheFirstRelease(String options) throws Exception {
-    upgrade(options);
-  }
-
-  @ParameterizedTest
   @ValueSource(
       strings = {
         "--steps=rolling_restart,freeze --disks=true --leader=first",
@@ -102,12 +93,5 @@ class DeploymentTest {
     Lan.runScenario(
         Orchestrator.class,
         Stream.concat(Stream.of(from), Stream.of(options.split(" "))).toArray(String[]::new));
-  }
-
-  static Stream<String> upgrades() {
-    return Stream.of("--steps=rolling_restart,freeze", "--steps=surge,freeze")
-        .flatMap(options -> Stream.of(options, options + " --quorum-size"))
-        .flatMap(options -> Stream.of(options + " --disks=true", options + " --disks=false"))
-        .flatMap(options -> Stream.of(options + " --leader=first", options + " --leader=last"));
   }
 }

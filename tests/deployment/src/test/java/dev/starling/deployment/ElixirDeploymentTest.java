@@ -31,6 +31,6 @@ class ElixirDeploymentTest {
   @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
   void throughUpgradeFromTheLastRelease() throws Exception {
     Lan.runScenario(
-        ElixirOrchestrator.class, "FREEZE_JVM,UPGRADE", System.getProperty("starling.previous"));
+        ElixirOrchestrator.class, "FREEZE_JVM,ROLL_JVMS", System.getProperty("starling.previous"));
   }
 }

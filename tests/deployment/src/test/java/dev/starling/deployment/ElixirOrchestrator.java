@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class ElixirOrchestrator {
   enum Step {
     ROLL_JVMS,
-    /** As {@link #ROLL_JVMS}, from a release that does not hand over what Elixir holds. */
-    UPGRADE,
     ROLL_APPS,
     /** Under the same name, and without its data. */
     ROLL_ONE_JVM,
@@ -111,7 +109,7 @@ final class ElixirOrchestrator {
     Instance app = fleet.holder();
     Instance jvm = fleet.jvmOf(app);
     switch (step) {
-      case ROLL_JVMS, UPGRADE -> {
+      case ROLL_JVMS -> {
         for (Instance old : List.copyOf(fleet.jvms)) {
           fleet.startJvm(fleet.unused(), null);
           fleet.awaitReady();

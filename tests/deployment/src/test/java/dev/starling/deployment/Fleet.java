@@ -136,7 +136,7 @@ final class Fleet implements AutoCloseable {
     Map<String, Object> settings = new TreeMap<>(network.settings());
     settings.putAll(Map.of("instance", id, "name", node, "address", host.address()));
     settings.putAll(Map.of("origin", history.originNanos(), "lease", options.lease()));
-    settings.putAll(Map.of("earlier", earlier != null, "quorum-size", options.quorumSize));
+    settings.put("quorum-size", options.quorumSize);
     settings.put("backup", directory.resolve("backup"));
     if (options.spring) {
       settings.put("spring", directory.resolve(id));

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  * It answers each line {@code NUMBER REQUEST WORD...} of its standard input with an event {@code
  * answer NUMBER TEXT}, and halts at the end of that input.
  *
- * <p>It also runs on the library of an earlier build, where it must not reach a call of a later
+ * <p>It also runs on the library of the last release, where it must not reach a call of a later
  * method.
  */
 final class Service {
@@ -39,7 +39,6 @@ final class Service {
   static final int PORT = 9100;
 
   private final Map<String, String> settings;
-  private final boolean earlier;
   private final Reporter reporter;
   private final Duration lease;
   private final Swarm swarm;
@@ -47,18 +46,13 @@ final class Service {
 
   private Service(Map<String, String> settings) {
     this.settings = settings;
-    earlier = Boolean.parseBoolean(setting("earlier"));
     reporter = new Reporter(setting("instance"), Long.parseLong(setting("origin")));
     lease = Duration.parse(setting("lease"));
     swarm = isSpring() ? SpringExample.start(settings, lease) : builder().start();
-    store = new Store(swarm, lease, earlier);
-    if (earlier) {
-      Runtime.getRuntime().addShutdownHook(new Thread(swarm::close));
-    } else {
-      new Thread(this::readWhenReady).start();
-    }
+    store = new Store(swarm, lease);
+    new Thread(this::readWhenReady).start();
     swarm.topology().whileCommander(new Job(reporter));
-    if (settings.containsKey("counter") && !earlier) {
+    if (settings.containsKey("counter")) {
       new LockedCounter(swarm, reporter, lease).start();
     }
     if (settings.containsKey("devices")) {
@@ -144,14 +138,14 @@ final class Service {
   private CompletionStage<?> answer(String request, List<String> words)
       throws IOException, InterruptedException {
     return switch (request) {
-      case "readiness" -> completedStage(earlier ? earlierReadiness() : readiness());
+      case "readiness" -> completedStage(readiness());
       case "voters" -> completedStage(voters());
       case "problems" -> completedStage(problems());
       case "usage" -> completedStage(Usage.of(swarm));
       case "set-voters" -> swarm.topology().setVoters(Integer.parseInt(words.get(0)));
       case "reset-voters" -> swarm.topology().resetVoters();
       case "forget" -> swarm.monitor().forget(words.get(0));
-      case "write" -> write(words.get(0), Integer.parseInt(words.get(1)));
+      case "write" -> store.write(words.get(0), Integer.parseInt(words.get(1)));
       case "read" -> completedStage(store.read());
       case "backup" -> {
         store.backUp(Path.of(setting("backup")));
@@ -165,21 +159,10 @@ final class Service {
     };
   }
 
-  private CompletionStage<?> write(String operation, int key) {
-    CompletionStage<?> written = store.write(operation, key);
-    return earlier ? written.thenApply(any -> "only on this node") : written;
-  }
-
   private String readiness() throws IOException {
     Readiness readiness = swarm.readiness();
     boolean ready = isSpring() ? SpringExample.isReady() : readiness.isReady();
     return ready ? READY : "waits for " + readiness.waitingFor();
-  }
-
-  private String earlierReadiness() {
-    boolean ready =
-        swarm.topology().commander().isPresent() && swarm.topology().nodeCount() >= VOTERS;
-    return ready ? READY : "waits for a commander and all members";
   }
 
   /** Returns one word for each problem. */

@@ -26,16 +26,13 @@ final class Store {
   private final SharedMap<Integer, String> sessions;
   private final SharedCounter counter;
 
-  /** Opens the data. Its writes wait for a majority, unless the build is an earlier one. */
-  Store(Swarm swarm, Duration lease, boolean earlier) {
+  /** Opens the data. Its writes wait for a majority. */
+  Store(Swarm swarm, Duration lease) {
     this.swarm = swarm;
     sessionLife = lease.multipliedBy(SESSION_LEASES);
-    SharedMap<Integer, String> plainEntries = swarm.map("entries", Integer.class, String.class);
-    SharedMap<Integer, String> plainSessions = swarm.map("sessions", Integer.class, String.class);
-    SharedCounter plainCounter = swarm.counter("count");
-    entries = earlier ? plainEntries : plainEntries.withAck(Ack.MAJORITY, lease);
-    sessions = earlier ? plainSessions : plainSessions.withAck(Ack.MAJORITY, lease);
-    counter = earlier ? plainCounter : plainCounter.withAck(Ack.MAJORITY, lease);
+    entries = swarm.map("entries", Integer.class, String.class).withAck(Ack.MAJORITY, lease);
+    sessions = swarm.map("sessions", Integer.class, String.class).withAck(Ack.MAJORITY, lease);
+    counter = swarm.counter("count").withAck(Ack.MAJORITY, lease);
   }
 
   CompletionStage<?> write(String operation, int key) {

@@ -35,7 +35,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -532,26 +531,5 @@ class RaxolSharerBeamTest {
     return closedLater(
         StarlingProcess.startFrom(
             classPath, name + HOST, COOKIE, epmd.port(), hosts, "--mesh=partial"));
-  }
-
-  /** Needs the seventh release or an earlier one, whose nodes go only by their neighbors' names. */
-  @Test
-  @Tag("upgrade")
-  @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
-  void nodesYieldToAnEarlierReleaseOnlyWhileItShares() throws IOException {
-    Elixir raxol = raxol("raxol");
-    process(System.getProperty("starling.previous"), "hq", "raxol");
-    Swarm ops = node("ops", "hq", "raxol");
-    awaitSharer("hq", raxol, ops);
-    node("annex", "ops", "raxol");
-    for (int round = 0; round < 2; round++) {
-      assertStaysSharer("hq", raxol, ops);
-      try (Swarm drone = node("drone", it -> it.leaf(true), "hq")) {
-        awaitSharer("annex", raxol, drone);
-      }
-    }
-    awaitSharer("hq", raxol, ops);
-    node("base", "hq", "raxol");
-    awaitSharer("annex", raxol, ops);
   }
 }

@@ -37,7 +37,7 @@ class DoctorNetworkTest {
   @Test
   @Tag("upgrade")
   @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
-  void examinesAnEarlierRelease() throws Exception {
+  void examinesTheLastRelease() throws Exception {
     Lan.runScenario(DoctorScenario.class, "release", System.getProperty("starling.previous"));
   }
 }

@@ -88,7 +88,7 @@ class OutboxProcessesTest {
         3, epmd, TRUCK, () -> start(TRUCK, earlier.next(), epmd, Ports.free(), BASE));
   }
 
-  /** Needs the fourth release or a later one. Each base leaves pending orders to the next. */
+  /** Each base leaves pending orders to the next. */
   @Test
   @Tag("upgrade")
   @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")

@@ -1,8 +1,6 @@
 package dev.starling.beam.upgrades;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.app.Main;
@@ -14,7 +12,6 @@ import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
-import dev.starling.core.api.Token;
 import dev.starling.discovery.epmd.Epmd;
 import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Lease;
@@ -22,7 +19,6 @@ import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.Swarm;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +38,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Locks while three voters go from an earlier release to this one, and back. The program is an
+ * Locks while three voters go from the last release to this one, and back. The program is an
  * observer of this release.
  */
 @Tag("upgrade")
@@ -89,7 +85,6 @@ class LockUpgradeTest {
     program.close();
   }
 
-  /** Needs the third release or a later one. */
   @Test
   void aLargeTableIsKeptOnTheWayThereAndBack() throws Exception {
     List<String> names = List.of("a", "b", "c");
@@ -106,98 +101,6 @@ class LockUpgradeTest {
         assertAllOrdersTaken();
       }
     }
-  }
-
-  /** Needs the second release, whose table is small. */
-  @Test
-  void noLockIsLostOnTheWayThereAndBack() throws Exception {
-    for (String name : List.of("a", "b", "c")) {
-      start(name, EARLIER);
-    }
-    awaitVoters();
-    orders.add(take(order(0)));
-    replace("a", THIS);
-    replace("b", THIS);
-
-    forceRelease();
-    releaseDuringAnOutage();
-    growOnlyAfterTheLastUpgrade();
-    goBackTooEarly();
-    goBack();
-  }
-
-  private void forceRelease() throws Exception {
-    promote("c");
-    String held = "/api/v1/locks/gone?ttlMs=43200000";
-    Token gone = Token.parse(node("c").api.send("POST", held, new byte[0]).get("token").asString());
-    assertEquals("UNSUPPORTED", outcome(program.lock("gone").forceRelease(gone)));
-    assertEquals("TAKEN", outcome(program.lock("gone").acquireAsync(Duration.ZERO)));
-
-    promote("a");
-    assertTrue(answered(() -> program.lock("gone").forceRelease(gone)));
-    promote("c");
-    take(program.lock("gone")).close();
-  }
-
-  /** The commander of the earlier release would renew the lease when it is back. */
-  private void releaseDuringAnOutage() throws Exception {
-    Lease lease = answered(() -> program.lock("outage").acquireAsync(Duration.ZERO));
-    signal("-STOP");
-    CompletableFuture<List<HeldLock>> list = program.locks().toCompletableFuture();
-    var unused = lease.closeAsync();
-    // Longer than the lease of the lock.
-    Await.throughout(
-        "nobody answers",
-        LEASE.multipliedBy(4),
-        () -> !list.isDone() || list.isCompletedExceptionally());
-    signal("-CONT");
-    assertFalse(answered(program::locks).stream().anyMatch(lock -> lock.name().equals("outage")));
-  }
-
-  private void growOnlyAfterTheLastUpgrade() throws Exception {
-    promote("a");
-    takeOrders(508);
-    assertEquals("FULL", outcome(order(orders.size()).acquireAsync(Duration.ZERO)));
-    awaitProblem("a", "once the voter c" + HOST + " is upgraded");
-
-    replace("c", THIS);
-    takeOrders(1_000);
-    promote("c");
-    assertAllOrdersTaken();
-  }
-
-  private void goBackTooEarly() throws Exception {
-    stop("c");
-    start("c", EARLIER);
-    assertTrue(node("c").process.waitFor(BOUND.toSeconds(), TimeUnit.SECONDS));
-    assertNotEquals(0, node("c").process.exitValue());
-    assertTrue(Files.readString(log("c")).contains("not a table of locks of format 1"));
-
-    Files.move(directory.resolve("c"), directory.resolve("refused"));
-    start("c", EARLIER);
-    awaitProblem(commander(), "once the voter c" + HOST + " is upgraded");
-    awaitVoters();
-    promote("c");
-    awaitProblem("b", "cannot hold as many locks");
-    assertEquals("UNAVAILABLE", outcome(order(999).acquireAsync(Duration.ZERO)));
-    promote("a");
-    assertAllOrdersTaken();
-  }
-
-  private void goBack() throws Exception {
-    while (orders.size() > 100) {
-      orders.remove(100).close();
-    }
-    assertAllOrdersTaken();
-    stop("a");
-    stop("b");
-    stop("c");
-    start("a", EARLIER);
-    start("b", EARLIER);
-    start("c", EARLIER);
-    awaitVoters();
-    assertAllOrdersTaken();
-    assertEquals(100, node("a").api.get("/api/v1/locks").size());
   }
 
   private NamedLock order(int number) {
@@ -269,10 +172,6 @@ class LockUpgradeTest {
                 && nodes.values().stream().allMatch(node -> !describe(node).isEmpty()));
   }
 
-  private void awaitProblem(String name, String text) {
-    Await.until(name + " reports: " + text, BOUND, () -> describe(node(name)).contains(text));
-  }
-
   /** Returns an empty text while the node does not answer. */
   private static String describe(Node node) {
     try {
@@ -288,13 +187,6 @@ class LockUpgradeTest {
 
   private Path log(String name) {
     return directory.resolve(name + ".log");
-  }
-
-  private void signal(String signal) throws Exception {
-    for (Node node : nodes.values()) {
-      assertEquals(
-          0, new ProcessBuilder("kill", signal, "" + node.process.pid()).start().waitFor());
-    }
   }
 
   private void replace(String name, List<String> version) throws Exception {

@@ -242,14 +242,4 @@ class RestrictedRestoreTest {
   private JsonNode entry(String truck) {
     return node(BASE).get("/api/v1/maps/vehicles").get(truck);
   }
-
-  /** Needs the sixth release. Later ones wait for history, and can end that wait. */
-  @Test
-  @Tag("upgrade")
-  @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
-  void aBaseOfTheSixthReleaseRefusesARestoreOfNothing() throws IOException {
-    start(BASE, PREVIOUS);
-    Command.Result refused = starling("restore", "--none");
-    assertTrue(refused.output().contains("earlier release"), refused.output());
-  }
 }
