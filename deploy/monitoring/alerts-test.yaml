@@ -289,9 +289,9 @@ tests:
   - name: a vehicle reports a problem to two bases
     interval: 1m
     input_series:
-      - series: starling_leaf_problems{job="fleet", instance="a"}
+      - series: starling_leaf_faults{job="fleet", instance="a"}
         values: 0 1 1 0
-      - series: starling_leaf_problems{job="fleet", instance="b"}
+      - series: starling_leaf_faults{job="fleet", instance="b"}
         values: 0 1 1 0
     alert_rule_test:
       - eval_time: 2m
@@ -341,12 +341,6 @@ tests:
         values: 1x70
       - series: starling_build_info{job="mixed", instance="b", version="1", commit="bbbbbbbb"}
         values: 1x70
-      - series: starling_info{job="earlier", instance="a", node="app@a", version="1"}
-        values: 1x70
-      - series: starling_build_info{job="earlier", instance="a", version="1", commit="aaaaaaaa"}
-        values: 1x70
-      - series: starling_info{job="earlier", instance="b", node="app@b", version="1"}
-        values: 1x70
     alert_rule_test:
       - eval_time: 65m
         alertname: StarlingVersionsDiffer
@@ -354,8 +348,4 @@ tests:
           - exp_labels: {severity: warning, job: mixed}
             exp_annotations:
               summary: The nodes of mixed run 2 versions of Starling.
-              runbook: docs/operations/alerts.md#starlingversionsdiffer
-          - exp_labels: {severity: warning, job: earlier}
-            exp_annotations:
-              summary: The nodes of earlier run 2 versions of Starling.
               runbook: docs/operations/alerts.md#starlingversionsdiffer

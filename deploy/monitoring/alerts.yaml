@@ -273,8 +273,7 @@ groups:
 
       # Prometheus usually cannot reach vehicles. A handler that has failed once shows for two minutes.
       - alert: StarlingLeafProblem
-        # Earlier releases have only starling_leaf_problems, which also counts vehicles that are out of range of a base.
-        expr: max by (namespace, job) (starling_leaf_faults or starling_leaf_problems) > 0
+        expr: max by (namespace, job) (starling_leaf_faults) > 0
         for: 1m
         labels:
           severity: warning
@@ -300,10 +299,7 @@ groups:
           runbook: docs/operations/alerts.md#starlingbaseunreached
 
       - alert: StarlingVersionsDiffer
-        # Earlier releases have only starling_info.
-        expr: |
-          count by (namespace, job) (count by (namespace, job, version, commit) (
-            starling_build_info or on (namespace, job, instance) starling_info)) > 1
+        expr: count by (namespace, job) (count by (namespace, job, version, commit) (starling_build_info)) > 1
         for: 1h
         labels:
           severity: warning

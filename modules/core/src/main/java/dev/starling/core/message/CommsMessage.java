@@ -119,7 +119,7 @@ public sealed interface CommsMessage extends Message {
    * @param number number of the first message in the session, from 1
    * @param floor the lowest number that the sender has not given up
    * @param again whether the messages may have arrived in an earlier session
-   * @param bodies one for each message; several only for nodes with {@link Feature#BATCHES}
+   * @param bodies one for each message
    */
   record Critical(
       long session, long receiver, long number, long floor, boolean again, List<Value> bodies)

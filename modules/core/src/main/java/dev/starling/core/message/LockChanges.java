@@ -13,7 +13,7 @@ import java.util.List;
  * @param clockNanos the time on the commander's clock from which the entries count; 0 if the
  *     commander has not said. It is not part of the text
  * @param large whether the locks of this version take more than {@link #SMALL_LOCK_BYTES}. The text
- *     then has a format that earlier releases refuse, because they would drop such a table
+ *     then has the format 2
  */
 public record LockChanges(
     long term,
@@ -31,7 +31,7 @@ public record LockChanges(
   /** The part of that which is for shards. The rest is for locks. */
   public static final int MAX_SHARD_BYTES = 50_000;
 
-  /** The room for locks without voters that all have {@link Feature#LARGE_TABLES}. */
+  /** The room for locks without voters. */
   public static final int SMALL_LOCK_BYTES = MAX_BYTES - MAX_SHARD_BYTES;
 
   /** The room for locks with such voters. */

@@ -233,10 +233,8 @@ public sealed interface OverlayMessage extends Message {
    * @param number number of this message on this connection; the receiver answers with {@link Ack}
    *     or {@link Nack}
    * @param more whether the sender has more changes for the receiver
-   * @param packed whether the delta may be sent as one binary instead of terms; only for receivers
-   *     with {@link Feature#PACKED}
-   * @param casual whether nobody waits for the acknowledgement; only for receivers with {@link
-   *     Feature#FOLLOWS}
+   * @param packed whether the delta may be sent as one binary instead of terms
+   * @param casual whether nobody waits for the acknowledgement
    */
   record Changes(
       long number,
@@ -254,7 +252,7 @@ public sealed interface OverlayMessage extends Message {
       this(number, more, delta, false);
     }
 
-    /** Returns the shortest form for a receiver with {@link Feature#PACKED}. */
+    /** Returns the shortest form. */
     public Changes toPacked() {
       return new Changes(number, more, delta, true, casual);
     }
@@ -311,8 +309,7 @@ public sealed interface OverlayMessage extends Message {
 
   /**
    * The changes with that number depend on others that are missing. {@code vector} says which ones
-   * were applied. For a receiver with {@link Feature#OUTLINES}, a long one has only the news since
-   * the last state.
+   * were applied. A long one has only the news since the last state.
    */
   record Nack(long number, VersionVector vector) implements OverlayMessage {
     @Override
@@ -365,8 +362,7 @@ public sealed interface OverlayMessage extends Message {
    * @param next the first hash after the range; 0 if the range is the last one
    * @param known writes that the receiver has seen, without their values
    * @param writes all other writes
-   * @param packed whether the writes may be sent as one binary instead of terms; only for receivers
-   *     with {@link Feature#PACKED_RANGES}
+   * @param packed whether the writes may be sent as one binary instead of terms
    */
   record Range(
       long exchange,
@@ -392,7 +388,7 @@ public sealed interface OverlayMessage extends Message {
       this(exchange, vector, from, next, known, writes, false);
     }
 
-    /** Returns the shortest form for a receiver with {@link Feature#PACKED_RANGES}. */
+    /** Returns the shortest form. */
     public Range toPacked() {
       return new Range(exchange, vector, from, next, known, writes, true);
     }

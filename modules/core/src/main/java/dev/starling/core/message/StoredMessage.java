@@ -30,7 +30,7 @@ public sealed interface StoredMessage extends CommsMessage.Stored {
     handler.handle(this);
   }
 
-  /** Returns this message for a neighbor with {@link Feature#COMPACT}. Decoding undoes that. */
+  /** Returns this message in its shortest form. Decoding undoes that. */
   default StoredMessage toPacked() {
     return this;
   }

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-/** The connected members with the feature {@code topology}. */
+/** The connected Starling members. */
 final class ConnectedMembers {
   /** From this number of members on, work that takes time for each of them is done less often. */
   private static final int MANY = 16;

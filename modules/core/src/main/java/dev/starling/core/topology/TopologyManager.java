@@ -239,7 +239,7 @@ public final class TopologyManager implements Protocol, ElectionView {
     }
   }
 
-  /** A member with the feature {@code topology} is connected. */
+  /** A Starling member is connected. */
   public void handleConnected(Now now, String node) {
     Running run = running(now);
     if (sessions.isLeaf(node)) {

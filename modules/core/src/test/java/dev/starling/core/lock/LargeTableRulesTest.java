@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** How voters keep a table that earlier releases cannot hold, and follow its clock. */
+/** How voters keep a large table, and follow its clock. */
 class LargeTableRulesTest {
   private static final long LATER = SeatsBench.TERM;
   private static final long SECOND_NANOS = 1_000_000_000;

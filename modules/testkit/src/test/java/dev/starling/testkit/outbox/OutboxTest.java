@@ -211,7 +211,7 @@ class OutboxTest {
     assertEquals(List.of("go"), fleet.drain());
   }
 
-  /** Uses the channel as the outbox does for a receiver of an earlier release. */
+  /** Uses the channel as the outbox does for a BEAM node. */
   @Test
   void aWithdrawnPlainMessageDoesNotLeaveAgainAfterARestart() {
     swarm.start(TRUCK);

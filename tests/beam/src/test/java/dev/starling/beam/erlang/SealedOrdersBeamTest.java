@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Records of a sealed interface on their way to and from Elixir and an earlier release. */
+/** Records of a sealed interface on their way to and from Elixir. */
 class SealedOrdersBeamTest {
   private static final Duration BOUND = Duration.ofMinutes(2);
 

@@ -9,7 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * A process that prints the number and the mark of each message, and takes a moment for it. It uses
- * only the API that earlier releases have, too.
+ * only the API that the last release has, too.
  */
 final class OrderTaker {
   static final String COOKIE = "outbox-processes";
