@@ -54,7 +54,11 @@ public final class Doctor {
   private static final String KEEPS_OUT =
       " answers, but its rights keep out the name of the doctor, so its clock and voters are not checked";
   private static final Set<ConnectFailure> NO_ANSWER =
-      Set.of(ConnectFailure.EPMD_UNREACHABLE, ConnectFailure.UNREACHABLE, ConnectFailure.TIMEOUT);
+      Set.of(
+          ConnectFailure.EPMD_UNREACHABLE,
+          ConnectFailure.UNREACHABLE,
+          ConnectFailure.TIMEOUT,
+          ConnectFailure.STALLED);
 
   private final Swarm swarm;
   private final Consumer<CheckResult> findings;

@@ -1,7 +1,6 @@
 package dev.starling.app.doctor;
 
 import dev.starling.erldist.connection.contract.ConnectException;
-import dev.starling.erldist.connection.contract.ConnectFailure;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.HostPort;
 import dev.starling.erldist.node.ErlNode;
@@ -115,7 +114,7 @@ final class PacketCheck {
       return sendGrowingMessages(node, connected.toCompletableFuture().get().node());
     } catch (ExecutionException e) {
       boolean timedOut =
-          e.getCause() instanceof ConnectException dial && dial.failure() == ConnectFailure.TIMEOUT;
+          e.getCause() instanceof ConnectException dial && dial.failure().isTimeout();
       return new Trial(timedOut ? End.DIAL_TIMED_OUT : End.UNCLEAR, 0, Causes.describe(e));
     }
   }

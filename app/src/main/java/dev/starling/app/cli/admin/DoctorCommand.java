@@ -12,6 +12,8 @@ import dev.starling.app.doctor.Doctor;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
 import dev.starling.core.grant.RightsAccess;
+import dev.starling.core.session.Refusals;
+import dev.starling.erldist.certificate.OtherNameException;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.swarm.Mesh;
 import dev.starling.swarm.Swarm;
@@ -22,9 +24,11 @@ import dev.starling.swarm.internal.SwarmNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -95,7 +99,9 @@ public final class DoctorCommand extends AppCommand {
       }
     } catch (SwarmException e) {
       String why = String.valueOf(e.getMessage());
-      boolean isForOthers = why.contains(", not for doctor-");
+      boolean isForOthers =
+          Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+              .anyMatch(OtherNameException.class::isInstance);
       print(new CheckResult(false, "this node", isForOthers ? why + OWN_CERTIFICATE : why));
     } catch (IllegalArgumentException e) {
       throw usageError(e);
@@ -110,7 +116,9 @@ public final class DoctorCommand extends AppCommand {
         .map(warning -> warning.replaceFirst("^doctor-\\S+: ", ""))
         // The doctor checks voters and bases itself, and its own node needs no majority.
         .filter(
-            warning -> !warning.startsWith("majority: ") && !warning.contains(" refuses doctor-"))
+            warning ->
+                !warning.startsWith("majority: ")
+                    && !warning.contains("[" + Refusals.REFUSED.code() + "]: "))
         .filter(warning -> faults.stream().noneMatch(warning::contains))
         .distinct()
         .forEach(warning -> err().println("note   " + Printable.of(warning)));

@@ -65,12 +65,13 @@ final class Bars {
     if (!command.safe()) {
       parts.add("not safe against a split");
     }
+    int warningsEnd = parts.size();
     if (command.token() != null) {
       parts.add("token " + command.token());
     }
-    for (String part : parts) {
-      boolean bad =
-          part.contains("NOT MET") || part.startsWith("not safe") || part.startsWith("missing");
+    for (int i = 0; i < parts.size(); i++) {
+      String part = parts.get(i);
+      boolean bad = i == 0 ? !command.met() : i < warningsEnd;
       if (x + GAP.length() + Text.width(part) <= canvas.width()) {
         x = canvas.put(x + GAP.length(), y, part, bad ? Style.of(Color.YELLOW) : Style.PLAIN);
       }

@@ -131,7 +131,7 @@ public final class NodeTrustManager extends X509ExtendedTrustManager {
     }
     // Whoever is only told that a host is missing adds it, and makes a certificate for all its
     // nodes.
-    throw new CertificateException(
+    throw new OtherNameException(
         ("the certificate is valid for " + names.describe() + ", not for " + node)
             + (names.node() != null
                 ? ""

@@ -131,7 +131,7 @@ class LimitsTest {
         ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       node.ports.put(PEER, silent.getLocalPort());
       ConnectException failure = Await.failure(node.endpoint.connect(PEER));
-      assertEquals(ConnectFailure.TIMEOUT, failure.failure());
+      assertEquals(ConnectFailure.STALLED, failure.failure());
       assertTrue(failure.getMessage().contains("the status"), failure.getMessage());
     }
   }

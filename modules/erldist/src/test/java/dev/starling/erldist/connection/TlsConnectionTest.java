@@ -98,7 +98,7 @@ class TlsConnectionTest {
     String reason = "the certificate was issued by an authority that is not trusted here";
     try (TestNode a = TestNode.start(A, tls(A));
         TestNode b = TestNode.start(B, tls(B, other, HOST, trustedBy(authority, other)))) {
-      assertRefusedBothWays(a, b, reason);
+      assertRefusedBothWays(ConnectFailure.TLS, a, b, reason);
     }
   }
 
@@ -110,7 +110,7 @@ class TlsConnectionTest {
       Path certificate = authority.certificate(node);
       Instant end = PemFiles.certificates(certificate).get(0).getNotAfter().toInstant();
       Await.until("the certificate expires", () -> Instant.now().isAfter(end));
-      assertRefusedBothWays(a, b, "the certificate expired at " + end);
+      assertRefusedBothWays(ConnectFailure.TLS_OUTDATED, a, b, "the certificate expired at " + end);
     }
   }
 
@@ -159,7 +159,7 @@ class TlsConnectionTest {
     try (EndpointLog log = new EndpointLog();
         TestNode a = TestNode.start(A, tls(A));
         TestNode plain = TestNode.start(B)) {
-      assertFails(ConnectFailure.TLS, a, plain, "does it use TLS?");
+      assertFails(ConnectFailure.TLS_CLOSED, a, plain, "does it use TLS?");
       log.await("the peer uses TLS, and this node does not");
       assertFails(ConnectFailure.NOT_ALLOWED, plain, a, "its log has the reason");
       log.await("the peer does not use TLS, which this node requires");
@@ -367,7 +367,7 @@ class TlsConnectionTest {
       strict.issue(B, List.of(), Duration.ofDays(1));
       strict.revoke(B);
       log.await(B + " is disconnected: its certificate was revoked");
-      assertRefusedBothWays(a, b, "the certificate was revoked");
+      assertRefusedBothWays(ConnectFailure.TLS_OUTDATED, a, b, "the certificate was revoked");
       log.await("the certificate was revoked; it names " + B);
     }
     IOException refused =
@@ -378,9 +378,10 @@ class TlsConnectionTest {
   }
 
   /** Both sides report {@code reason}, or that the other one has it in its log. */
-  private static void assertRefusedBothWays(TestNode good, TestNode bad, String reason) {
+  private static void assertRefusedBothWays(
+      ConnectFailure ofGood, TestNode good, TestNode bad, String reason) {
     try (EndpointLog log = new EndpointLog()) {
-      assertFails(ConnectFailure.TLS, good, bad, "the peer's certificate is refused: " + reason);
+      assertFails(ofGood, good, bad, "the peer's certificate is refused: " + reason);
       log.await("the peer refuses the certificate of this node (");
       assertFails(ConnectFailure.TLS, bad, good, "the peer refuses the certificate of this node (");
       log.await("the peer's certificate is refused: " + reason);

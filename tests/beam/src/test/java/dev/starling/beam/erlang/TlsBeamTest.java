@@ -16,7 +16,6 @@ import dev.starling.beam.support.StarlingProcess;
 import dev.starling.beam.support.TlsCertificates;
 import dev.starling.erldist.certificate.NodeCertificates;
 import dev.starling.erldist.connection.contract.ConnectException;
-import dev.starling.erldist.connection.contract.ConnectFailure;
 import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.net.Socket;
@@ -181,7 +180,7 @@ class TlsBeamTest {
         assertInstanceOf(
             ConnectException.class,
             assertThrows(ExecutionException.class, () -> peer.connect(ERL)).getCause());
-    assertEquals(ConnectFailure.TLS, failure.failure(), failure.getMessage());
+    assertTrue(failure.failure().isOfTls(), failure.getMessage());
     assertTrue(failure.getMessage().contains(message), failure.getMessage());
   }
 

@@ -12,6 +12,8 @@ public enum ConnectFailure {
   UNREACHABLE,
   /** No answer within the time allowed. */
   TIMEOUT,
+  /** The host has answered, but the handshake has not ended within the time allowed. */
+  STALLED,
   /** The peer closed the socket, or the socket failed, during the handshake. */
   CLOSED,
   /** The peer closed the socket instead of acknowledging: the cookies differ. */
@@ -30,6 +32,16 @@ public enum ConnectFailure {
    * other one.
    */
   TLS,
+  /** As {@link #TLS}, because the peer's certificate is expired, not valid yet, or revoked. */
+  TLS_OUTDATED,
+  /** The answer was no TLS, or has broken off without a verdict, as that of a proxy may. */
+  TLS_GARBLED,
+  /** The peer closed the socket during the TLS handshake. */
+  TLS_CLOSED,
+  /** The host has answered, but the TLS handshake has not ended within the time allowed. */
+  TLS_STALLED,
+  /** The peer has no time for a further TLS handshake. */
+  TLS_BUSY,
   /** The node accepts connections. This ends a probe, which makes none. */
   LISTENING,
   /** A different node answered. */
@@ -37,5 +49,18 @@ public enum ConnectFailure {
   /** The peer sent malformed data. */
   PROTOCOL_ERROR,
   /** This side gave up: it was closed, disconnected the peer, or has reached a limit. */
-  LOCAL
+  LOCAL;
+
+  /** Returns whether it is {@link #TLS}, or one of its special cases. */
+  public boolean isOfTls() {
+    return switch (this) {
+      case TLS, TLS_OUTDATED, TLS_GARBLED, TLS_CLOSED, TLS_STALLED, TLS_BUSY -> true;
+      default -> false;
+    };
+  }
+
+  /** Returns whether the time has run out, other than in the TLS handshake. */
+  public boolean isTimeout() {
+    return this == TIMEOUT || this == STALLED;
+  }
 }

@@ -2,7 +2,6 @@ package dev.starling.erldist.connection.handshake;
 
 import dev.starling.erldist.connection.contract.ConnectFailure;
 import dev.starling.erldist.connection.contract.DistFlags;
-import dev.starling.erldist.internal.StalledHandshakes;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,10 +100,10 @@ public abstract sealed class Handshake permits Initiator, Acceptor {
   }
 
   /** TLS failed, before or after the first message. */
-  final List<HandshakeEffect> tlsFailed(String message) {
+  final List<HandshakeEffect> tlsFailed(HandshakeEffect.Failed how) {
     List<HandshakeEffect> effects = new ArrayList<>(1);
     if (!over) {
-      fail(effects, ConnectFailure.TLS, message);
+      fail(effects, how.failure(), how.message());
     }
     return effects;
   }
@@ -125,7 +124,7 @@ public abstract sealed class Handshake permits Initiator, Acceptor {
   final List<HandshakeEffect> timedOut() {
     List<HandshakeEffect> effects = new ArrayList<>(1);
     if (!over) {
-      fail(effects, ConnectFailure.TIMEOUT, expectedMessage() + StalledHandshakes.MESSAGE);
+      fail(effects, ConnectFailure.STALLED, expectedMessage() + " did not come in time");
     }
     return effects;
   }

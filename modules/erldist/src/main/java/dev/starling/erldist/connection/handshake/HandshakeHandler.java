@@ -88,7 +88,7 @@ public final class HandshakeHandler extends ByteToMessageDecoder {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
     if (event instanceof SslHandshakeCompletionEvent completed && !completed.isSuccess()) {
-      run(context, handshake.tlsFailed(TlsFailures.describe(completed.cause())));
+      run(context, handshake.tlsFailed(TlsFailures.describe(completed.cause(), false)));
     }
     super.userEventTriggered(context, event);
   }
@@ -97,7 +97,9 @@ public final class HandshakeHandler extends ByteToMessageDecoder {
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (TlsFailures.isTls(cause)) {
       // With TLS 1.3, the peer may refuse our certificate after TLS was established on this side.
-      run(context, handshake.tlsFailed(TlsFailures.describe(cause)));
+      SslHandler tls = context.pipeline().get(SslHandler.class);
+      boolean isEstablished = tls != null && tls.handshakeFuture().isSuccess();
+      run(context, handshake.tlsFailed(TlsFailures.describe(cause, isEstablished)));
       return;
     }
     if (!(cause instanceof IOException)) {

@@ -1,26 +1,35 @@
 package dev.starling.erldist.connection.handshake;
 
+import dev.starling.erldist.connection.contract.ConnectFailure;
+import dev.starling.erldist.connection.handshake.HandshakeEffect.Failed;
 import dev.starling.erldist.internal.Causes;
-import dev.starling.erldist.internal.StalledHandshakes;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.nio.channels.ClosedChannelException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateException;
 import java.util.Locale;
+import java.util.Set;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /** Explains why a TLS handshake failed, and on which side. */
 public final class TlsFailures {
-  public static final String NO_ANSWER =
-      StalledHandshakes.TLS
-          + "; does it use TLS?"
-          + " If so, the path may drop large packets: lower the MTU";
+  static final Failed NO_ANSWER =
+      new Failed(
+          ConnectFailure.TLS_STALLED,
+          "the peer does not answer the TLS handshake; does it use TLS?"
+              + " If so, the path may drop large packets: lower the MTU");
 
-  public static final String CLOSED =
-      "the peer closed the connection during the TLS handshake; does it use TLS?";
+  private static final Failed CLOSED =
+      new Failed(
+          ConnectFailure.TLS_CLOSED,
+          "the peer closed the connection during the TLS handshake; does it use TLS?");
 
-  public static final String BUSY = "the peer is busy with the TLS handshakes of other callers";
+  private static final Set<CertPathValidatorException.Reason> OUTDATED =
+      Set.of(BasicReason.EXPIRED, BasicReason.NOT_YET_VALID, BasicReason.REVOKED);
 
   private static final String ALERT = "Received fatal alert: ";
 
@@ -30,33 +39,53 @@ public final class TlsFailures {
     return find(error, SSLException.class) != null;
   }
 
-  static String describe(Throwable error) {
+  /** The peer has answered with {@link TlsHandlers#busyAlert}. */
+  static final class BusyException extends SSLException {
+    private static final long serialVersionUID = 1L;
+
+    BusyException() {
+      super("the peer is busy with the TLS handshakes of other callers");
+    }
+  }
+
+  /**
+   * Judges an error of TLS. The JDK and Netty tell some causes only by their messages.
+   *
+   * @param isEstablished whether the handshake of TLS had succeeded on this side
+   */
+  static Failed describe(Throwable error, boolean isEstablished) {
     CertificateException refused = find(error, CertificateException.class);
     if (refused != null) {
-      return "the peer's certificate is refused: " + Causes.describe(refused);
+      CertPathValidatorException path = find(error, CertPathValidatorException.class);
+      boolean isOutdated = path != null && OUTDATED.contains(path.getReason());
+      return new Failed(
+          isOutdated ? ConnectFailure.TLS_OUTDATED : ConnectFailure.TLS,
+          "the peer's certificate is refused: " + Causes.describe(refused));
     }
     if (find(error, NotSslRecordException.class) != null) {
-      return "the peer does not use TLS";
+      return new Failed(ConnectFailure.TLS_GARBLED, "the peer does not use TLS");
     }
     if (find(error, SslHandshakeTimeoutException.class) != null) {
       return NO_ANSWER;
     }
     SSLException tls = find(error, SSLException.class);
     String message = HandshakeMessages.printable(Causes.describe(tls == null ? error : tls));
-    if (message.equals(BUSY)) {
-      return BUSY;
+    if (tls instanceof BusyException) {
+      return new Failed(ConnectFailure.TLS_BUSY, message);
     }
+    boolean isVerdict = isEstablished || find(error, SSLHandshakeException.class) != null;
+    ConnectFailure failure = isVerdict ? ConnectFailure.TLS : ConnectFailure.TLS_GARBLED;
     if (message.startsWith(ALERT)) {
-      return alert(message.substring(ALERT.length()).toLowerCase(Locale.ROOT));
+      return new Failed(failure, alert(message.substring(ALERT.length()).toLowerCase(Locale.ROOT)));
     }
     if (message.startsWith("Empty client certificate chain")) {
-      return "the peer has no certificate";
+      return new Failed(failure, "the peer has no certificate");
     }
     return find(error, ClosedChannelException.class) != null
             || message.contains("closed")
             || message.startsWith("failure when writing")
         ? CLOSED
-        : "TLS failed: " + message;
+        : new Failed(failure, "TLS failed: " + message);
   }
 
   private static String alert(String name) {

@@ -254,7 +254,7 @@ public final class TlsHandlers {
         throws SSLException {
       if (!handshakeFuture().isDone() && in.equals(busyAlert())) {
         in.skipBytes(in.readableBytes());
-        throw new SSLException(TlsFailures.BUSY);
+        throw new TlsFailures.BusyException();
       }
       super.decode(context, in, out);
     }

@@ -13,7 +13,6 @@ import dev.starling.erldist.connection.handshake.HandshakeMessages;
 import dev.starling.erldist.connection.handshake.HandshakePeer;
 import dev.starling.erldist.connection.handshake.Initiator;
 import dev.starling.erldist.connection.handshake.Resumption;
-import dev.starling.erldist.connection.handshake.TlsFailures;
 import dev.starling.erldist.connection.handshake.TlsHandlers;
 import dev.starling.erldist.connection.socket.Sockets;
 import dev.starling.erldist.connection.socket.TcpControl;
@@ -87,8 +86,8 @@ final class Dial implements HandshakeHandler.Listener {
   /** Whether TLS failed, so that this dial continues without. */
   private boolean plain;
 
-  /** Why TLS has failed at the current address; null if it has not. */
-  private @Nullable Throwable tlsError;
+  /** Whether the peer has shown an outdated certificate. The dial may have gone on without TLS. */
+  private boolean metOutdated;
 
   /** Whether the current attempt uses an address that may be outdated. */
   private boolean guessed;
@@ -505,19 +504,18 @@ final class Dial implements HandshakeHandler.Listener {
       endWith(shared);
       return;
     }
-    SslHandler tls = context.pipeline().get(SslHandler.class);
-    tlsError = tls == null ? tlsError : tls.handshakeFuture().cause();
-    boolean isTlsStalled = message.equals(TlsFailures.NO_ANSWER) && !mayBePlain;
-    if (failure == ConnectFailure.TIMEOUT || isTlsStalled) {
+    metOutdated |= failure == ConnectFailure.TLS_OUTDATED;
+    boolean isTlsStalled = failure == ConnectFailure.TLS_STALLED && !mayBePlain;
+    if (failure == ConnectFailure.STALLED || isTlsStalled) {
       table.stalls().handleHandshakeStalled(node, table.tls() != null && !plain);
     }
-    if (message.equals(TlsFailures.BUSY)) {
+    if (failure == ConnectFailure.TLS_BUSY) {
       end(ConnectFailure.UNREACHABLE, message); // No refusal, so a resumption keeps trying.
     } else if (deadline.isDone()) {
       end(failure, message);
     } else if (failure == ConnectFailure.ALREADY_CONNECTED) {
       yieldToPeer();
-    } else if (failure == ConnectFailure.TLS && mayBePlain && !plain && !guessed) {
+    } else if (failure.isOfTls() && mayBePlain && !plain && !guessed) {
       table.tlsFailed(node, message);
       plain = true;
       connect();
@@ -563,19 +561,18 @@ final class Dial implements HandshakeHandler.Listener {
       fail(ConnectFailure.UNREACHABLE, message);
       return;
     }
-    boolean isClosed = failure == ConnectFailure.CLOSED || message.equals(TlsFailures.CLOSED);
+    boolean isClosed = failure == ConnectFailure.CLOSED || failure == ConnectFailure.TLS_CLOSED;
+    // The rejection of an attempt without TLS only follows from the outdated certificate.
+    ConnectFailure kind =
+        metOutdated && DialTargets.isRejection(failure) ? ConnectFailure.TLS_OUTDATED : failure;
+    metOutdated = false;
     ConnectException outcome =
         isClosed && targets.hostPort() != null
             ? new ConnectException(
                 node,
                 ConnectFailure.CLOSED,
                 "if this is a load balancer, it may have no running base: " + message)
-            : new ConnectException(node, failure, message, nodesThere);
-    if (tlsError != null) {
-      outcome.addSuppressed(
-          tlsError); // Not the cause, since the dial may have gone on without TLS.
-      tlsError = null;
-    }
+            : new ConnectException(node, kind, message, nodesThere);
     boolean isOfAddress =
         failure != ConnectFailure.LOCAL
             && failure != ConnectFailure.LISTENING

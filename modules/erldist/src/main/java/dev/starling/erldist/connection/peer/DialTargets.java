@@ -112,14 +112,14 @@ final class DialTargets {
       limitMillis =
           HURRIED_MILLIS + HURRIED_ROUND_TRIPS * (System.nanoTime() - startedNanos) / 1_000_000;
     }
-    if (failure == null || (isRejection(next) && !isRejection(failure))) {
+    if (failure == null || (isRejection(next.failure()) && !isRejection(failure.failure()))) {
       failure = next;
     }
     return failure;
   }
 
   private void handleFailedAtHostPort(ConnectFailure how) {
-    if (address == null || how == ConnectFailure.TIMEOUT || how == ConnectFailure.UNREACHABLE) {
+    if (address == null || how.isTimeout() || how == ConnectFailure.UNREACHABLE) {
       return;
     }
     book.setSilent(destination, address, false);
@@ -147,10 +147,9 @@ final class DialTargets {
     return misses > 0;
   }
 
-  private static boolean isRejection(ConnectException failed) {
-    return switch (failed.failure()) {
-      case COOKIE_REJECTED, NOT_ALLOWED, TLS -> true;
-      default -> false;
-    };
+  static boolean isRejection(ConnectFailure how) {
+    return how == ConnectFailure.COOKIE_REJECTED
+        || how == ConnectFailure.NOT_ALLOWED
+        || how.isOfTls();
   }
 }

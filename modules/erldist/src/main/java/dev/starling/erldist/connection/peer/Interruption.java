@@ -2,7 +2,6 @@ package dev.starling.erldist.connection.peer;
 
 import dev.starling.erldist.connection.contract.CloseReason;
 import dev.starling.erldist.connection.contract.ConnectException;
-import dev.starling.erldist.connection.handshake.TlsFailures;
 import dev.starling.erldist.internal.PatientTimeout;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
@@ -119,16 +118,15 @@ final class Interruption {
   private static boolean mayBeAnotherReset(@Nullable Throwable error) {
     return error instanceof ConnectException failed
         && switch (failed.failure()) {
-          case CLOSED, COOKIE_REJECTED, TLS -> isRefusal(error);
-          default -> false;
+          case CLOSED, COOKIE_REJECTED -> true;
+          default -> failed.failure().isOfTls() && isRefusal(error);
         };
   }
 
   private static boolean isRefusal(@Nullable Throwable error) {
     return error instanceof ConnectException failed
         && switch (failed.failure()) {
-          case TIMEOUT, UNREACHABLE, ALREADY_CONNECTED -> false;
-          case TLS -> !failed.reason().equals(TlsFailures.NO_ANSWER);
+          case TIMEOUT, STALLED, TLS_STALLED, UNREACHABLE, ALREADY_CONNECTED -> false;
           default -> true;
         };
   }

@@ -18,7 +18,6 @@ import dev.starling.erldist.connection.handshake.HandshakeMessages;
 import dev.starling.erldist.connection.handshake.HandshakePeer;
 import dev.starling.erldist.connection.handshake.HandshakeStatus;
 import dev.starling.erldist.connection.handshake.Resumption;
-import dev.starling.erldist.connection.handshake.TlsFailures;
 import dev.starling.erldist.connection.handshake.TlsHandlers;
 import dev.starling.erldist.connection.socket.Sockets;
 import dev.starling.erldist.connection.socket.TcpControl;
@@ -441,7 +440,7 @@ public final class PeerTable implements TcpConnection.Table {
   }
 
   void inboundFailed(InboundHandshake from, ConnectFailure failure, String message) {
-    if (failure == ConnectFailure.TIMEOUT && admission.isWaiting(from)) {
+    if (failure.isTimeout() && admission.isWaiting(from)) {
       admission.turnAway(from); // The delay is not the caller's fault.
     }
     boolean counted = admission.remove(from);
@@ -449,7 +448,7 @@ public final class PeerTable implements TcpConnection.Table {
       boolean expected =
           failure == ConnectFailure.CLOSED
               || failure == ConnectFailure.ALREADY_CONNECTED
-              || message.equals(TlsFailures.CLOSED);
+              || failure == ConnectFailure.TLS_CLOSED;
       String node = from.node() == null ? "a peer" : from.node();
       log.log(
           failure,

@@ -60,7 +60,7 @@ final class Stalls {
   }
 
   void handleDialFailed(String node, ConnectFailure failure) {
-    if (failure == ConnectFailure.TIMEOUT) {
+    if (failure.isTimeout()) {
       outOfReach.add(node);
     } else if (failure != ConnectFailure.LOCAL && failure != ConnectFailure.UNREACHABLE) {
       outOfReach.remove(node);

@@ -186,7 +186,7 @@ class AcceptorTest {
 
   @Test
   void timeoutAndCloseEndTheHandshake() {
-    start(HandshakeStatus.OK).sends().timesOut().fails(ConnectFailure.TIMEOUT, "the name");
+    start(HandshakeStatus.OK).sends().timesOut().fails(ConnectFailure.STALLED, "the name");
     start(HandshakeStatus.OK).sends().peerCloses().fails(ConnectFailure.CLOSED, "the name");
     HandshakeScript script = start(HandshakeStatus.OK).sends();
     script.getsMessage(NAME).sends(OK, CHALLENGE);

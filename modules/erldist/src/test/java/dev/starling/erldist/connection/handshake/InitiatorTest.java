@@ -106,8 +106,8 @@ class InitiatorTest {
 
   @Test
   void aSilentPeerTimesOut() {
-    start(true).sends(NAME).timesOut().fails(ConnectFailure.TIMEOUT, "the status");
-    challenged().timesOut().fails(ConnectFailure.TIMEOUT, "the acknowledgement");
+    start(true).sends(NAME).timesOut().fails(ConnectFailure.STALLED, "the status");
+    challenged().timesOut().fails(ConnectFailure.STALLED, "the acknowledgement");
   }
 
   @Test

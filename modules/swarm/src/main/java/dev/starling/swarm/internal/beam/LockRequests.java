@@ -21,6 +21,7 @@ import dev.starling.erldist.term.Terms;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
+import dev.starling.swarm.internal.host.Exclusive;
 import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.host.GuardedKeys;
 import dev.starling.swarm.internal.host.LeaseScope;
@@ -387,7 +388,7 @@ public final class LockRequests implements ProcessHandler {
         leases.computeIfAbsent(key.pid, first -> new ArrayList<>()).add(this);
       }
       process.link(key.pid);
-      granted.onLost(this::handleLost);
+      granted.onLost(why -> handleLost(granted, why));
       return TupleTerm.of(Atom.OK, StarlingRequests.token(granted.token()));
     }
 
@@ -411,8 +412,8 @@ public final class LockRequests implements ProcessHandler {
     }
 
     /** A node that leaves still renews the lease, so its promise holds. */
-    private void handleLost(String why) {
-      if (!why.equals(LockClient.LEAVING) || promised().isZero()) {
+    private void handleLost(Lease granted, String why) {
+      if (!Exclusive.holds(granted) || promised().isZero()) {
         lose(why);
       }
     }

@@ -180,12 +180,23 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
 
   @Override
   public void lost(String why) {
-    if (why.equals(LockClient.LEAVING) ? giveNotice() : stop()) {
-      if (atStop != null) {
-        atStop.handleAsked();
-      }
-      locks.core.afterInput(() -> reportLoss(why));
+    if (stop()) {
+      tell(why);
     }
+  }
+
+  @Override
+  public void askedToFinish() {
+    if (giveNotice()) {
+      tell(LockClient.LEAVING);
+    }
+  }
+
+  private void tell(String why) {
+    if (atStop != null) {
+      atStop.handleAsked();
+    }
+    locks.core.afterInput(() -> reportLoss(why));
   }
 
   @Override

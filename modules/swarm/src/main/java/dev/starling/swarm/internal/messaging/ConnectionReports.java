@@ -90,7 +90,7 @@ public final class ConnectionReports implements NodeListener {
 
   @Override
   public void turnedAway(String from, ConnectFailure failure, String detail) {
-    if (failure != ConnectFailure.TIMEOUT && NodeName.isValid(from)) {
+    if (!failure.isTimeout() && NodeName.isValid(from)) {
       loop.input((core, now) -> core.sessions().handleTurnedAway(now, from, detail));
       long nowNanos = System.nanoTime();
       if (nowNanos - lastRefusalNanos >= REFUSAL_EVENT_INTERVAL_NANOS) {

@@ -13,7 +13,6 @@ import dev.starling.erldist.connection.contract.Connection;
 import dev.starling.erldist.connection.contract.DistFlags;
 import dev.starling.erldist.connection.contract.PacedConnection;
 import dev.starling.erldist.internal.Causes;
-import dev.starling.erldist.internal.StalledHandshakes;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.term.Atom;
 import dev.starling.swarm.internal.wire.MessageTrace;
@@ -145,13 +144,24 @@ public final class ErlTransport implements Transport {
       return;
     }
     if (cause(error) instanceof ConnectException failed) {
-      DialFailure failure = failure(error);
-      boolean isRefusal =
-          failure == DialFailure.REJECTED && DialRefusals.isRefusal(failed, usesEpmd);
-      outcomes.dialFailed(to, failure, failed.reason(), failed.nodesFound(), isRefusal);
+      outcomes.dialFailed(
+          to, failure(error), failed.reason(), failed.nodesFound(), isRefusal(failed.failure()));
     } else {
       outcomes.dialFailed(to, failure(error), Causes.describe(error), List.of(), false);
     }
+  }
+
+  /**
+   * Tells whether a dial has met a running node whose settings do not fit this one. An outdated
+   * certificate is no such case: the rollout of this node may be bringing the new one.
+   */
+  private boolean isRefusal(ConnectFailure failure) {
+    return switch (failure) {
+      case COOKIE_REJECTED, NOT_ALLOWED, TLS -> true;
+      // Unless EPMD has shown that the node runs, this may be a proxy that has no node behind it.
+      case TLS_GARBLED, TLS_CLOSED -> usesEpmd;
+      default -> false;
+    };
   }
 
   private void probed(String to, @Nullable Throwable error) {
@@ -275,9 +285,7 @@ public final class ErlTransport implements Transport {
 
   private static DialFailure failure(Throwable error) {
     return cause(error) instanceof ConnectException failed
-        ? StalledHandshakes.includes(failed.reason())
-            ? DialFailure.STALLED
-            : failure(failed.failure())
+        ? failure(failed.failure())
         : DialFailure.UNREACHABLE;
   }
 
@@ -285,9 +293,17 @@ public final class ErlTransport implements Transport {
     return switch (failure) {
       case NOT_IN_EPMD -> DialFailure.NAME_GONE;
       case REFUSED, WRONG_NODE -> DialFailure.REFUSED;
-      case EPMD_UNREACHABLE, UNREACHABLE, CLOSED, LISTENING -> DialFailure.UNREACHABLE;
+      case EPMD_UNREACHABLE, UNREACHABLE, CLOSED, LISTENING, TLS_BUSY -> DialFailure.UNREACHABLE;
       case TIMEOUT -> DialFailure.TIMEOUT;
-      case COOKIE_REJECTED, NOT_ALLOWED, TLS, PROTOCOL_ERROR -> DialFailure.REJECTED;
+      case STALLED, TLS_STALLED -> DialFailure.STALLED;
+      case COOKIE_REJECTED,
+          NOT_ALLOWED,
+          TLS,
+          TLS_OUTDATED,
+          TLS_GARBLED,
+          TLS_CLOSED,
+          PROTOCOL_ERROR ->
+          DialFailure.REJECTED;
       case ALREADY_CONNECTED, LOCAL -> DialFailure.SUPERSEDED;
     };
   }

@@ -89,11 +89,20 @@ final class FieldReader {
   }
 
   /** A field is missing or invalid. */
-  static final class FieldException extends Exception {
+  static sealed class FieldException extends Exception {
     private static final long serialVersionUID = 1L;
 
     FieldException(String message) {
       super(message, null, false, false);
+    }
+  }
+
+  /** A field is valid, but too large for the heap of this node. */
+  static final class HeapException extends FieldException {
+    private static final long serialVersionUID = 1L;
+
+    HeapException(String message) {
+      super(message);
     }
   }
 }

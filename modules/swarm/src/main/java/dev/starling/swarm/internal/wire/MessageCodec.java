@@ -57,11 +57,16 @@ public final class MessageCodec {
    *
    * @param kind the kind of message that it claims to be; empty if there is none
    * @param detail the reason
+   * @param exceedsHeap whether a node with a larger heap could read it
    */
-  public record Malformed(String kind, String detail) implements Decoded {
+  public record Malformed(String kind, String detail, boolean exceedsHeap) implements Decoded {
+    public Malformed(String kind, String detail) {
+      this(kind, detail, false);
+    }
+
     /** Returns what an operator can do. */
     public String cure() {
-      return detail.endsWith(VectorCodec.TOO_LONG)
+      return exceedsHeap
           ? "raise -Xmx here, or let the swarm retire the earlier starts of its nodes"
           : "run the same release of Starling there as here, and check its clock";
     }
@@ -106,6 +111,8 @@ public final class MessageCodec {
   private static Decoded read(MessageType<?> type, FieldReader in) {
     try {
       return new Known(type.decoder().decode(in), in.refusals.count(), in.refusals.first());
+    } catch (FieldReader.HeapException e) {
+      return new Malformed(type.kind().name(), type.kind().name() + ": " + e.getMessage(), true);
     } catch (FieldException | IllegalArgumentException e) {
       return malformed(type.kind(), e.getMessage());
     }

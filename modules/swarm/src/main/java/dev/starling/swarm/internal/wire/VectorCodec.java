@@ -26,7 +26,8 @@ final class VectorCodec {
   /** An entry may take two bytes in a message, and far more in memory. */
   private static final long MAX_ENTRIES = Runtime.getRuntime().maxMemory() / 256;
 
-  static final String TOO_LONG = ", so its version vector is too long for the heap of this node";
+  private static final String TOO_LONG =
+      ", so its version vector is too long for the heap of this node";
 
   private static final Set<String> ABRIDGED =
       Set.of("overlay_state", "overlay_fetch", "overlay_range", "overlay_news");
@@ -185,7 +186,7 @@ final class VectorCodec {
 
   private static long fitting(String what, long value, long room) throws FieldException {
     if (value > room) {
-      throw new FieldException(what + " exceeds " + MAX_ENTRIES + TOO_LONG);
+      throw new FieldReader.HeapException(what + " exceeds " + MAX_ENTRIES + TOO_LONG);
     }
     return within(what, value, room);
   }
