@@ -4,7 +4,7 @@ import dev.starling.core.api.LockException;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
-import dev.starling.swarm.internal.host.JobBoard;
+import dev.starling.swarm.internal.host.HostedNode;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -47,7 +47,7 @@ public final class SwarmLockProvider implements ExtensibleLockProvider, AutoClos
    * @throws IllegalStateException if the node refuses locks because no quorum is chosen
    */
   public SwarmLockProvider(Swarm swarm) {
-    String refusal = swarm.topology() instanceof JobBoard board ? board.quorumRefusal() : null;
+    String refusal = HostedNode.of(swarm).quorumRefusal();
     if (refusal != null) {
       throw new IllegalStateException("ShedLock needs a quorum: " + refusal);
     }

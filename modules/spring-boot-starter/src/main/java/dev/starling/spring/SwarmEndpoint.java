@@ -11,11 +11,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.actuate.endpoint.Access;
@@ -107,7 +105,7 @@ public final class SwarmEndpoint {
                         each.kind().name().toLowerCase(Locale.ROOT),
                         each.status().name().toLowerCase(Locale.ROOT),
                         each.connected(),
-                        tags(each.node())))
+                        swarm.monitor().tags(each.node())))
             .toList(),
         swarm.problems().stream()
             .map(
@@ -119,8 +117,8 @@ public final class SwarmEndpoint {
                         Advice.of(each.text()),
                         each.code()))
             .toList(),
-        tags(swarm.self().name()),
-        ifSupported(swarm::topics, Map.of()),
+        swarm.monitor().tags(swarm.self().name()),
+        swarm.topics(),
         commander == null ? null : shards());
   }
 
@@ -157,30 +155,14 @@ public final class SwarmEndpoint {
     }
   }
 
-  private Map<String, String> tags(String node) {
-    return ifSupported(() -> swarm.monitor().tags(node), Map.of());
-  }
-
   private @Nullable List<ShardGroup> shards() {
     try {
-      return ifSupported(
-              swarm::shardGroups, CompletableFuture.completedStage(List.<ShardGroup>of()))
-          .toCompletableFuture()
-          .get(SHARDS_SECONDS, TimeUnit.SECONDS);
+      return swarm.shardGroups().toCompletableFuture().get(SHARDS_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return null;
     } catch (ExecutionException | TimeoutException e) {
       return null;
-    }
-  }
-
-  /** The application may have its own implementation of an earlier {@link Swarm}. */
-  private static <T> T ifSupported(Supplier<? extends T> read, T otherwise) {
-    try {
-      return read.get();
-    } catch (UnsupportedOperationException e) {
-      return otherwise;
     }
   }
 }

@@ -16,7 +16,6 @@ import dev.starling.crdt.Write;
 import dev.starling.server.internal.BackupReader;
 import dev.starling.server.internal.RestoreWrites;
 import dev.starling.server.internal.RestoreWrites.Tally;
-import dev.starling.swarm.RawStore;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.host.HostedNode;
@@ -86,7 +85,8 @@ public final class Restore {
   }
 
   private final Swarm swarm;
-  private final RawStore store;
+  private final HostedNode host;
+  private final RestoredStore store;
   private final SavedData saved;
   private final @Nullable String whyHistoryIsSkipped;
   private final Tally values = new Tally();
@@ -111,9 +111,10 @@ public final class Restore {
   private Restore(Swarm swarm, SavedData saved, @Nullable String whyHistoryIsSkipped) {
     this.whyHistoryIsSkipped = whyHistoryIsSkipped;
     this.swarm = swarm;
-    this.store = swarm.overlay().raw();
+    this.host = HostedNode.of(swarm);
+    this.store = host.store();
     this.saved = saved;
-    this.leadMillis = swarm instanceof HostedNode node ? node.stampLeadMillis() : 0;
+    this.leadMillis = host.stampLeadMillis();
     this.writes = new RestoreWrites(store, this::report);
   }
 
@@ -150,8 +151,8 @@ public final class Restore {
     progress = listener;
     Map<String, Long> counted = counterValues();
     CausalStore<OverlayKey, Value.Dictionary> before = current();
-    if (isBase(before) && store instanceof RestoredStore base) {
-      writes.await(base.mayAwaitHistory().thenAccept(waits -> awaitsHistory = waits));
+    if (isBase(before)) {
+      writes.await(store.mayAwaitHistory().thenAccept(waits -> awaitsHistory = waits));
     }
     String noHistory = mode == Mode.VALUES ? "that was requested" : mergeHistory(before);
     if (noHistory != null && mode == Mode.MERGE) {
@@ -179,8 +180,7 @@ public final class Restore {
   }
 
   private boolean isBase(CausalStore<OverlayKey, Value.Dictionary> data) {
-    return data.get(HistoryWait.KEY) != null
-        || (swarm instanceof HostedNode node && node.restrictsAny());
+    return data.get(HistoryWait.KEY) != null || host.restrictsAny();
   }
 
   /** Returns why the history is not merged; null if it is. */
@@ -369,9 +369,11 @@ public final class Restore {
       throws IOException, InterruptedException {
     Dot dot = entry.dot();
     boolean wasLost = awaitsHistory || (dot != null && !before.vector().contains(dot));
-    if (wasLost && isBase(before) && store instanceof RestoredStore base) {
+    if (wasLost && isBase(before)) {
       writes.submit(
-          () -> base.putSaved(put, entry.stamp()), () -> RestoreWrites.describe(put.key()), values);
+          () -> store.putSaved(put, entry.stamp()),
+          () -> RestoreWrites.describe(put.key()),
+          values);
     } else {
       writes.put(put, values);
     }

@@ -4,6 +4,7 @@ import dev.starling.core.restricted.base.HistoryWait;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.host.FirstData;
+import dev.starling.swarm.internal.host.HostedNode;
 import dev.starling.swarm.internal.host.RestoredStore;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -39,7 +40,8 @@ public final class BackupGuard {
    *     swarm looks like one that has lost its disk
    */
   public static @Nullable String lack(Swarm swarm, Duration patience) {
-    if (!(swarm.overlay().raw() instanceof RestoredStore store) || !store.canWait()) {
+    RestoredStore store = HostedNode.of(swarm).store();
+    if (!store.canWait()) {
       return null;
     } else if (!getsFirstData(swarm, store, patience)) {
       return LOADING;
@@ -52,9 +54,8 @@ public final class BackupGuard {
 
   /** Returns whether a node lacks the data of its swarm. Waits like {@link #lack}. */
   public static boolean isLoading(Swarm swarm, Duration patience) {
-    return swarm.overlay().raw() instanceof RestoredStore store
-        && store.canWait()
-        && !getsFirstData(swarm, store, patience);
+    RestoredStore store = HostedNode.of(swarm).store();
+    return store.canWait() && !getsFirstData(swarm, store, patience);
   }
 
   private static boolean getsFirstData(Swarm swarm, RestoredStore store, Duration patience) {

@@ -4,7 +4,6 @@ import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.value.SharedKey;
 import dev.starling.erldist.internal.Causes;
-import dev.starling.swarm.RawStore;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.host.RestoredStore;
 import dev.starling.swarm.internal.host.RestoredStore.Put;
@@ -70,7 +69,7 @@ public final class RestoreWrites {
     }
   }
 
-  private final RawStore store;
+  private final RestoredStore store;
   private final Reporter reporter;
   private final List<String> reasons = new ArrayList<>();
   private final Queue<Pending> pending = new ArrayDeque<>();
@@ -82,7 +81,7 @@ public final class RestoreWrites {
 
   private Tally groupTally = new Tally();
 
-  public RestoreWrites(RawStore store, Reporter reporter) {
+  public RestoreWrites(RestoredStore store, Reporter reporter) {
     this.store = store;
     this.reporter = reporter;
   }
@@ -126,19 +125,8 @@ public final class RestoreWrites {
 
   private void begin(List<Put> puts, Tally tally) {
     Put first = puts.get(0);
-    if (store instanceof RestoredStore node) {
-      List<Put> several = puts.size() > 1 ? puts : List.of();
-      begin(() -> node.putAll(puts), several, () -> describe(first.key()), tally);
-      return;
-    }
-    // A program's own implementation of the store has no conditional writes.
-    for (Put put : puts) {
-      begin(
-          () -> store.put(put.key(), put.value()).thenApply(done -> 1),
-          List.of(),
-          () -> describe(put.key()),
-          tally);
-    }
+    List<Put> several = puts.size() > 1 ? puts : List.of();
+    begin(() -> store.putAll(puts), several, () -> describe(first.key()), tally);
   }
 
   private void begin(

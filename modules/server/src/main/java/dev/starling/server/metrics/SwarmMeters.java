@@ -11,7 +11,7 @@ import dev.starling.core.api.Rtt;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.Swarm;
-import dev.starling.swarm.internal.host.Build;
+import dev.starling.swarm.internal.host.HostedNode;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -90,7 +90,7 @@ final class SwarmMeters {
         "Version of Starling and name of this node; always 1",
         Tags.of("version", swarm.self().version(), "node", swarm.self().name()),
         () -> 1);
-    String commit = Build.commitOf(swarm, swarm.self().name());
+    String commit = HostedNode.of(swarm).commitOf(swarm.self().name());
     gauge(
         "starling.build.info",
         "Version and commit of Starling; always 1",

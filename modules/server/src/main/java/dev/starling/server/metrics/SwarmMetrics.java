@@ -45,7 +45,7 @@ public final class SwarmMetrics implements MeterBinder, AutoCloseable {
         swarm,
         tags,
         millis ->
-            swarm instanceof HostedNode
+            HostedNode.of(swarm).isReal()
                 ? CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS)
                 : Runnable::run);
   }

@@ -56,9 +56,13 @@ import dev.starling.swarm.internal.disk.DiskJournal;
 import dev.starling.swarm.internal.events.ChangeLog;
 import dev.starling.swarm.internal.events.StartEvents;
 import dev.starling.swarm.internal.host.Build;
+import dev.starling.swarm.internal.host.ClientInbox;
 import dev.starling.swarm.internal.host.HostedNode;
+import dev.starling.swarm.internal.host.JobBoard;
 import dev.starling.swarm.internal.host.Mirroring;
 import dev.starling.swarm.internal.host.NetworkDiagnosis;
+import dev.starling.swarm.internal.host.OutboxListing;
+import dev.starling.swarm.internal.host.RestoredStore;
 import dev.starling.swarm.internal.host.TagHold;
 import dev.starling.swarm.internal.host.WatchedFile;
 import dev.starling.swarm.internal.leader.Departure;
@@ -706,6 +710,36 @@ public final class SwarmNode implements Swarm, HostedNode {
   @Override
   public List<Problem> problems() {
     return loop.problems();
+  }
+
+  @Override
+  public boolean isReal() {
+    return true;
+  }
+
+  @Override
+  public JobBoard jobs() {
+    return (JobBoard) topology();
+  }
+
+  @Override
+  public RestoredStore store() {
+    return (RestoredStore) overlay().raw();
+  }
+
+  @Override
+  public OutboxListing outboxListing() {
+    return (OutboxListing) outbox();
+  }
+
+  @Override
+  public ClientInbox.Source inboxes() {
+    return (ClientInbox.Source) comms();
+  }
+
+  @Override
+  public @Nullable String quorumRefusal() {
+    return jobs().quorumRefusal();
   }
 
   @Override

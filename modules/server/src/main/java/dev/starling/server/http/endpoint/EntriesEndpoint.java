@@ -48,12 +48,10 @@ record EntriesEndpoint(NodeHandle node) implements Endpoint {
     String next = position == null ? null : position.text();
     paging.link(exchange, next, "kind");
     Overlay overlay = swarm.overlay();
-    // The timestamps in a program's own implementation of Swarm need not be times.
-    OverlaySnapshot stored =
-        swarm instanceof HostedNode ? overlay.snapshot() : OverlaySnapshot.EMPTY;
+    OverlaySnapshot stored = overlay.snapshot();
     boolean hasEntities =
         page.items().stream().anyMatch(item -> item.kind() == Listing.Kind.ENTITY);
-    long leadMillis = hasEntities && swarm instanceof HostedNode self ? self.stampLeadMillis() : 0;
+    long leadMillis = hasEntities ? HostedNode.of(swarm).stampLeadMillis() : 0;
     return new Entries(
         page.items().stream().map(item -> fields(item, stored, leadMillis)).toList(),
         next,

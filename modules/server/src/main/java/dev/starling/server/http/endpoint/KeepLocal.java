@@ -12,6 +12,7 @@ import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.http.transport.Query;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.HostedNode;
 import dev.starling.swarm.internal.host.RestoredStore;
 import dev.starling.swarm.internal.host.RestoredStore.Put;
 import java.util.List;
@@ -38,21 +39,7 @@ record KeepLocal(Swarm swarm, RestoredStore store) {
         || exchange.queryParam(LeasedWrite.LEASE) != null) {
       throw Query.unusable(PARAMETER, "only for a write without ack, lease and condition");
     }
-    RestoredStore store = storeOf(swarm);
-    if (store == null) {
-      exchange.warn("This node ignores the parameter " + PARAMETER + ".");
-      return null;
-    }
-    return new KeepLocal(swarm, store);
-  }
-
-  /** A program's own implementation of the overlay has no conditional writes. */
-  private static @Nullable RestoredStore storeOf(Swarm swarm) {
-    try {
-      return swarm.overlay().raw() instanceof RestoredStore store ? store : null;
-    } catch (UnsupportedOperationException e) {
-      return null;
-    }
+    return new KeepLocal(swarm, HostedNode.of(swarm).store());
   }
 
   /**

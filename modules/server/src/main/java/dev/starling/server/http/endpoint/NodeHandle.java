@@ -64,6 +64,7 @@ public final class NodeHandle {
 
   record Running(
       Swarm swarm,
+      HostedNode host,
       EventLog events,
       ReceivedMessages messages,
       @Nullable ClientInbox inbox,
@@ -107,7 +108,9 @@ public final class NodeHandle {
 
   /** Called when the node has started. Starts to record events and messages. */
   public void started(Swarm swarm) {
-    ClientInbox inbox = receiver == Receiver.CLIENT ? openInbox(swarm) : null;
+    HostedNode node = HostedNode.of(swarm);
+    var unused = node.store(); // Refuses a mock now, and not at some request.
+    ClientInbox inbox = receiver == Receiver.CLIENT ? node.inboxes().openInbox() : null;
     EventLog events = new EventLog(swarm.self().incarnation());
     ReceivedMessages messages = new ReceivedMessages(KEPT_MESSAGE_BYTES);
     List<Subscription> subscriptions = new ArrayList<>();
@@ -119,7 +122,7 @@ public final class NodeHandle {
           }
         };
     TagHold hold = start;
-    if (hold != null && swarm instanceof HostedNode node) {
+    if (hold != null) {
       node.subscribeFromStart(recorder); // Ends with the node.
     } else {
       subscriptions.add(swarm.subscribe(recorder));
@@ -129,23 +132,17 @@ public final class NodeHandle {
     }
     PeerProcesses processes = new PeerProcesses(swarm);
     subscriptions.add(processes.serve());
-    running.complete(new Running(swarm, events, messages, inbox, processes, subscriptions));
+    running.complete(new Running(swarm, node, events, messages, inbox, processes, subscriptions));
     if (hold != null) {
       hold.release();
     }
   }
 
-  private static ClientInbox openInbox(Swarm swarm) {
-    if (swarm.comms() instanceof ClientInbox.Source source) {
-      return source.openInbox();
-    }
-    throw new IllegalArgumentException("an inbox needs a node from Swarm.builder()");
-  }
-
   /** Called before the node ends. Waits while clients finish the messages that it has accepted. */
   public void drain() {
     draining = true;
-    if (!leaving && running.isDone() && running.join().swarm() instanceof HostedNode node) {
+    if (!leaving && running.isDone()) {
+      HostedNode node = running.join().host();
       node.expectLeaving();
       node.drain(topic -> false);
     }
@@ -153,8 +150,8 @@ public final class NodeHandle {
 
   /** See {@link HostedNode#showFailure}. Does nothing while the node starts. */
   public void showFailure(WatchedFile file, @Nullable String failure) {
-    if (running.isDone() && running.join().swarm() instanceof HostedNode node) {
-      node.showFailure(file, failure);
+    if (running.isDone()) {
+      running.join().host().showFailure(file, failure);
     }
   }
 

@@ -13,6 +13,8 @@ import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.JsonValueReader;
 import dev.starling.swarm.Outbox;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.HostedNode;
+import dev.starling.swarm.internal.host.OutboxListing;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -72,39 +74,31 @@ record OutboxEndpoint(NodeHandle node) {
 
   private CompletionStage<String> store(
       String to, Value body, Duration lifetime, @Nullable String key) {
-    try {
-      return key == null
-          ? outbox().send(to, body, lifetime)
-          : outbox().send(to, body, lifetime, key);
-    } catch (UnsupportedOperationException e) {
-      throw new ApiError(HttpStatus.CONFLICT, WriteRequests.sentence(e));
-    }
+    return key == null ? outbox().send(to, body, lifetime) : outbox().send(to, body, lifetime, key);
   }
 
   private void list(Exchange exchange) {
-    new OutboxReading(exchange, outbox()).list();
+    new OutboxReading(exchange, listing()).list();
   }
 
   private void show(Exchange exchange) {
-    Outbox outbox = outbox();
-    new OutboxReading(exchange, outbox)
-        .show(outbox.outcome(Route.id(exchange)).orElseThrow(OutboxEndpoint::unknown));
+    new OutboxReading(exchange, listing())
+        .show(outbox().outcome(Route.id(exchange)).orElseThrow(OutboxEndpoint::unknown));
   }
 
   private void cancel(Exchange exchange) throws InterruptedException {
     exchange.json(
         OutboxReading.fields(
-            outbox(),
+            listing(),
             await(outbox().cancel(Route.id(exchange))).orElseThrow(OutboxEndpoint::unknown)));
   }
 
-  /** A program may serve its own implementation of an earlier release's {@code Swarm}. */
+  private OutboxListing listing() {
+    return HostedNode.of(node.swarm()).outboxListing();
+  }
+
   private Outbox outbox() {
-    try {
-      return node.swarm().outbox();
-    } catch (UnsupportedOperationException e) {
-      throw new ApiError(HttpStatus.CONFLICT, "This node has no outbox.");
-    }
+    return node.swarm().outbox();
   }
 
   private static ApiError unknown() {

@@ -3,15 +3,12 @@ package dev.starling.server.http.endpoint;
 import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.OutboxMessage.State;
 import dev.starling.core.api.Value;
-import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
-import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.http.transport.Query;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.Json;
 import dev.starling.server.json.JsonValueWriter;
-import dev.starling.swarm.Outbox;
 import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.internal.host.OutboxListing;
 import java.util.ArrayList;
@@ -27,7 +24,7 @@ import java.util.stream.Stream;
 import tools.jackson.core.JsonGenerator;
 
 /** Answers one request for messages of the outbox. */
-record OutboxReading(Exchange exchange, Outbox outbox) {
+record OutboxReading(Exchange exchange, OutboxListing listing) {
   static final String BODY_BYTES = "bodyBytes";
   private static final String OUTCOME = "outcome";
   private static final String TO = "to";
@@ -53,7 +50,7 @@ record OutboxReading(Exchange exchange, Outbox outbox) {
     FALSE
   }
 
-  static Map<String, Object> fields(Outbox outbox, OutboxMessage message) {
+  static Map<String, Object> fields(OutboxListing listing, OutboxMessage message) {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("id", message.id());
     fields.put("to", message.to());
@@ -62,7 +59,7 @@ record OutboxReading(Exchange exchange, Outbox outbox) {
     fields.put("lifetimeMs", message.lifetimeMillis());
     fields.put("outcome", JsonNames.of(message.state()));
     fields.put("mayHaveArrived", message.mayHaveArrived());
-    String blocked = outbox instanceof OutboxListing listing ? listing.whyBlocked(message) : null;
+    String blocked = listing.whyBlocked(message);
     if (blocked != null) {
       fields.put(BLOCKED, blocked);
     }
@@ -79,12 +76,7 @@ record OutboxReading(Exchange exchange, Outbox outbox) {
     State state = query.choice(OUTCOME, State.PENDING);
     int limit = query.number("limit", Integer.MAX_VALUE, Integer.MAX_VALUE);
     boolean selects = LIST_PARAMETERS.stream().anyMatch(name -> !name.equals("limit") && has(name));
-    if (!(outbox instanceof OutboxListing listing)) {
-      if (selects) {
-        throw new ApiError(HttpStatus.CONFLICT, "This outbox only lists its pending messages.");
-      }
-      write(outbox.pending(limit).stream().map(each -> fields(outbox, each)));
-    } else if (FILTERS.stream().anyMatch(this::has)
+    if (FILTERS.stream().anyMatch(this::has)
         || (Paging.isWanted(exchange) && (selects || limit <= PageQuery.MAX_LIMIT))) {
       Paging paging = Paging.of(exchange);
       Stream<OutboxMessage> rest =
@@ -94,9 +86,9 @@ record OutboxReading(Exchange exchange, Outbox outbox) {
                   .filter(each -> !has(OUTCOME) || each.state() == state)
                   .stream()
               : WriteRequests.checked(() -> listing.list(state, paging.after()));
-      writePage(paging, rest.iterator(), filter(listing, paging));
+      writePage(paging, rest.iterator(), filter(paging));
     } else {
-      write(listing.list(state, null).limit(limit).map(each -> fields(outbox, each)));
+      write(listing.list(state, null).limit(limit).map(each -> fields(listing, each)));
     }
   }
 
@@ -105,7 +97,7 @@ record OutboxReading(Exchange exchange, Outbox outbox) {
   }
 
   /** Only the hash of a key is stored, so a search finds it only as a whole. */
-  private Predicate<OutboxMessage> filter(OutboxListing listing, Paging paging) {
+  private Predicate<OutboxMessage> filter(Paging paging) {
     Query query = new Query(exchange);
     String to = exchange.queryParam(TO);
     Truth blocked = query.choice(BLOCKED, Truth.class);
@@ -118,7 +110,7 @@ record OutboxReading(Exchange exchange, Outbox outbox) {
             && (blocked == null || (blocked == Truth.TRUE) == (listing.whyBlocked(each) != null))
             && (search.isEmpty()
                 || each.id().equals(idOfKey)
-                || paging.matches(Json.text(fields(outbox, each))));
+                || paging.matches(Json.text(fields(listing, each))));
   }
 
   private void writePage(
@@ -163,7 +155,7 @@ record OutboxReading(Exchange exchange, Outbox outbox) {
                 .toList());
     List<Map<String, Object>> all = new ArrayList<>();
     for (OutboxMessage message : messages) {
-      Map<String, Object> fields = fields(outbox, message);
+      Map<String, Object> fields = fields(listing, message);
       Value body = bodies.get(message.id());
       if (body != null) {
         fields.put("body", body);
@@ -175,7 +167,7 @@ record OutboxReading(Exchange exchange, Outbox outbox) {
 
   /** The other fields are in memory, and are answered also if the disk hangs. */
   private Map<String, Value> read(List<String> ids) {
-    if (ids.isEmpty() || !(outbox instanceof OutboxListing listing)) {
+    if (ids.isEmpty()) {
       return Map.of();
     }
     exchange.header("Cache-Control", "no-store");

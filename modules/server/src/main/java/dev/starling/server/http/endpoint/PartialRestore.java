@@ -12,9 +12,9 @@ import dev.starling.server.internal.KeySelection;
 import dev.starling.server.internal.RestoreMemory;
 import dev.starling.server.internal.RestoreWrites;
 import dev.starling.server.internal.SavedValues;
-import dev.starling.swarm.RawStore;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.HostedNode;
+import dev.starling.swarm.internal.host.RestoredStore;
 import dev.starling.swarm.internal.host.RestoredStore.Put;
 import java.io.IOException;
 import java.io.InputStream;
@@ -58,6 +58,7 @@ final class PartialRestore implements BackupReader.Content, SavedValues {
   private record Entry(OverlayKey key, Value.Dictionary value, long writtenMillis) {}
 
   private final Swarm swarm;
+  private final HostedNode host;
   private final KeySelection keys;
   private final boolean overwrite;
   private final RestoreMemory memory;
@@ -80,7 +81,8 @@ final class PartialRestore implements BackupReader.Content, SavedValues {
     this.keys = keys;
     this.overwrite = overwrite;
     this.memory = new RestoreMemory(swarm);
-    this.leadMillis = swarm instanceof HostedNode node ? node.stampLeadMillis() : 0;
+    this.host = HostedNode.of(swarm);
+    this.leadMillis = host.stampLeadMillis();
   }
 
   /** Reads and checks a backup. Fails like {@link Restore#read}. */
@@ -126,7 +128,7 @@ final class PartialRestore implements BackupReader.Content, SavedValues {
 
   /** Changes the swarm, and blocks until the node has stored everything. Call it once. */
   Result apply(Restore.Progress progress) throws IOException, InterruptedException {
-    RawStore store = swarm.overlay().raw();
+    RestoredStore store = host.store();
     long total = values.sum() + wanted.size();
     RestoreWrites writes = new RestoreWrites(store, () -> progress.report(values.sum(), total));
     while (!wanted.isEmpty()) {

@@ -59,9 +59,7 @@ record SendEndpoint(NodeHandle node) implements Endpoint {
             : WriteRequests.checked(() -> comms.send(to, content, priority, lifetime));
     SendOutcome outcome = WriteRequests.await(dispatch.outcome());
     SendOutcome.Reason reason = outcome.reason();
-    if (reason == SendOutcome.Reason.NOT_ALLOWED
-        && node.swarm() instanceof HostedNode self
-        && self.isRestricted()) {
+    if (reason == SendOutcome.Reason.NOT_ALLOWED && HostedNode.of(node.swarm()).isRestricted()) {
       throw new ApiError(
           HttpStatus.FORBIDDEN,
           "This restricted leaf may not send to \"%s\"; that needs a grant to: in the rights of its bases, and a receiver that is no leaf."

@@ -55,6 +55,7 @@ record FleetRow(
             .filter(problem -> problem.code().equals("outbox-blocked"))
             .map(Problem::about)
             .collect(Collectors.toSet());
+    HostedNode host = HostedNode.of(swarm);
     List<FleetRow> rows = new ArrayList<>();
     for (NodeHealth health : nodes) {
       String node = health.node();
@@ -66,7 +67,7 @@ record FleetRow(
               roles.get(node),
               links.get(node),
               processes.get(node),
-              swarm instanceof HostedNode base ? base.problemsOf(node) : List.of(),
+              host.problemsOf(node),
               blocked.contains(node),
               pending.getOrDefault(node, 0L)));
     }
@@ -101,8 +102,8 @@ record FleetRow(
       words.add(quality());
       words.add("leaf");
       words.add(process == null ? "" : process.version());
-      words.add(Objects.toString(PeerView.commitOf(swarm, health), ""));
-      PeerView.tagsOf(swarm, node).forEach((key, value) -> words.add(key + "=" + value));
+      words.add(Objects.toString(HostedNode.of(swarm).commitOfMember(health), ""));
+      swarm.monitor().tags(node).forEach((key, value) -> words.add(key + "=" + value));
     }
     words.add(hasProblems() ? "with problems" : "");
     words.add(pending > 0 ? "pending" : "");

@@ -7,9 +7,7 @@ import dev.starling.core.api.StrategyStatus;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.Self;
 import dev.starling.swarm.Swarm;
-import dev.starling.swarm.internal.host.Build;
 import dev.starling.swarm.internal.host.HostedNode;
-import dev.starling.swarm.internal.host.OutboxListing;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,9 +61,7 @@ public record NodeView(
           1_000 * gauges.getOrDefault("outbox_oldest_seconds", 0L),
           oldest.isEmpty() ? null : oldest.get(0).to(),
           messages > 0 && listsAbsent ? Absent.all(swarm, swarm.monitor().all()) : List.of(),
-          swarm instanceof HostedNode
-              && swarm.outbox() instanceof OutboxListing own
-              && own.isEnabled());
+          HostedNode.of(swarm).outboxListing().isEnabled());
     }
   }
 
@@ -84,9 +80,7 @@ public record NodeView(
   }
 
   static Map<String, Long> pendingByReceiver(Swarm swarm) {
-    return swarm instanceof HostedNode && swarm.outbox() instanceof OutboxListing outbox
-        ? outbox.pendingByReceiver()
-        : Map.of();
+    return HostedNode.of(swarm).outboxListing().pendingByReceiver();
   }
 
   /** A current problem of this node or of a leaf. */
@@ -124,7 +118,7 @@ public record NodeView(
         self.name(),
         "starling",
         self.version(),
-        Build.commitOf(swarm, self.name()),
+        HostedNode.of(swarm).commitOf(self.name()),
         self.startedAtMillis(),
         Math.max(0, nowMillis - self.startedAtMillis()),
         swarm.topology().role().text(),
@@ -134,7 +128,7 @@ public record NodeView(
         swarm.problems().stream().map(ProblemView::of).toList(),
         swarm.strategies().stream().map(StrategyView::of).toList(),
         ProcessInfo.of(swarm),
-        PeerView.tagsOf(swarm, self.name()),
+        swarm.monitor().tags(self.name()),
         swarm.monitor().isLeaf(self.name()),
         OutboxSize.of(swarm, !hasRows),
         swarm.unsentWrites(),

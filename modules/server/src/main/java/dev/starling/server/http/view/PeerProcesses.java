@@ -100,7 +100,7 @@ public final class PeerProcesses {
   }
 
   private boolean mayCall() {
-    return !(swarm instanceof HostedNode self) || self.mayCall();
+    return HostedNode.of(swarm).mayCall();
   }
 
   private static boolean canAnswer(NodeHealth node) {

@@ -46,20 +46,8 @@ public record PeerView(
     return FleetRow.members(swarm, nodes, known).stream().map(row -> of(swarm, row)).toList();
   }
 
-  static @Nullable String commitOf(Swarm swarm, NodeHealth member) {
-    return swarm instanceof HostedNode hosted ? hosted.commitOfMember(member) : null;
-  }
-
-  /** A program may serve its own implementation of the first release's {@link Swarm}. */
-  static Map<String, String> tagsOf(Swarm swarm, String node) {
-    try {
-      return swarm.monitor().tags(node);
-    } catch (UnsupportedOperationException e) {
-      return Map.of();
-    }
-  }
-
   static PeerView of(Swarm swarm, FleetRow member) {
+    HostedNode host = HostedNode.of(swarm);
     NodeHealth health = Objects.requireNonNull(member.health());
     String node = health.node();
     Rtt rtt = health.rtt();
@@ -80,11 +68,11 @@ public record PeerView(
         health.incarnation().isPresent() ? Long.toString(health.incarnation().getAsLong()) : null,
         health.via(),
         member.process(),
-        tagsOf(swarm, node),
+        swarm.monitor().tags(node),
         member.isLeaf(),
-        commitOf(swarm, health),
+        host.commitOfMember(health),
         member.problems().stream().map(NodeView.ProblemView::of).toList(),
-        swarm instanceof HostedNode base ? base.moreProblemsOf(node) : 0,
+        host.moreProblemsOf(node),
         member.pending());
   }
 

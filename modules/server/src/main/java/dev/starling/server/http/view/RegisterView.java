@@ -70,9 +70,7 @@ public record RegisterView(
   /** Returns null if the node keeps no register. */
   public static @Nullable RegisterView of(
       Swarm swarm, long nowMillis, @Nullable Selection selection) {
-    if (!(swarm instanceof HostedNode base)) {
-      return null;
-    }
+    HostedNode base = HostedNode.of(swarm);
     String map = base.registerMap();
     if (map == null) {
       return null;

@@ -57,9 +57,7 @@ public record NodeHealth(String status, Map<String, Object> details) {
     details.put("majority", quorum.isMet());
     details.put("missingVoters", swarm.topology().voters().missing());
     details.put("waitingFor", readiness.waitingFor().stream().map(Advice::of).toList());
-    boolean serves =
-        readiness.isReady()
-            || (!needsMajority && swarm instanceof HostedNode node && node.keepsServing());
+    boolean serves = readiness.isReady() || (!needsMajority && HostedNode.of(swarm).keepsServing());
     return new NodeHealth(serves ? "UP" : "OUT_OF_SERVICE", details);
   }
 

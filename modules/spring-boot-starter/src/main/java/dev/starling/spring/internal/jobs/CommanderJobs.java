@@ -11,6 +11,7 @@ import dev.starling.spring.internal.support.BeanMethod;
 import dev.starling.spring.internal.support.StartingThread;
 import dev.starling.swarm.CommanderTerm;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.HostedNode;
 import dev.starling.swarm.internal.host.JobBoard;
 import dev.starling.swarm.internal.host.JobView;
 import java.lang.System.Logger.Level;
@@ -45,10 +46,7 @@ public final class CommanderJobs
   private static final Duration OPENING = Duration.ofSeconds(2);
 
   private final Swarm swarm;
-
-  /** Null if the application has its own implementation of {@link Swarm}. */
-  private final @Nullable JobBoard board;
-
+  private final JobBoard board;
   private final ConfigurableApplicationContext context;
 
   /** Whether the node belongs to a parent context, which has completed its list of jobs. */
@@ -77,7 +75,7 @@ public final class CommanderJobs
           "the bean Swarm is a mock, on which no job or listener can run; set starling.enabled=false in this test");
     }
     this.swarm = swarm;
-    this.board = swarm.topology() instanceof JobBoard own ? own : null;
+    this.board = HostedNode.of(swarm).jobs();
     this.context = context;
     this.isChild = context.getBeanNamesForType(Swarm.class, true, false).length == 0;
     this.hasDeputies = deputies == null || deputies;
@@ -182,13 +180,9 @@ public final class CommanderJobs
 
   private boolean runsElsewhere(Job job) {
     JobView now = view;
-    Token command = board == null ? commanderToken() : now.command();
+    Token command = now.command();
     boolean isOther = command != null && !command.node().equals(swarm.self().name());
-    return job.hasOtherDeputy || (isOther && (board == null || !hasDeputies || now.has(job.name)));
-  }
-
-  private @Nullable Token commanderToken() {
-    return swarm.topology().commander().map(Commander::token).orElse(null);
+    return job.hasOtherDeputy || (isOther && (!hasDeputies || now.has(job.name)));
   }
 
   @Override
@@ -205,27 +199,21 @@ public final class CommanderJobs
     started = true;
     jobs.values().forEach(this::announce);
     swarm.topology().watchCommander(this::handleCommander);
-    if (board != null) {
-      board.setStarting(false);
-      board.watchJobs(this::handleView);
-      if (hasDeputies) {
-        Deputy own = new Deputy(swarm, board, this, jobs.keySet());
-        deputy = own;
-        own.add(jobs.values());
-      }
+    board.setStarting(false);
+    board.watchJobs(this::handleView);
+    if (hasDeputies) {
+      Deputy own = new Deputy(swarm, board, this, jobs.keySet());
+      deputy = own;
+      own.add(jobs.values());
     }
   }
 
   private void announce(Job job) {
-    if (board == null) {
-      swarm.topology().whileCommander(term -> open(job, term));
-      return;
-    }
     board.whileCommander(
         job.name,
         term -> {
           try {
-            awaitDeputy(job, term, board);
+            awaitDeputy(job, term);
           } finally {
             board.reportLacked(job.name, null);
           }
@@ -239,8 +227,7 @@ public final class CommanderJobs
   }
 
   /** Returns when no deputy runs the job, and this node has the data that the last one wrote. */
-  private void awaitDeputy(Job job, CommanderTerm term, JobBoard board)
-      throws InterruptedException {
+  private void awaitDeputy(Job job, CommanderTerm term) throws InterruptedException {
     long startNanos = System.nanoTime();
     while (term.isCurrent()) {
       try {
@@ -365,13 +352,7 @@ public final class CommanderJobs
   /** Has its own lock, because it is also called under that of a gate. */
   private void announcePause() {
     synchronized (pauseLock) {
-      Role now = swarm.topology().role();
-      if (board != null) {
-        board.setPaused(stopping);
-      } else if (now == Role.COMMANDER || now == Role.WINGMATE) {
-        // The request fails if no other node could command, which is no error here.
-        var unused = swarm.topology().requestRole(stopping ? Role.WINGMATE : Role.AUTO);
-      }
+      board.setPaused(stopping);
     }
   }
 

@@ -2,9 +2,7 @@ package dev.starling.spring.internal.jobs;
 
 import dev.starling.spring.CommanderOnly;
 import dev.starling.spring.internal.support.Proxies;
-import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.HostedNode;
-import dev.starling.swarm.internal.host.JobBoard;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -145,11 +143,9 @@ public final class CommanderOnlyPostProcessor
 
   @Override
   public Object postProcessBeforeInitialization(Object bean, String beanName) {
-    if (bean instanceof HostedNode
-        && bean instanceof Swarm swarm
-        && swarm.topology() instanceof JobBoard board) {
+    if (bean instanceof HostedNode node) {
       // The node may command long before all beans, and so all jobs, are known.
-      board.setStarting(true);
+      node.jobs().setStarting(true);
     }
     Class<?> type = ClassUtils.getUserClass(bean);
     if (!isEligible(type)) {

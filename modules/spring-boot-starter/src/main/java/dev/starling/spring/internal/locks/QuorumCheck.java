@@ -3,7 +3,7 @@ package dev.starling.spring.internal.locks;
 import dev.starling.spring.SwarmLock;
 import dev.starling.spring.internal.support.BeanMethod;
 import dev.starling.swarm.Swarm;
-import dev.starling.swarm.internal.host.JobBoard;
+import dev.starling.swarm.internal.host.HostedNode;
 import java.lang.annotation.Annotation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ public record QuorumCheck(Swarm swarm, ConfigurableListableBeanFactory beans)
 
   /** A leaf or observer has none unless it has seen that the others lack voters. */
   static @Nullable String refusalOf(Swarm swarm) {
-    return swarm.topology() instanceof JobBoard board ? board.quorumRefusal() : null;
+    return HostedNode.of(swarm).quorumRefusal();
   }
 
   @Override

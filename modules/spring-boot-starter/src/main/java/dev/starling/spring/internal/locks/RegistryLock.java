@@ -139,7 +139,7 @@ public class RegistryLock implements Lock {
   }
 
   private boolean hasStarted() {
-    return swarm instanceof HostedNode node && node.keepsServing();
+    return HostedNode.of(swarm).keepsServing();
   }
 
   @Override

@@ -46,7 +46,7 @@ public final class MessageLifecycle implements SmartLifecycle, SmartApplicationL
   /** A runner that adds no further handler for so long may be waiting for its messages. */
   private static final Duration AFTER_HANDLER = Duration.ofSeconds(2);
 
-  private final @Nullable HostedNode node;
+  private final HostedNode node;
   private final Gate gate;
   private final ConfigurableApplicationContext context;
   private final @Nullable Shutdown moment;
@@ -99,7 +99,7 @@ public final class MessageLifecycle implements SmartLifecycle, SmartApplicationL
       ConfigurableApplicationContext context,
       @Nullable Shutdown moment,
       NodeShutdown shutdown) {
-    this.node = swarm instanceof HostedNode hosted ? hosted : null;
+    this.node = HostedNode.of(swarm);
     this.gate = gate;
     this.context = context;
     this.moment = moment;
@@ -133,7 +133,7 @@ public final class MessageLifecycle implements SmartLifecycle, SmartApplicationL
     } else if (event instanceof AvailabilityChangeEvent<?> change
         && change.getState() == ReadinessState.ACCEPTING_TRAFFIC) {
       gate.open();
-    } else if (event instanceof ContextClosedEvent && node != null) {
+    } else if (event instanceof ContextClosedEvent) {
       node.beginStop(); // Executors and lifecycle beans stop next.
     }
   }
@@ -199,7 +199,7 @@ public final class MessageLifecycle implements SmartLifecycle, SmartApplicationL
   @Override
   public void stop() {
     running = false;
-    if (node != null && context.isClosed()) {
+    if (context.isClosed()) {
       if (shutdown.leavesAfterDrain()) {
         node.expectLeaving();
       }

@@ -91,7 +91,8 @@ public final class NodeShutdown implements ApplicationListener<ContextClosedEven
       return;
     }
     var order = new ShutdownOrder(context.getBeanFactory());
-    if (moment != Shutdown.BEFORE_TASKS && swarm instanceof HostedNode node && stays(order)) {
+    HostedNode node = HostedNode.of(swarm);
+    if (moment != Shutdown.BEFORE_TASKS && node.isReal() && stays(order)) {
       node.endCallbacks(topic -> topic.startsWith(EvictionTopic.PREFIX));
     } else {
       leave(caches(), order.mayStillEvict(List.of()));

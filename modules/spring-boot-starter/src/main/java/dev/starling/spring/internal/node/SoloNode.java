@@ -7,8 +7,7 @@ import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
-import dev.starling.swarm.internal.host.DiscardingOutbox;
-import dev.starling.swarm.internal.host.JobBoard;
+import dev.starling.swarm.internal.host.HostedNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,11 +70,10 @@ public final class SoloNode implements DisposableBean {
             .handOverOnShutdown(false);
     TagSettings.read(environment).forEach(builder::tag);
     Swarm started = builder.start().awaitData(Duration.ofSeconds(30));
-    if (BuildPhase.isActive() && started.topology() instanceof JobBoard board) {
-      board.endTasks(); // It still leads, because a bean may need a lock for its start.
-    }
-    if (BuildPhase.isActive() && started.outbox() instanceof DiscardingOutbox outbox) {
-      outbox.discardMessages();
+    if (BuildPhase.isActive()) {
+      HostedNode node = HostedNode.of(started);
+      node.jobs().endTasks(); // It still leads, because a bean may need a lock for its start.
+      node.outboxListing().discardMessages();
     }
     swarm = started;
     waiting.forEach(Runnable::run);

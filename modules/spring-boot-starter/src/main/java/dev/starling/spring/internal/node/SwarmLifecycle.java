@@ -51,11 +51,7 @@ public final class SwarmLifecycle
     this.jobs = jobs;
     this.shutdown = shutdown;
     // Events that happen before the start wait in the queue of this listener.
-    if (swarm instanceof HostedNode node) {
-      node.subscribeFromStart(this::publish);
-    } else {
-      swarm.subscribe(this::publish);
-    }
+    HostedNode.of(swarm).subscribeFromStart(this::publish);
   }
 
   private void publish(SwarmEvent event) {

@@ -204,8 +204,8 @@ public final class TopicListeners extends MethodLifecycle<TopicListener> {
   /** Publishers count the messages in the queues as delivered. */
   @Override
   protected void ending(List<Subscription> all) {
-    if (subscribed instanceof HostedNode hosted) {
-      hosted.finish(all);
+    if (subscribed != null) {
+      HostedNode.of(subscribed).finish(all);
     }
   }
 

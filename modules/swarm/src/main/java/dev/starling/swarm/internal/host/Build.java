@@ -30,11 +30,6 @@ public record Build(String version, @Nullable String commit) {
     return parts.matches() ? new Build(parts.group(1), parts.group(2)) : new Build(text, null);
   }
 
-  /** Returns the commit of a member, or of the swarm's own node; null if it is not known. */
-  public static @Nullable String commitOf(Object swarm, String node) {
-    return swarm instanceof HostedNode hosted ? hosted.commitOf(node) : null;
-  }
-
   /** Returns the form for a hello, such as {@code 1.2.3+0123abcd}. */
   public String text() {
     return commit == null ? version : version + "+" + commit;

@@ -4,18 +4,45 @@ import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.swarm.Subscription;
+import dev.starling.swarm.Swarm;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Implemented by a real node. Thread-safe. */
+/**
+ * What the HTTP server, the Spring starter and the adapters ask of a node beyond its API.
+ * Implemented by a real node. Thread-safe.
+ */
 public interface HostedNode {
   /** The module of the functions that HTTP interfaces call by themselves, to show other nodes. */
   String SERVER_MODULE = "starling_server";
 
   /** Its function that returns the load of a process. */
   String PROCESS_INFO = "process_info";
+
+  /** Returns a real node itself, and a {@link PlainHost} for any other swarm. */
+  static HostedNode of(Swarm swarm) {
+    return swarm instanceof HostedNode node ? node : new PlainHost(swarm);
+  }
+
+  /** Returns whether the node has threads of its own, and runs in real time. */
+  boolean isReal();
+
+  /** Returns the jobs of the program. */
+  JobBoard jobs();
+
+  /** Returns the store, with what backups and restores need of it. */
+  RestoredStore store();
+
+  /** Returns the outbox, with what lists need of it. */
+  OutboxListing outboxListing();
+
+  /** Returns the source of an inbox for clients. */
+  ClientInbox.Source inboxes();
+
+  /** Returns why this node refuses jobs and locks until a quorum is chosen; otherwise null. */
+  @Nullable String quorumRefusal();
 
   /** Returns the problems that a leaf has reported to this node; none for any other node. */
   List<Problem> problemsOf(String node);
@@ -33,9 +60,7 @@ public interface HostedNode {
   @Nullable String commitOf(String node);
 
   /** Same as {@link #commitOf}, without a search among the members. */
-  default @Nullable String commitOfMember(NodeHealth member) {
-    return commitOf(member.node());
-  }
+  @Nullable String commitOfMember(NodeHealth member);
 
   /** Returns whether the rights of this node let it call functions of others. */
   boolean mayCall();
@@ -94,17 +119,11 @@ public interface HostedNode {
   @Nullable String registerMap();
 
   /** Returns whether a line {@code refuse} in the rights of this node matches a name. */
-  default boolean suspends(String node) {
-    return false;
-  }
+  boolean suspends(String node);
 
   /** Returns whether this node is a restricted leaf. */
-  default boolean isRestricted() {
-    return false;
-  }
+  boolean isRestricted();
 
   /** Returns whether the rights of this node restrict any leaf. */
-  default boolean restrictsAny() {
-    return false;
-  }
+  boolean restrictsAny();
 }

@@ -14,6 +14,9 @@ public interface OutboxListing {
   /** Returns whether the node has a data directory, without which it stores no message. */
   boolean isEnabled();
 
+  /** Accepts all further messages, and neither stores nor sends them. For a step of a build. */
+  void discardMessages();
+
   /** Returns how many messages are pending for each receiver that has any. */
   Map<String, Long> pendingByReceiver();
 

@@ -14,7 +14,6 @@ import dev.starling.core.port.Now;
 import dev.starling.core.value.ValueMemory;
 import dev.starling.swarm.Outbox;
 import dev.starling.swarm.internal.host.Conversions;
-import dev.starling.swarm.internal.host.DiscardingOutbox;
 import dev.starling.swarm.internal.host.OutboxListing;
 import dev.starling.swarm.internal.loop.Backlog;
 import dev.starling.swarm.internal.loop.CoreAccess;
@@ -36,7 +35,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Outbox}: passes changes to the core, and reads what the disk has. */
-public final class OutboxView implements Outbox, OutboxListing, DiscardingOutbox {
+public final class OutboxView implements Outbox, OutboxListing {
   private final CoreAccess loop;
   private final Index index;
   private final Runnable catchUp;

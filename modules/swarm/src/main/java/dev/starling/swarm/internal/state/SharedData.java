@@ -1,6 +1,5 @@
 package dev.starling.swarm.internal.state;
 
-import dev.starling.core.api.Ack;
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
@@ -63,20 +62,7 @@ public final class SharedData {
     if (map instanceof MapView<K, Value> view) {
       return view.withCodec(codec);
     }
-    throw unsupported(map, "codecs");
-  }
-
-  /** Implements {@code withAck} for a view that cannot wait for other nodes. */
-  public static <T> T onlyLocal(T view, Ack ack) {
-    if (ack != Ack.LOCAL) {
-      throw unsupported(view, "acknowledgements");
-    }
-    return view;
-  }
-
-  /** Returns the failure of a method that only the views of a node have. */
-  public static UnsupportedOperationException unsupported(Object view, String what) {
-    return new UnsupportedOperationException(view.getClass().getName() + " has no " + what);
+    throw new UnsupportedOperationException(map.getClass().getName() + " has no codecs");
   }
 
   public <E> SharedSet<E> set(String name, Class<E> elementType) {
