@@ -79,8 +79,8 @@ class BackupCommandTest {
       assertEquals(1, refused.exitCode());
       assertTrue(refused.err().contains("--incomplete"), refused.err());
       assertEquals("last night", Files.readString(file));
-      URL formatOne = URI.create(a.url() + "/api/v1/backup").toURL();
-      assertEquals(409, ((HttpURLConnection) formatOne.openConnection()).getResponseCode());
+      URL direct = URI.create(a.url() + "/api/v1/backup").toURL();
+      assertEquals(409, ((HttpURLConnection) direct.openConnection()).getResponseCode());
 
       Run forced = Run.of("backup", "--url=" + a.url(), "--incomplete", file.toString());
       assertEquals(0, forced.exitCode(), forced.err());

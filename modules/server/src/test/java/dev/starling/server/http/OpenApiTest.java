@@ -215,6 +215,7 @@ class OpenApiTest {
     call(200, "POST restore?mode=fill_only&only=sets/s/*", call(200, "GET backup?format=2", ""));
     call(200, "GET backup?incomplete=true", "");
     call(422, "GET backup?incomplete=perhaps", "");
+    call(422, "GET backup?format=1", "");
     call(200, "POST restore?mode=none", "");
     call(422, "POST restore?mode=none", call(200, "GET backup?format=2", ""));
     places.forEach(this::remove);

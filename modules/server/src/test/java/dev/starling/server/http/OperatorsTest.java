@@ -51,13 +51,13 @@ class OperatorsTest {
       node.call(204, "DELETE locks/a?token=" + first, "");
       node.call(409, "DELETE locks/a?token=" + first, "");
       node.call(409, "POST voters/reset", "");
-      String backup = node.start("GET backup?format=2", "").join().body();
+      String backup = node.start("GET backup", "").join().body();
       node.call(422, "POST restore?mode=overwrite", "damaged");
       for (String mode : List.of("fill", "overwrite")) {
         assertEquals(200, node.start("POST restore?mode=" + mode, backup).join().statusCode());
       }
       node.call(204, "PUT maps/m/k", "1");
-      String withMap = node.start("GET backup?format=2", "").join().body();
+      String withMap = node.start("GET backup", "").join().body();
       for (String mode : List.of("fill_only", "overwrite_only")) {
         String call = "POST restore?only=maps/m/*&only=sets/s/%0A&mode=" + mode;
         assertEquals(200, node.start(call, withMap).join().statusCode());

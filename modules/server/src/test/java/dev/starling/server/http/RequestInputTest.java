@@ -132,6 +132,16 @@ class RequestInputTest {
   }
 
   @Test
+  void aBackupHasFormatTwoAndAChecksum() throws Exception {
+    String backup = send("GET", "/backup", "").body();
+    assertTrue(backup.startsWith("{\"backup\":2,") && backup.contains("\"checksum\":"), backup);
+
+    HttpResponse<String> refused = send("GET", "/backup?format=1", "");
+    assertEquals(422, refused.statusCode());
+    assertTrue(refused.body().contains("writes no other format"), refused.body());
+  }
+
+  @Test
   void durationsAndNamesHaveTheUsualForms() throws Exception {
     for (String query :
         List.of("ttlMs=90000", "ttl=1m30s", "TTL=PT90S", "ttl_ms=90+s", "ttl=90s&ttl=90s")) {
@@ -185,7 +195,7 @@ class RequestInputTest {
     assertFalse(warning(busted).contains("\"b\""), "at most three warnings");
 
     assertTrue(raw("GET /api/v1/maps?x=%zz HTTP/1.1", "A: b").startsWith("HTTP/1.1 200"));
-    assertTrue(warning(send("PUT", "/maps/warned/k?ttlMs=9000&ttlMs=1", "1")).contains("twice"));
+    assertEquals(422, send("PUT", "/maps/warned/k?ttlMs=9000&ttlMs=1", "1").statusCode());
     assertTrue(warning(send("PUT", "/sets/warned/k", "true")).contains("body is ignored"));
     HttpResponse<String> field = send("POST", "/counters/warned", "{\"add\":2,\"a\\r\\nb\":1}");
     assertEquals("2", field.body());

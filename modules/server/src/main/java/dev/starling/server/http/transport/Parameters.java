@@ -18,9 +18,6 @@ final class Parameters {
 
   static final String MILLIS = "Ms";
 
-  /** The first release has used the first of several values of this parameter. */
-  private static final String RELEASED = "ttlMs";
-
   /** The parameter that is a list, and is given once for each element. */
   private static final String REPEATABLE = "only";
 
@@ -49,13 +46,9 @@ final class Parameters {
       List<Target.Parameter> values = given.computeIfAbsent(name, any -> new ArrayList<>());
       values.add(parameter);
       Target.Parameter first = values.get(0);
-      if (name.equals(REPEATABLE) || first.value().equals(parameter.value())) {
-        continue;
-      }
-      if (!first.name().equals(RELEASED) || !parameter.name().equals(RELEASED)) {
+      if (!name.equals(REPEATABLE) && !first.value().equals(parameter.value())) {
         throw Query.unusable(name, "given twice, with different values");
       }
-      exchange.warn("The parameter " + name + " is given twice; the first value counts.");
     }
     return new Parameters(names, given);
   }
