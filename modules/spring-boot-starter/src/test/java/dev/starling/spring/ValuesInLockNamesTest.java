@@ -8,8 +8,6 @@ import dev.starling.spring.internal.support.KeyNames;
 import dev.starling.swarm.SharedMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 
 /** Instances of different releases must give a lock the same name. */
@@ -44,17 +42,5 @@ class ValuesInLockNamesTest {
     var key = new KeyExpression("'order-' + #p0", method, new DefaultListableBeanFactory());
     assertEquals("order-Text[value=a]", key.name(new Object[] {Value.of("a")}));
     assertEquals("order-" + Value.of("a"), key.name(new Object[] {Value.of("a")}));
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"true", "false"})
-  void thePropertyChangesNoKey(String recordText) {
-    System.setProperty("dev.starling.values.recordText", recordText);
-    try {
-      assertEquals("Int[value=1]", KeyNames.ofLock(Value.of(1)));
-      aKeyHasItsValuesInTheFormOfARecord();
-    } finally {
-      System.clearProperty("dev.starling.values.recordText");
-    }
   }
 }

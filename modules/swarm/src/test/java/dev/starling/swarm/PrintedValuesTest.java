@@ -116,17 +116,6 @@ class PrintedValuesTest {
   }
 
   @Test
-  void aPropertyLetsSingleValuesPrintPlainly() {
-    System.setProperty("dev.starling.values.recordText", "false");
-    try {
-      assertEquals("null true 1 1.5 \"a\\n\" :ok Bytes[07]", singleValues());
-      eventsPrintTheirDataInOneLine();
-    } finally {
-      System.clearProperty("dev.starling.values.recordText");
-    }
-  }
-
-  @Test
   void aSingleValueIsReadableInWhatStarlingPrints() {
     record Order(Value id) {}
     Value text = Value.of("a\n");
@@ -148,19 +137,6 @@ class PrintedValuesTest {
       assertTrue(holder.toString().contains("\"a\\n\""), holder::toString);
     }
     assertEquals("Order[id=Text[value=a\n]]", new Order(text).toString());
-  }
-
-  @Test
-  void aPropertyBringsBackTheFormOfARecord() {
-    System.setProperty("dev.starling.values.recordText", "true");
-    try {
-      assertEquals("order-Text[value=a]", "order-" + Value.of("a"));
-      assertEquals(
-          "Change[key=a, before=null, after=Int[value=1]]",
-          new SharedMap.Change<String, Value>("a", null, Value.of(1)).toString());
-    } finally {
-      System.clearProperty("dev.starling.values.recordText");
-    }
   }
 
   @Test

@@ -33,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  * and without escapes. To show its content, or to build a key from it, convert it first: {@code
  * "order-" + id.as(String.class)}.
  *
- * <p>With the system property {@code dev.starling.values.recordText=true}, all values print as
- * records. With {@code false}, single values print as they do in a list.
- *
  * <table>
  * <caption>Java types and their values</caption>
  * <tr><th>Java</th><th>value</th></tr>

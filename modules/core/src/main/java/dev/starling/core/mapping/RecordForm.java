@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
  * asked for; a list, tuple, map or event only on request.
  */
 public final class RecordForm {
-  /** A system property: {@code true} prints all values in this form, and {@code false} none. */
-  private static final String PROPERTY = "dev.starling.values.recordText";
-
   private static volatile BooleanSupplier inUse = () -> false;
   private static volatile BooleanSupplier avoided = () -> false;
 
@@ -61,13 +58,13 @@ public final class RecordForm {
     avoided = condition;
   }
 
-  /** Returns whether the system property is true, or the condition of {@link #useWhile} holds. */
+  /** Returns whether the condition of {@link #useWhile} holds. */
   public static boolean isInUse() {
-    return Boolean.getBoolean(PROPERTY) || inUse.getAsBoolean();
+    return inUse.getAsBoolean();
   }
 
-  /** Returns whether it is false, or the condition of {@link #avoidWhile} holds. */
+  /** Returns whether the condition of {@link #avoidWhile} holds. */
   public static boolean isAvoided() {
-    return "false".equalsIgnoreCase(System.getProperty(PROPERTY)) || avoided.getAsBoolean();
+    return avoided.getAsBoolean();
   }
 }
