@@ -8,6 +8,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +24,8 @@ public final class Demo {
   private static final List<String> JVM_NODES =
       List.of("jvm1" + HOST, "jvm2" + HOST, "jvm3" + HOST);
   private static final String BEAM_NODE = "beam1" + HOST;
+  private static final String KILL =
+      System.getProperty("os.name", "").startsWith("Windows") ? "taskkill -f -pid" : "kill -9";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   /** A node starts in a second or two, but needs longer on a busy machine. */
@@ -44,7 +47,13 @@ public final class Demo {
   private final List<DemoNode> nodes = new ArrayList<>();
   private Agreement agreement = Agreement.NONE;
   private CommanderVotes election = CommanderVotes.NONE;
-  private @Nullable JvmNode killed;
+  private @Nullable String commander;
+
+  /** Whether the nodes have met and have all entities, so that the others can do without one. */
+  private boolean isSettled;
+
+  private final Set<DemoNode> ended = new HashSet<>();
+  private boolean hasKilled;
   private @Nullable Long failoverMillis;
   private final Set<String> problems = new LinkedHashSet<>();
 
@@ -102,8 +111,8 @@ public final class Demo {
   /**
    * Runs the demo to its end.
    *
-   * @return whether every node saw every other node, and all JVM nodes agree on the shared state
-   *     and the commander
+   * @return whether every node saw every other node, and all JVM nodes that still run agree on the
+   *     shared state and the commander
    * @throws IOException if a process cannot be started
    */
   public boolean run() throws IOException, InterruptedException {
@@ -165,7 +174,6 @@ public final class Demo {
     long beginNanos = System.nanoTime();
     boolean wasComplete = false;
     boolean wasReplicated = false;
-    boolean wasElected = false;
     MessageTraffic messages = new MessageTraffic(report::note, erl == null ? null : BEAM_NODE);
     try (EntityTraffic traffic = EntityTraffic.start(jvmNodes, report::note)) {
       do {
@@ -175,22 +183,20 @@ public final class Demo {
           report.note("every node sees every other");
           messages.begin();
         }
-        if (!wasElected && CommanderVotes.poll(jvmNodes).commander() != null) {
-          wasElected = true;
-          report.note("every JVM node follows " + CommanderVotes.poll(jvmNodes).commander());
-        }
+        followCommander();
         // Entities that only the commander has would be lost with it.
-        if (wasReplicated && isTimeToKill(beginNanos)) {
+        if (isTimeToKill(beginNanos)) {
           failOver();
         }
         messages.sendDue(running());
-        if (killed == null && !wasReplicated && Agreement.allHaveAllEntities(jvmNodes)) {
+        if (!wasReplicated && Agreement.allHaveAllEntities(jvmNodes)) {
           wasReplicated = true;
           int entities = Agreement.expectedEntities(jvmNodes);
           report.note("every JVM node shows all %d entities".formatted(entities));
-          report.note(
-              "open %s for a dashboard; Ctrl-C stops the demo"
-                  .formatted(LocalToken.dashboard(jvmNodes.get(0).url())));
+        }
+        if (!isSettled && wasComplete && wasReplicated && commander != null) {
+          isSettled = true;
+          invite();
         }
       } while (!isOver(beginNanos, timeLimit()));
     }
@@ -204,40 +210,76 @@ public final class Demo {
         problems.add(election.describe());
       }
       pollNodes(); // On a busy machine, the first round can take all the time.
-      if (killAfter != null && killed == null) {
+      if (killAfter != null && !hasKilled) {
         problems.add("the demo ended before the commander was killed");
       }
     }
   }
 
+  /** Reports the first commander, and each successor of one that has ended. */
+  private void followCommander() {
+    if (commanderNode() == null) {
+      commander = CommanderVotes.poll(running()).commander();
+      if (commander != null) {
+        report.note("every JVM node follows " + commander);
+        if (isSettled) {
+          invite();
+        }
+      }
+    }
+  }
+
+  private @Nullable JvmNode commanderNode() {
+    return running().stream().filter(node -> node.name().equals(commander)).findAny().orElse(null);
+  }
+
+  /** Names a dashboard that outlasts the commander, and how to kill the commander. */
+  private void invite() {
+    JvmNode leader = commanderNode();
+    JvmNode other =
+        running().stream().filter(node -> !node.equals(leader)).findFirst().orElse(null);
+    JvmNode shown = other == null ? running().get(0) : other;
+    report.note(
+        "open %s for a dashboard; Ctrl-C stops the demo"
+            .formatted(LocalToken.dashboard(shown.url())));
+    if (leader != null && other != null && killAfter == null) {
+      report.note(
+          "to see another node take over, kill the commander %s in another terminal: %s %d"
+              .formatted(leader.name(), KILL, leader.process().pid()));
+    }
+  }
+
   /** Returns the run time. The demo runs longer if the nodes are not ready for the kill yet. */
   private @Nullable Duration timeLimit() {
-    boolean isKillPending = killAfter != null && killed == null;
+    boolean isKillPending = killAfter != null && !hasKilled;
     return length != null && isKillPending ? length.plus(START_TIMEOUT) : length;
   }
 
   private List<JvmNode> running() {
-    return jvmNodes.stream().filter(node -> !node.equals(killed)).toList();
+    return jvmNodes.stream().filter(node -> !ended.contains(node)).toList();
   }
 
   private boolean isTimeToKill(long beginNanos) {
     return killAfter != null
-        && killed == null
-        && seenNodes.complete()
+        && !hasKilled
+        && isSettled
+        && running().size() > 1
         && System.nanoTime() - beginNanos >= killAfter.toNanos();
   }
 
   /** Kills the commander, and measures the time until the others have a new one. */
   private void failOver() throws InterruptedException {
-    CommanderVotes before = CommanderVotes.of(jvmNodes, ELECTION_TIMEOUT);
-    for (JvmNode node : jvmNodes) {
+    CommanderVotes before = CommanderVotes.of(running(), ELECTION_TIMEOUT);
+    for (JvmNode node : running()) {
       if (node.name().equals(before.commander())) {
         report.note("%s commands, and is killed".formatted(node.name()));
-        killed = node;
+        hasKilled = true;
+        ended.add(node);
         long killNanos = System.nanoTime();
         node.process().kill();
         CommanderVotes after = CommanderVotes.of(running(), ELECTION_TIMEOUT);
         if (after.commander() != null) {
+          commander = after.commander();
           failoverMillis = (System.nanoTime() - killNanos) / 1_000_000;
           report.note(
               "every other JVM node follows %s, %d ms later"
@@ -251,7 +293,7 @@ public final class Demo {
 
   private void pollNodes() {
     for (DemoNode node : nodes) {
-      if (node.equals(killed)) {
+      if (ended.contains(node)) {
         continue;
       }
       try {
@@ -268,8 +310,12 @@ public final class Demo {
    */
   private boolean isOver(long beginNanos, @Nullable Duration time) throws InterruptedException {
     for (DemoNode node : nodes) {
-      if (!node.process().isAlive() && !node.equals(killed) && stopped.getCount() > 0) {
-        problems.add(node.name() + " ended before the demo did");
+      if (!node.process().isAlive() && stopped.getCount() > 0 && ended.add(node)) {
+        if (isSettled && !running().isEmpty()) {
+          report.note(node.name() + " has ended; the others go on");
+        } else {
+          problems.add(node.name() + " ended before the demo did");
+        }
       }
     }
     return !problems.isEmpty()

@@ -17,8 +17,8 @@ import picocli.CommandLine.Option;
     description = {
       "Runs three JVM nodes on this machine, each in its own process, and a BEAM node if erl is on"
           + " the PATH. They find each other by gossip on the loopback interface and elect a"
-          + " commander. Each JVM node moves entities, which are replicated to the others.",
-      "Exits with 0 if every node saw every other node, and if at the end all JVM nodes have the"
+          + " commander. Each JVM node moves entities, which are replicated to the others. If you kill a node, the others go on.",
+      "Exits with 0 if every node saw every other node, and if at the end all JVM nodes that still run have the"
           + " same shared state and the same commander."
     })
 public final class DemoCommand extends AppCommand {

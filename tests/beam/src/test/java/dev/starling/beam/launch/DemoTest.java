@@ -2,6 +2,7 @@ package dev.starling.beam.launch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.beam.support.Await;
@@ -19,6 +20,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -104,6 +107,26 @@ class DemoTest {
     }
     assertEquals(2, alive.size(), last);
     assertTrue(alive.contains(summary.path("commander").asString()), last);
+  }
+
+  @Test
+  void goesOnWhenItsCommanderIsKilledAsItAdvises() throws Exception {
+    Process demo = start();
+    try (BufferedReader out = reader(demo)) {
+      Pattern advice = Pattern.compile("kill the commander (\\w+) .*: kill -9 (\\d+)");
+      Matcher first = next(out, advice);
+      ProcessHandle.of(Long.parseLong(first.group(2))).orElseThrow().destroyForcibly();
+      assertNotEquals(first.group(1), next(out, advice).group(1));
+      demo.toHandle().destroy();
+      next(out, Pattern.compile("All JVM nodes follow"));
+      assertEquals(0, demo.waitFor());
+    } finally {
+      demo.destroyForcibly();
+    }
+  }
+
+  private static Matcher next(BufferedReader out, Pattern pattern) {
+    return out.lines().map(pattern::matcher).filter(Matcher::find).findFirst().orElseThrow();
   }
 
   @Test
