@@ -235,7 +235,7 @@ class DashboardTest {
     field(page, "Priority").selectOption("critical");
     field(page, "Body").fill("{\"order\":\"return\",\"n\":1.0}");
     page.locator("[data-form=message] button[type=submit]").click();
-    assertThat(page.locator("[data-form=message] .outcome")).containsText(Pattern.compile("to c"));
+    assertThat(page.locator("[data-form=message] .outcome")).containsText("Pending: c has not");
 
     Await.until(
         "c has the message",

@@ -101,7 +101,7 @@ class FleetTest {
       Locator first = page.locator("#drawer .stored li").first();
       assertThat(first.locator(".stored-blocked")).containsText("IllegalArgumentException");
 
-      first.getByText("Cancel…").click();
+      first.getByText("Cancel…").dblclick();
       assertEquals(2, base.swarm().outbox().pending().size());
       first.getByText("Cancel it").click();
 
@@ -123,8 +123,8 @@ class FleetTest {
       page.locator("#send-message").click();
       Locator form = page.locator("[data-form=message]");
       form.getByLabel("Name").fill(TRUCK);
-      form.getByLabel("Body").fill("[1.0,9007199254740993]");
       for (int orders = 1; orders <= 2; orders++) {
+        form.getByLabel("Body").fill("[1.0,9007199254740993]");
         page.route(
             "**/outbox",
             (Route route) -> {
@@ -133,9 +133,11 @@ class FleetTest {
             },
             new Page.RouteOptions().setTimes(1));
         form.locator("[type=submit]").click();
-        assertThat(form.locator(".outcome")).containsText("does not answer");
+        assertThat(form.locator(".outcome")).containsText("Outcome unknown");
         form.locator("[type=submit]").click();
         assertThat(form.locator(".outcome")).containsText("Stored for " + TRUCK);
+        form.locator("[type=submit]").click();
+        assertThat(form.getByText("Not repeated")).isVisible();
         assertEquals(orders, base.swarm().outbox().pending().size());
       }
       assertThat(page.locator("#outbox .stored-body").first()).hasText("[1.0,9007199254740993]");

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.microsoft.playwright.Page;
 import dev.starling.beam.support.StarlingProcess;
 import dev.starling.erldist.support.Ports;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -53,9 +54,17 @@ class TokenTest {
       assertThat(page.locator("#token")).isFocused();
       assertThat(page.locator("#self")).hasText("…");
 
-      page.keyboard().type("wrong");
-      page.keyboard().press("Enter");
+      for (String wrong : List.of("wrong", "“пароль”")) {
+        page.locator("#token").fill(wrong);
+        page.keyboard().press("Enter");
+        assertThat(page.locator("#token-dialog")).isVisible();
+        assertThat(page.locator("#token-problem")).hasText("That token was refused.");
+      }
+      page.reload();
       assertThat(page.locator("#token-problem")).hasText("That token was refused.");
+      page.keyboard().press("Escape");
+      assertThat(page.locator("#connection-words")).hasText("Token needed");
+      page.getByText("Enter token…").click();
       page.keyboard().type(TOKEN);
       page.keyboard().press("Enter");
       assertThat(page.locator("#token-dialog")).isHidden();
@@ -66,6 +75,11 @@ class TokenTest {
       assertThat(page.locator("#connection-words")).hasText("Live");
       assertEquals(TOKEN, page.evaluate("sessionStorage.getItem('starling-token')"));
       assertEquals(null, page.evaluate("localStorage.getItem('starling-token')"));
+
+      page.locator("#token-change").click();
+      page.locator("#token").fill("wrong");
+      page.keyboard().press("Enter");
+      assertThat(page.locator("#connection-words")).hasText("Token needed");
     }
   }
 }

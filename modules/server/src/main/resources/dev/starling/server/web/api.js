@@ -1,9 +1,12 @@
 // Requests to the node that serves this page.
 
+import { parse } from "./lossless.js";
+import { authorization, replacement } from "./token.js";
+
 // Relative, because a reverse proxy may serve the page under a path of its own.
 const PREFIX = "api/v1";
-const TOKEN = "starling-token";
-const PATIENCE_MS = 5000;
+/** A starting node says after 5 s what it waits for. */
+const PATIENCE_MS = 6000;
 const WRITE_PATIENCE_MS = 12000;
 
 /** A failed request. `detail` says what to do. Status 0 means that there was no response. */
@@ -13,61 +16,11 @@ export class ApiError extends Error {
     this.status = status;
     this.detail = detail;
   }
-}
 
-let token = readToken();
-let askForToken = null;
-
-takeTokenFromLink();
-// After a restart of the node, its new link may be opened in the same tab, which loads nothing.
-addEventListener("hashchange", () => {
-  if (takeTokenFromLink()) location.reload();
-});
-
-/** Keeps the token that the link of a starting node carries, and removes it from the address. */
-function takeTokenFromLink() {
-  const given = /^#token=([\w-]+)$/.exec(location.hash)?.[1];
-  if (given === undefined) return false;
-  keepToken(given);
-  history.replaceState(null, "", location.pathname + location.search);
-  return true;
-}
-
-function keepToken(given) {
-  token = given;
-  try {
-    sessionStorage.setItem(TOKEN, given);
-  } catch {
-    // The token is kept until the page is closed.
+  /** Whether a change that has failed in this way may take effect nevertheless. */
+  get isUnknown() {
+    return [0, 502, 504].includes(this.status);
   }
-}
-
-function readToken() {
-  try {
-    return sessionStorage.getItem(TOKEN);
-  } catch {
-    return null; // storage is disabled
-  }
-}
-
-/**
- * Sets the function that asks the user for the token. Its argument is whether a token was refused;
- * it returns a promise of the token.
- */
-export function onTokenNeeded(ask) {
-  askForToken = ask;
-}
-
-let asking = null;
-
-/** Asks the user once, even if several requests were refused. */
-function newToken(refused) {
-  if (token !== refused) return Promise.resolve();
-  asking ??= askForToken(refused !== null).then((given) => {
-    keepToken(given);
-    asking = null;
-  });
-  return asking;
 }
 
 /** Empty segments, dots, slashes, backslashes and control characters. */
@@ -88,31 +41,43 @@ function safe(target) {
 }
 
 /**
+ * @typedef {{method?: string, body?: string, headers?: Record<string, string>, signal?: AbortSignal, patienceMs?: number}} Options
+ */
+
+/**
  * Sends a request and returns the response if its status is OK. Asks for a token until one is accepted.
+ * The time that the user takes for that does not count against `patienceMs`.
  *
  * @param {string} path
- * @param {{method?: string, body?: string, headers?: Record<string, string>, signal?: AbortSignal}} options
+ * @param {Options} options
  */
-export async function request(path, { method = "GET", body, headers = {}, signal } = {}) {
+export async function request(path, { method = "GET", body, headers = {}, signal, patienceMs } = {}) {
   for (;;) {
-    const used = token;
+    const credentials = await authorization();
     // Pages of other origins cannot add a header, so it passes where a proxy has replaced Host.
-    const all = { ...headers, "Starling-Page": "1" };
-    if (used !== null) all.Authorization = `Bearer ${used}`;
+    const all = { ...headers, ...credentials, "Starling-Page": "1" };
     if (body !== undefined) all["Content-Type"] = "application/json";
-    let response;
-    try {
-      response = await fetch(safe(path), { method, body, headers: all, signal, cache: "no-store" });
-    } catch (error) {
-      throw new ApiError(0, signal?.aborted ? "no answer in time" : "the node does not answer");
-    }
-    if (response.status === 401) {
-      await newToken(used);
-      continue;
-    }
-    if (!response.ok) throw new ApiError(response.status, await detailOf(response));
-    return response;
+    const end = AbortSignal.any([signal, patienceMs && AbortSignal.timeout(patienceMs)].filter(Boolean));
+    const response = await fetch(safe(path), { method, body, headers: all, signal: end, cache: "no-store" }).catch(unanswered);
+    if (response.ok) return response;
+    if (response.status !== 401) throw new ApiError(response.status, await detailOf(response));
+    await replacement(credentials);
   }
+}
+
+function unanswered(error) {
+  throw new ApiError(0, error instanceof TypeError ? "the node does not answer" : "no answer in time");
+}
+
+/**
+ * Same as `request`, and reads the whole answer.
+ *
+ * @param {string} path
+ * @param {Options} options
+ */
+export async function exchange(path, options) {
+  const response = await request(path, options);
+  return { headers: response.headers, text: await response.text().catch(unanswered) };
 }
 
 async function detailOf(response) {
@@ -123,21 +88,23 @@ async function detailOf(response) {
   }
 }
 
-export async function getJson(path) {
-  const response = await request(PREFIX + path, { signal: AbortSignal.timeout(PATIENCE_MS) });
-  return response.json();
-}
+export const getText = async (path) => (await exchange(path, { patienceMs: PATIENCE_MS })).text;
 
-export async function getText(path) {
-  const response = await request(path, { signal: AbortSignal.timeout(PATIENCE_MS) });
-  return response.text();
-}
+export const getJson = async (path) => JSON.parse(await getText(PREFIX + path));
 
-/** Sends a request that changes something. `body` is JSON text. */
-export async function write(method, path, body) {
-  const signal = AbortSignal.timeout(WRITE_PATIENCE_MS);
-  const response = await request(PREFIX + path, { method, body, signal });
-  const text = await response.text();
+/** Reads an answer with values of users, whose numbers keep their digits. */
+export const getData = async (path) => parse(await getText(PREFIX + path));
+
+/**
+ * Sends a request that changes something.
+ *
+ * @param {string} method
+ * @param {string} path
+ * @param {string} [body] JSON text
+ * @param {Options} [options]
+ */
+export async function write(method, path, body, options) {
+  const { text } = await exchange(PREFIX + path, { method, body, patienceMs: WRITE_PATIENCE_MS, ...options });
   return text === "" ? null : JSON.parse(text);
 }
 

@@ -1,8 +1,9 @@
 // Searchable table of the shared data, most recently changed first. For a large store, the node
 // searches, and the table shows one page in the order of the ids.
 
-import { byId, h, keyed, setAttribute, setText } from "./dom.js";
-import { age, plural } from "./format.js";
+import { byId, contains, h, keyed, setAttribute, setText } from "./dom.js";
+import { age, jsonPieces, plural, short } from "./format.js";
+import { isObject } from "./lossless.js";
 import { Pager } from "./pages.js";
 import { store } from "./store.js";
 
@@ -34,7 +35,7 @@ const pager = new Pager(SHOWN, (page) => {
   if (page) store.overlay.replacePage(page, store.selected, store.now());
   pagedCounts = store.overlay.counts;
   draw();
-});
+}, () => store.overlay.changes);
 
 export function start() {
   for (const button of document.querySelectorAll("#data-table [data-sort]")) {
@@ -86,9 +87,10 @@ function drawPage(wanted) {
     return;
   }
   const isSearching = pager.isLoading && wanted !== "";
+  const { ageMs } = pager;
   drawRows(isSearching ? [] : [...page.values()], store.now());
   setText(byId("data-count"), `about ${plural(counts.all, "entry", "entries")}`);
-  setText(byId("data-page"), `Page ${pager.number}, by kind and id`);
+  setText(byId("data-page"), `Page ${pager.number}, by kind and id${ageMs > 2 * REFRESH_MS ? `, as of ${age(ageMs)} ago` : ""}`);
   byId("data-previous").disabled = pager.number === 1;
   byId("data-next").disabled = !pager.hasNext;
   drawNote(
@@ -101,7 +103,7 @@ function drawPage(wanted) {
 function drawAll(wanted) {
   const all = store.overlay.all();
   const total = all.length;
-  const found = wanted === "" ? all : all.filter((mark) => textOf(mark).toLowerCase().includes(wanted));
+  const found = wanted === "" ? all : all.filter((mark) => contains(textOf(mark), wanted));
   const now = store.now();
   const order = ORDERS[sortedBy];
   const ranked = found.map((mark) => ({ mark, rank: order(mark, now) }));
@@ -130,11 +132,11 @@ function drawNote(note) {
 const compare = (a, b) => (a < b ? -1 : a > b ? 1 : 0);
 
 /** Returns the text that the filter searches. Kept with the mark, which is replaced at each change. */
-const textOf = (mark) => (mark.text ??= `${mark.kind} ${mark.id} ${JSON.stringify(mark.value)}`);
+const textOf = (mark) => (mark.text ??= `${mark.kind} ${mark.id} ${words(mark).join("")} ${JSON.stringify(mark.value)}`);
 
 function create(mark) {
   const parts = {
-    value: h("td", { role: "cell", class: "data-value" }),
+    value: h("span", { class: "clamp" }),
     changed: h("td", { role: "cell", class: "num" }),
   };
   const open = () => {
@@ -147,10 +149,10 @@ function create(mark) {
     h(
       "th",
       { role: "rowheader", scope: "row", class: "data-id" },
-      h("button", { class: "node-link", type: "button", onclick: open }, mark.id),
+      h("button", { class: "node-link", type: "button", onclick: open }, h("span", { class: "clamp" }, ...mark.idPieces)),
     ),
     h("td", { role: "cell", class: "data-kind", "data-term": mark.kind }, mark.kind),
-    parts.value,
+    h("td", { role: "cell", class: "data-value" }, parts.value),
     parts.changed,
   );
   row.parts = parts;
@@ -164,16 +166,23 @@ function update(row, mark, now) {
   setAttribute(row, "class", `${isNew ? "is-new" : ""}${isSelected ? " is-selected" : ""}`);
   if (row.shown !== mark) {
     row.shown = mark;
-    setText(row.parts.value, words(mark.value).slice(0, VALUE_LENGTH));
+    setText(row.parts.value, beginning(words(mark)));
   }
   setText(row.parts.changed, mark.isTimeKnown ? `${age(ago)} ago` : "earlier");
 }
 
-/** Formats a value for people: "speed 80, driver Ann". */
-function words(value) {
-  if (value === null || typeof value !== "object" || Array.isArray(value)) return JSON.stringify(value);
+/** Formats a value for people, in pieces: "speed 80, driver Ann". The node searches the same text (Wording.java). */
+function words({ kind, id, value }) {
+  const plain = (field) => (typeof field === "string" ? [field] : jsonPieces(JSON.stringify(field)));
+  if (!isObject(value)) return typeof value === "string" ? ['"', value, '"'] : plain(value);
   return Object.entries(value)
-    .filter(([key]) => key !== "id")
-    .map(([key, field]) => `${key} ${typeof field === "string" ? field : JSON.stringify(field)}`)
-    .join(", ");
+    .filter(([key, field]) => !(kind === "waypoint" && key === "id" && field === id))
+    .flatMap(([key, field]) => [", ", key, " ", ...plain(field)])
+    .slice(1);
+}
+
+/** Returns the first pieces, which are more than a row has room for. */
+function beginning(pieces) {
+  let length = 0;
+  return pieces.filter((piece) => (length += piece.length) - piece.length < VALUE_LENGTH).map((piece) => short(piece, VALUE_LENGTH));
 }

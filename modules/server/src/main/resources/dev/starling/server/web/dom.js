@@ -1,4 +1,5 @@
-// Creates DOM elements. Strings always become text, never markup.
+// Creates DOM elements. Strings always become text, never markup. Each string keeps its own
+// direction, so pass a user's text as a piece of its own, and do not join it with other words.
 
 const SVG = "http://www.w3.org/2000/svg";
 
@@ -20,19 +21,38 @@ function fill(element, attributes, children) {
       setAttribute(element, name, value);
     }
   }
-  const present = children.filter((child) => child !== null && child !== undefined);
-  element.append(...present.map((child) => (typeof child === "string" ? visible(child) : child)));
+  append(element, children.filter((child) => child !== null && child !== undefined && child !== ""));
   return element;
 }
+
+const RIGHT_TO_LEFT = /[\u0590-\u08ff\u200f\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
+
+/** The only piece of an element gives it its direction, so that an ellipsis cuts its end. */
+function append(element, pieces) {
+  for (const piece of pieces) {
+    const isReversed = typeof piece === "string" && RIGHT_TO_LEFT.test(piece);
+    if (isReversed && pieces.length === 1) element.setAttribute("dir", "auto");
+    element.append(isReversed && pieces.length > 1 ? h("bdi", {}, piece) : typeof piece === "string" ? visible(piece) : piece);
+  }
+}
+
+/** Gives a piece of text its own direction where there are no elements, as on a canvas. */
+export const isolated = (text) => (RIGHT_TO_LEFT.test(text) ? `\u2068${visible(text)}\u2069` : visible(text));
 
 /**
  * Escapes C1 controls, and the controls that would reverse the text around a name.
  *
  * @param {string} text
  */
-function visible(text) {
+export function visible(text) {
   const escape = (/** @type {string} */ c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, "0")}`;
   return text.replace(/[\u0080-\u009f\u202a-\u202e\u2066-\u2069]/g, escape);
+}
+
+/** Returns whether a text contains these lowercase words, as it is or as the page shows it. */
+export function contains(text, words) {
+  const lower = text.toLowerCase();
+  return lower.includes(words) || visible(lower).replace(/\s+/g, " ").includes(words);
 }
 
 /** Sets an attribute if it differs. Removes it for null, undefined and false. */
@@ -45,10 +65,13 @@ export function setAttribute(element, name, value) {
   if (element.getAttribute(name) !== text) element.setAttribute(name, text);
 }
 
-/** Sets the text if it differs. */
+/** Sets the text, or its pieces in an array, if it differs. */
 export function setText(element, text) {
-  const wanted = visible(String(text));
-  if (element.textContent !== wanted) element.textContent = wanted;
+  const whole = Array.isArray(text) ? text.join("") : String(text);
+  if (element.textContent === visible(whole)) return;
+  element.replaceChildren();
+  element.removeAttribute("dir");
+  append(element, Array.isArray(text) && RIGHT_TO_LEFT.test(whole) ? text.filter(Boolean) : [whole]);
 }
 
 export const byId = (id) => document.getElementById(id);

@@ -48,4 +48,10 @@ export function close() {
   if (hadFocus && opener?.isConnected) opener.focus({ preventScroll: true });
 }
 
+/** Returns the bottom right corner of what the panel leaves free: it covers the right, or on a phone the bottom. */
+export function freeCorner() {
+  const { hidden, offsetLeft, offsetTop } = byId("drawer");
+  return { x: hidden || offsetLeft === 0 ? Infinity : offsetLeft, y: hidden || offsetLeft > 0 ? Infinity : offsetTop };
+}
+
 export const isOpen = () => !byId("drawer").hidden;

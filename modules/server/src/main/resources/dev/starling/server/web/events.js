@@ -1,6 +1,6 @@
 // The log of events with its filters.
 
-import { byId, h, keyed, setAttribute, setText } from "./dom.js";
+import { byId, contains, h, keyed, setAttribute, setText } from "./dom.js";
 import { alias, clock } from "./format.js";
 import { concerns, describe, GROUPS } from "./log.js";
 import { store } from "./store.js";
@@ -75,12 +75,13 @@ function draw() {
 
 function fits({ event }, node, words) {
   if (node !== "" && !concerns(event, node)) return false;
-  return words === "" || sentence(event).toLowerCase().includes(words);
+  return words === "" || ["name", "full"].some((names) => contains(sentence(event, names), words));
 }
 
-const sentence = (event) =>
+/** Returns the text of an event, with the short or the full names of nodes. */
+const sentence = (event, names) =>
   describe(event)
-    .map((piece) => (typeof piece === "string" ? piece : (piece.full ?? piece.term ?? piece.value)))
+    .map((piece) => (typeof piece === "string" ? piece : (piece[names] ?? piece.term ?? piece.value.join(""))))
     .join("");
 
 function create({ at, group, event }) {
@@ -97,7 +98,9 @@ function piece(part) {
   if (typeof part === "string") return part;
   if (part.name) return h("b", { title: part.full }, part.name);
   if (part.term) return h("span", { "data-term": part.term }, part.term);
-  return h("code", {}, part.value);
+  const code = h("code", {});
+  setText(code, part.value);
+  return code;
 }
 
 function tone(event) {

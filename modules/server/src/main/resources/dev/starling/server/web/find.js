@@ -1,6 +1,6 @@
 // Search for entities, waypoints and annotations by name.
 
-import { byId, h, keyed, setAttribute } from "./dom.js";
+import { byId, contains, h, keyed, setAttribute } from "./dom.js";
 import { store } from "./store.js";
 
 const SHOWN = 12;
@@ -17,7 +17,7 @@ export function findMark(map) {
     for (const all of [waypoints, entities, annotations]) {
       for (const mark of all.values()) {
         if (found.length === SHOWN) return found;
-        if (`${mark.label} ${mark.id} ${mark.status ?? ""}`.toLowerCase().includes(words)) found.push(mark);
+        if (contains(`${mark.label} ${mark.id} ${mark.status ?? ""}`, words)) found.push(mark);
       }
     }
     return found;
@@ -41,7 +41,7 @@ export function findMark(map) {
             },
           },
           h("span", { class: `find-kind kind-${mark.kind}` }, mark.kind),
-          mark.label,
+          h("span", { class: "find-label" }, mark.label),
         ),
       () => {},
     );
@@ -60,7 +60,8 @@ export function findMark(map) {
     active = -1;
     draw();
     store.select({ kind: mark.kind, id: mark.id });
-    if (mark.placed) map.show(mark);
+    // The selection opens the side panel in the next frame.
+    if (mark.placed) requestAnimationFrame(() => map.show(mark));
     input.dispatchEvent(new CustomEvent("open", { bubbles: true }));
   }
 

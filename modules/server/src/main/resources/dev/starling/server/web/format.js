@@ -91,6 +91,12 @@ export function middle(text, length) {
 /** Returns the tags of a node, each as "key=value". */
 export const tagTexts = (node) => Object.entries(node.tags ?? {}).map(([key, value]) => `${key}=${value}`);
 
+/** Splits JSON, so that each of its strings keeps its direction. */
+export const jsonPieces = (json) => json.split(/("(?:[^"\\]|\\.)*")/);
+
+/** Splits a tag into its key, "=" and its value. */
+export const tagPieces = (tag) => tag.split(/(=)(.*)/s);
+
 /** Formats a number of bytes: "212 MB", "1.5 GB". */
 export function bytes(value) {
   if (value === null || value === undefined) return "–";

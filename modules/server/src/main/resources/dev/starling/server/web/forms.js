@@ -1,10 +1,13 @@
 // Forms that change the swarm: waypoints, positions, messages, roles.
 
-import { getText, write } from "./api.js";
-import { announce, h, setAttribute, setText } from "./dom.js";
+import { getData, write } from "./api.js";
+import { announce, h, setText } from "./dom.js";
+import { confirmFirst, form } from "./form.js";
 import { alias, byName } from "./format.js";
-import { float, parse, write as toJson } from "./lossless.js";
+import { float } from "./lossless.js";
+import { transmit } from "./messages.js";
 import { send } from "./outbox-api.js";
+import { KINDS } from "./overlay.js";
 import { store } from "./store.js";
 import { term } from "./glossary.js";
 
@@ -28,39 +31,6 @@ function number(value) {
 function options(select, entries, chosen) {
   select.append(...entries.map(([value, text]) => h("option", { value, selected: value === chosen }, text)));
   return select;
-}
-
-/**
- * Creates a form that shows the outcome of its action.
- *
- * @param act performs the action and returns the text to show; error messages are shown unchanged
- */
-function form(name, button, act, ...children) {
-  const outcome = h("p", { class: "outcome", role: "status" });
-  const submit = h("button", { class: "button primary", type: "submit" }, button);
-  return h(
-    "form",
-    {
-      class: "form", "data-form": name,
-      onsubmit: async (event) => {
-        event.preventDefault();
-        setAttribute(submit, "disabled", true);
-        setAttribute(outcome, "data-tone", null);
-        setText(outcome, "…");
-        try {
-          const said = await act();
-          setAttribute(outcome, "data-tone", said.tone ?? "ok");
-          setText(outcome, said.text ?? said);
-        } catch (error) {
-          setAttribute(outcome, "data-tone", "bad");
-          setText(outcome, error.detail ?? error.message);
-        }
-        setAttribute(submit, "disabled", false);
-      },
-    },
-    ...children,
-    h("div", { class: "form-end" }, submit, outcome),
-  );
 }
 
 /** Rounds to 7 decimals: about a centimeter if the unit is degrees. */
@@ -109,48 +79,43 @@ export function waypointForm(place) {
   const at = place ?? map.middle();
   const where = placeFields(at);
   map.setCursor(at);
-  return form(
-    "waypoint",
-    "Add waypoint",
-    async () => {
-      const { x, y } = where.value();
-      const waypoint = new Map();
-      if (label.value.trim() !== "") waypoint.set("label", label.value.trim());
-      waypoint.set("position", [float(x), float(y)]);
-      const { id } = await write("POST", "/overlay/waypoints", toJson(waypoint));
-      map.setCursor(null);
-      announce("Waypoint added");
-      label.value = "";
-      return `Added as ${id}. It is being sent to all nodes.`;
-    },
-    field("Label", label),
-    where.element,
-  );
+  const act = async (key) => {
+    const { x, y } = where.value();
+    const id = `wp-${key}`;
+    await put("waypoint", id, { label: label.value.trim() || undefined, position: [float(x), float(y)] });
+    map.setCursor(null);
+    announce("Waypoint added");
+    return { text: `Added as ${id}. It is being sent to all nodes.` };
+  };
+  return form({ name: "waypoint", button: "Add waypoint", act, isOnce: true }, field("Label", label), where.element);
+}
+
+const pathOf = (kind, id) => `/overlay/${KINDS[kind]}/${encodeURIComponent(id)}`;
+
+/** Adds or replaces an entity, a waypoint or an annotation. */
+function put(kind, id, value) {
+  return kind === "waypoint"
+    ? write("POST", "/overlay/waypoints", JSON.stringify({ ...value, id }))
+    : write("PUT", pathOf(kind, id), JSON.stringify(value));
 }
 
 /**
- * Changes only the position of an entity. A write replaces the whole value, so the current one is
+ * Changes only the position of a mark. A write replaces the whole value, so the current one is
  * read first.
  */
-export function moveForm(mark) {
-  const where = placeFields({ x: mark.x, y: mark.y });
-  return form(
-    "move",
-    "Move",
-    async () => {
-      const { x, y } = where.value();
-      // An id is the first of all that begin with it.
-      const found = await getText(`api/v1/overlay?limit=1&prefix=${encodeURIComponent(mark.id)}`);
-      const entity = parse(found).get("entities").get(mark.id);
-      if (!entity) throw new Error("The entity no longer exists.");
-      const before = entity.get("position");
-      entity.set("position", [float(x), float(y), ...(Array.isArray(before) ? before.slice(2) : [])]);
-      await write("PUT", `/overlay/entities/${encodeURIComponent(mark.id)}`, toJson(entity));
-      map.setCursor(null);
-      return "Moved. If another client also writes the position, the last write wins.";
-    },
-    where.element,
-  );
+export function moveForm({ kind, id, x, y }) {
+  const where = placeFields({ x, y });
+  const act = async () => {
+    const to = where.value();
+    // An id is the first of all that begin with it.
+    const [found] = (await getData(`/entries?${new URLSearchParams({ kind, limit: 1, prefix: id })}`)).entries;
+    if (found?.id !== id) throw new Error(`The ${kind} no longer exists.`);
+    const before = found.value.position;
+    await put(kind, id, { ...found.value, position: [float(to.x), float(to.y), ...(Array.isArray(before) ? before.slice(2) : [])] });
+    map.setCursor(null);
+    return { text: "Moved. If another client also writes the position, the last write wins." };
+  };
+  return form({ name: "move", button: "Move", act }, where.element);
 }
 
 const PRIORITIES = ["critical", "high", "normal", "low"];
@@ -180,15 +145,13 @@ export function messageForm(to) {
   adapt();
   node.addEventListener("change", adapt);
   priority.addEventListener("change", adapt);
+  const act = (key, say) => {
+    const receiver = node.value || other.value.trim();
+    const fields = `"to":${JSON.stringify(receiver)},"body":${jsonOf(body.value)}`;
+    return priority.value === "stored" ? storing.send(fields, receiver, key) : transmit(fields, alias(receiver), priority.value, say);
+  };
   return form(
-    "message",
-    "Send",
-    async () => {
-      const receiver = node.value || other.value.trim();
-      const fields = `"to":${JSON.stringify(receiver)},"body":${jsonOf(body.value)}`;
-      if (priority.value === "stored") return storing.send(fields, receiver);
-      return outcomeWords(await write("POST", "/messages", `{${fields},"priority":"${priority.value}"}`), alias(receiver));
-    },
+    { name: "message", button: "Send", act, isOnce: true },
     field("To", node),
     otherField,
     field(term("priority", "Priority"), priority),
@@ -198,19 +161,16 @@ export function messageForm(to) {
   );
 }
 
-/** Creates the fields that only a stored message has. A second try after a failure has the same key, so it stores no copy. */
+/** Creates the fields that only a stored message has. */
 function storingFields() {
   const lifetime = options(h("select", {}), LIFETIMES, 86400e3);
   const key = h("input", { type: "text", maxlength: 255, autocomplete: "off", placeholder: "optional" });
-  let attempt = null;
   return {
     element: h("div", { class: "field-row" }, field("Lifetime", lifetime), field("Key", key)),
-    async send(fields, receiver) {
+    async send(fields, receiver, keyOfForm) {
       if (/[^ -~]/.test(key.value)) throw new Error("A key has only printable ASCII characters.");
-      if (attempt?.fields !== fields) attempt = { fields, key: crypto.getRandomValues(new Uint32Array(4)).join("-") };
-      const { id, warning } = await send(`{${fields},"lifetimeMs":${lifetime.value}}`, key.value.trim() || attempt.key);
-      attempt = null;
-      return warning ? { text: `${id}: ${warning}`, tone: "warn" } : `Stored for ${receiver} as ${id}.`;
+      const { id, warning } = await send(`{${fields},"lifetimeMs":${lifetime.value}}`, key.value.trim() || keyOfForm);
+      return warning ? { text: `${id}: ${warning}`, tone: "warn" } : { text: `Stored for ${receiver} as ${id}.` };
     },
   };
 }
@@ -218,32 +178,10 @@ function storingFields() {
 /** Returns the input if it is valid JSON, otherwise the input as a JSON string. */
 function jsonOf(text) {
   try {
-    parse(text);
+    JSON.parse(text);
     return text;
   } catch {
     return JSON.stringify(text);
-  }
-}
-
-const REASONS = {
-  link_poor: "the link is too poor for this priority",
-  not_connected: "the node is not connected",
-  queue_full: "too many messages are queued for that node",
-  not_allowed: "this node has no right to send",
-  expired: "its deadline has passed",
-};
-
-function outcomeWords({ outcome, reason }, to) {
-  const why = reason ? `: ${REASONS[reason] ?? reason}` : "";
-  switch (outcome) {
-    case "sent":
-      return `Sent to ${to}.`;
-    case "delivered":
-      return `Delivered to ${to}.`;
-    case "queued":
-      return { text: `Queued for ${to}${why}.`, tone: "warn" };
-    default:
-      return { text: `${outcome[0].toUpperCase()}${outcome.slice(1)}${why}.`, tone: "bad" };
   }
 }
 
@@ -259,37 +197,22 @@ export function roleForm(of) {
   const names = (store.topology?.nodes ?? []).filter((node) => node.birth !== null).map((node) => node.node);
   const node = options(h("select", { required: true }), names.map((name) => [name, name]), of ?? names[0]);
   const role = options(h("select", {}), Object.entries(ROLES), "commander");
-  return form(
-    "promote",
-    "Assign role",
-    async () => {
-      await write("POST", "/topology/promote", JSON.stringify({ node: node.value, role: role.value }));
-      return `Assigned: ${alias(node.value)}, ${role.value}.`;
-    },
-    field("Node", node),
-    field(term("role", "Role"), role),
-  );
+  const act = async () => {
+    await write("POST", "/topology/promote", JSON.stringify({ node: node.value, role: role.value }));
+    return { text: `Assigned: ${alias(node.value)}, ${role.value}.` };
+  };
+  return form({ name: "promote", button: "Assign role", act }, field("Node", node), field(term("role", "Role"), role));
 }
 
-const COLLECTIONS = { entity: "entities", waypoint: "waypoints", annotation: "annotations" };
-
-/**
- * Creates a form that removes shared data after a confirmation.
- *
- * @param path in the API; only for an entry of a map or set, or a counter
- */
-export function removeForm(kind, id, path) {
-  let isSure = false;
-  const made = form("remove", `Remove ${path ? "entry" : kind}`, async () => {
-    const button = made.querySelector("button");
-    if (!isSure) {
-      isSure = true;
-      setText(button, "Remove it on all nodes");
-      return { text: "Click again to confirm.", tone: "warn" };
-    }
-    await write("DELETE", path ?? `/overlay/${COLLECTIONS[kind]}/${encodeURIComponent(id)}`);
-    return "Removed.";
-  });
-  made.querySelector("button").classList.replace("primary", "danger");
+/** Creates a form that removes shared data after a confirmation. */
+export function removeForm({ kind, id, path }) {
+  const act = async () => {
+    await write("DELETE", path ?? pathOf(kind, id));
+    return { text: "Removed." };
+  };
+  const made = form({ name: "remove", button: `Remove ${path ? "entry" : kind}`, act });
+  const button = made.querySelector("button");
+  button.classList.replace("primary", "danger");
+  confirmFirst(button, "Remove it on all nodes");
   return made;
 }

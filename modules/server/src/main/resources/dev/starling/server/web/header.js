@@ -5,7 +5,8 @@ import { byId, h, setAttribute, setText } from "./dom.js";
 import { age, alias, areReplicas, bytes, plural } from "./format.js";
 import { store } from "./store.js";
 import { nodeName, roleIcon } from "./symbols.js";
-import { hasProblems } from "./trouble.js";
+import { ask } from "./token.js";
+import { bySeverity, hasProblems } from "./trouble.js";
 
 /** Further problems are counted, and shown on request. */
 const SHOWN_PROBLEMS = 2;
@@ -15,7 +16,7 @@ export function start() {
   store.on(["connection"], drawConnection);
   setInterval(drawConnection, 500);
   setInterval(drawSince, 1000);
-  byId("retry").addEventListener("click", retryNow);
+  byId("retry").addEventListener("click", () => (store.connection.needsToken ? ask() : retryNow()));
   const theme = byId("theme");
   const drawTheme = () => {
     const choice = globalThis.starlingTheme.current();
@@ -52,7 +53,8 @@ function draw() {
   drawSince();
   drawProblems(self.problems ?? []);
   drawQuorum(topology?.quorum);
-  drawVoters(store.voters, self.problems ?? []);
+  drawVoters(store.voters);
+  drawAdvice(store.voters, topology?.quorum, self.problems ?? []);
   drawCounts();
   drawUnsent(self.unsentWrites);
   drawOutbox(self.outbox);
@@ -69,7 +71,7 @@ function drawSince() {
 }
 
 function drawProblems(problems) {
-  const items = problems.map(({ since, subject, text }) =>
+  const items = bySeverity(problems).map(({ since, subject, text }) =>
     h("li", {}, h("b", {}, subject), ` ${text} (for ${age(store.now() - since)})`),
   );
   const others = items.splice(SHOWN_PROBLEMS);
@@ -86,22 +88,40 @@ function drawQuorum(quorum) {
   setText(box, quorum.met ? "met" : "not met");
   setText(byId("quorum-detail"), `${quorum.have} reachable, ${quorum.size} needed`);
   setAttribute(box, "data-tone", quorum.met ? null : "bad");
-  byId("unsafe").hidden = quorum.safe || quorum.size === 1;
+  byId("unsafe").hidden = !isUnsafe(quorum);
 }
 
-/** Shows the voters in place of the quorum, and what to do unless a problem says it already. */
-function drawVoters(voters, problems) {
+/** Shows the voters in place of the quorum. One that has lost its seat still counts as lacking. */
+function drawVoters(voters) {
   const seats = voters?.seats ?? [];
   if (seats.length > 0) {
     const present = seats.filter((seat) => seat.state === "present").length;
-    setText(byId("quorum-detail"), `${present} of ${seats.length} voters present`);
+    setText(byId("quorum-detail"), `${present} of ${Math.max(seats.length, voters.wanted)} voters present`);
   }
   setAttribute(byId("quorum-detail"), "title", seats.map(({ node, state }) => `${node}: ${state}`).join("\n") || null);
+}
+
+/** Says what to do about the election, unless a problem says it already. */
+function drawAdvice(voters, quorum, problems) {
   const isKnown = problems.some(({ text }) => text === voters?.whyNoCommander);
-  const advice = isKnown ? "" : (voters?.advice ?? "");
+  const isShortageKnown = problems.some(({ code }) => code === "too-few-voters");
+  const advice = isKnown ? "" : voters?.advice || (isShortageKnown ? "" : shortage(voters)) || refusal(quorum);
   byId("voters-advice").hidden = advice === "";
   setText(byId("voters-advice-words"), advice);
 }
+
+/** The node reports a shortage only if it outlasts a rollout. */
+function shortage(voters) {
+  const seats = voters?.seats.length ?? 0;
+  if (seats === 0 || seats >= voters.wanted) return "";
+  const risk = seats <= 2 ? ", and if one more fails, nobody can command" : "";
+  return `only ${seats} of the ${voters.wanted} wanted voters have a seat${risk}; start another node, which takes a seat`;
+}
+
+const isUnsafe = (quorum) => Boolean(quorum) && !quorum.safe && quorum.size > 1;
+
+const refusal = (quorum) =>
+  isUnsafe(quorum) ? `locks and atomic updates are refused, because a quorum of ${quorum.size} is no majority of the nodes; use --voters` : "";
 
 function drawCounts() {
   if (!store.isLoaded.nodes) return;
@@ -136,24 +156,27 @@ function drawOutbox(outbox) {
 
 const TITLES = { live: "", connecting: "… ", lost: "⚠ " };
 
+/** What the header says before the first data, by the status of the node's answer. */
+const WITHOUT_DATA = { 403: "Refused", 503: "Waiting" };
+
 function drawConnection() {
-  const { state, asOf, attempt, retryAt, problem } = store.connection;
+  const { asOf, attempt, retryAt, problem, status, needsToken } = store.connection;
+  const state = !needsToken ? store.connection.state : asOf === null ? "connecting" : "lost";
   setAttribute(document.documentElement, "data-connection", state);
-  const box = byId("connection");
-  setAttribute(box, "data-state", state);
-  const old = asOf === null ? null : age(Date.now() - asOf);
+  setAttribute(byId("connection"), "data-state", state);
+  const old = asOf === null ? null : `Showing data from ${age(Date.now() - asOf)} ago`;
   setText(
     byId("connection-words"),
-    state === "live" ? "Live" : old === null ? "Connecting" : `Showing data from ${old} ago, reconnecting`,
+    needsToken ? "Token needed" : state === "live" ? "Live" : old === null ? (WITHOUT_DATA[status] ?? "Connecting") : `${old}, reconnecting`,
   );
-  byId("banner").hidden = state !== "lost" && !(state === "connecting" && attempt > 0);
+  byId("banner").hidden = !needsToken && state !== "lost" && !(state === "connecting" && attempt > 0);
   const wait = retryAt === null ? "trying now" : `next try in ${Math.max(0, Math.ceil((retryAt - Date.now()) / 1000))} s`;
+  const cause = problem?.replace(/\.$/, "") ?? "no answer";
   setText(
     byId("banner-words"),
-    old === null
-      ? `No data yet: ${problem ?? "connecting"}; ${wait}.`
-      : `Showing data from ${old} ago, reconnecting: ${problem ?? "no answer"}; ${wait}.`,
+    needsToken ? `${old ?? "No data yet"}: this node requires a token.` : `${old === null ? "No data yet" : `${old}, reconnecting`}: ${cause}; ${wait}.`,
   );
+  setText(byId("retry"), needsToken ? "Enter token…" : "Try now");
   const name = store.self ? alias(store.self.name) : "";
   const title = `${TITLES[state]}${name ? name + " – " : ""}Starling`;
   if (document.title !== title) document.title = title;

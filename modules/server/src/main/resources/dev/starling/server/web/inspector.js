@@ -3,11 +3,11 @@
 import * as drawer from "./drawer.js";
 import { byId, h, setText } from "./dom.js";
 import { filterBy } from "./events.js";
-import { age, bitRate, bytes, clock, count, millis, percent, tagTexts } from "./format.js";
+import { age, bitRate, bytes, clock, count, jsonPieces, millis, percent, tagPieces, tagTexts } from "./format.js";
 import { messageForm, moveForm, removeForm, roleForm } from "./forms.js";
 import { ageWords, placeWords } from "./map.js";
 import { pendingFor } from "./outbox.js";
-import { activity } from "./overlay.js";
+import { activity, KINDS } from "./overlay.js";
 import { store } from "./store.js";
 import { badge, sparkline } from "./symbols.js";
 import { problemList } from "./trouble.js";
@@ -38,9 +38,11 @@ function open() {
   });
   facts = update;
   update();
+  const mark = store.overlay.get(selected.kind, selected.id);
+  if (mark?.placed) map.reveal(mark);
 }
 
-/** Creates a list of labels and values. A value is text or an element. */
+/** Creates a list of labels and values. A value is text, pieces of text, or an element. */
 function factList(rows) {
   const cells = rows.map(([label, key]) => [h("dt", { "data-term": key }, label), h("dd", {})]);
   const list = h("dl", { class: "facts" }, ...cells.flat());
@@ -111,8 +113,9 @@ function ofNode(id) {
     const birth = store.topology?.nodes.find((member) => member.node === id)?.birth;
     const { self } = store;
     const load = node.process;
+    const tags = tagTexts(node).flatMap((tag) => ["\n", ...tagPieces(tag)]);
     set([
-      id, status.element, role.element, node.leaf ? "leaf" : node.kind, tagTexts(node).join("\n") || null,
+      id, status.element, role.element, node.leaf ? "leaf" : node.kind, tags.length > 0 ? tags.slice(1) : null,
       isSelf || node.status === "down" ? null : quality.element, node.via, ...loadFacts(node.link),
       isSelf ? null : h("span", { class: "num" }, `${millis(node.lastRttMs)} (${millis(node.avgRttMs)} on average)`),
       isSelf ? null : millis(node.p50RttMs), isSelf ? null : millis(node.p99RttMs),
@@ -148,31 +151,34 @@ function ofMark({ kind, id }) {
   const json = h("pre", { class: "json", tabindex: 0, "aria-label": "as JSON" });
   const note = h("p", { class: "hint" }, "This item was removed.");
   const mark = store.overlay.get(kind, id);
+  if (!mark) return [id, [note], () => {}];
+  const present = h(
+    "div",
+    {},
+    list,
+    h("details", { class: "raw", open: !mark.placed }, h("summary", {}, "Full value"), json),
+    kind in KINDS ? section("Move", moveForm(mark)) : null,
+    section("", removeForm(mark)),
+  );
   const update = () => {
     const now = store.overlay.get(kind, id);
+    if (!now && present.contains(document.activeElement)) drawer.focus();
     note.hidden = now !== null;
+    present.hidden = now === null;
     if (!now) return;
-    const fresh = activity(now, store.now());
-    const silent = { fresh: "", stale: " (silent)", offline: " (offline)" }[fresh];
-    const owner = now.value?.node ?? now.value?.created_by;
+    const silent = { fresh: "", stale: " (silent)", offline: " (offline)" }[activity(now, store.now())];
+    const owner = kind in KINDS ? (now.value.node ?? now.value.created_by) : null;
     set([
-      id,
-      kind === "entity" ? `${now.status ?? "none"}${silent}` : now.status,
-      placeWords(now),
+      now.idPieces,
+      kind === "entity" ? [now.status ?? "none", silent] : now.status,
+      now.placed ? placeWords(now) : null,
       now.heading === null ? null : `${Math.round(now.heading * 10) / 10}°`,
       kind === "entity" ? ageWords(now) : null,
-      owner === undefined || owner === null ? null : String(owner),
+      typeof owner === "string" ? owner : null,
     ]);
-    setText(json, JSON.stringify(now.value, null, 1));
+    setText(json, jsonPieces(JSON.stringify(now.value, null, 1)));
   };
-  const content = [
-    note,
-    list,
-    h("details", { class: "raw" }, h("summary", {}, "Full value"), json),
-    ...(kind === "entity" && mark ? [section("Move", moveForm(mark))] : []),
-    section("", removeForm(kind, id, mark?.path)),
-  ];
-  return [mark ? `${kind[0].toUpperCase()}${kind.slice(1)} ${mark.label}` : id, content, update];
+  return [[`${kind[0].toUpperCase()}${kind.slice(1)} `, ...(kind in KINDS ? [mark.label] : mark.idPieces)], [note, present], update];
 }
 
 export function section(title, ...content) {

@@ -4,6 +4,7 @@ import { getJson } from "./api.js";
 import { announce } from "./dom.js";
 import { readFleet } from "./fleet.js";
 import { alias } from "./format.js";
+import { parse } from "./lossless.js";
 import { readEntities, readFirst } from "./pages.js";
 import { store, WINDOW } from "./store.js";
 import { follow } from "./stream.js";
@@ -66,7 +67,7 @@ async function followForever() {
       );
       problem("the node ended the stream");
     } catch (error) {
-      problem(error.detail ?? "the connection broke");
+      problem(error.detail ?? "the connection broke", error.status);
     }
     streamOpen = false;
     if (opened) attempt = 0;
@@ -79,7 +80,7 @@ async function followForever() {
   }
 }
 
-function problem(text) {
+function problem(text, status = 0) {
   const { connection } = store;
   if (connection.state !== "lost") {
     connection.state = connection.asOf === null ? "connecting" : "lost";
@@ -90,6 +91,7 @@ function problem(text) {
     }
   }
   connection.problem = text;
+  connection.status = status;
   store.touch("connection");
 }
 
@@ -130,7 +132,7 @@ function take(frames) {
       readAll();
       store.touch("log");
     } else if (frame.data !== "") {
-      hear(JSON.parse(frame.data));
+      hear(parse(frame.data));
     }
   }
 }
@@ -189,7 +191,7 @@ async function readAll() {
     store.touch("overlay", "log");
   } catch (error) {
     if (reading !== readings) return;
-    problem(error.detail ?? String(error));
+    problem(error.detail ?? String(error), error.status);
     setTimeout(() => reading === readings && readAll(), POLL_MS);
   }
 }
@@ -223,7 +225,7 @@ async function pollForever() {
         if (streamOpen) fine();
         sample();
       } catch (error) {
-        problem(error.detail ?? String(error));
+        problem(error.detail ?? String(error), error.status);
       }
     }
     const took = performance.now() - began;

@@ -1,6 +1,6 @@
 // Keeps the events that the page has received, by group, and describes them in text.
 
-import { alias } from "./format.js";
+import { alias, jsonPieces } from "./format.js";
 
 /** Maximum events per group. Separate limits keep thousands of entity updates from displacing elections. */
 const KEPT = 400;
@@ -82,7 +82,7 @@ const REASONS = {
   left: "it left the swarm",
 };
 
-/** Returns the parts of a sentence. Node names are {name}, glossary terms are {term}. */
+/** Returns the parts of a sentence. Node names are {name}, glossary terms are {term}, and the pieces of data are {value}. */
 export function describe(event) {
   const name = (node) => (node ? { name: alias(node), full: node } : "none");
   const peer = name(event.peer);
@@ -114,7 +114,7 @@ export function describe(event) {
       return [
         "From ", name(event.from), event.priority ? ` (${event.priority})` : "",
         event.storedId ? `, stored as ${event.storedId}` : "",
-        event.redelivered ? ", possibly again" : "", ": ", { value: JSON.stringify(event.body) },
+        event.redelivered ? ", possibly again" : "", ": ", { value: jsonPieces(JSON.stringify(event.body)) },
       ];
     case "discovery_failed":
       return [`${event.strategy}: `, event.peer ? peer : "", event.peer ? " – " : "", event.detail];
@@ -130,7 +130,7 @@ export function describe(event) {
 function overlayWords(event) {
   const [kind, verb] = event.type.split("_");
   const what = kind[0].toUpperCase() + kind.slice(1);
-  const id = { value: event.id ?? `${event.name}: ${event.key}` };
+  const id = { value: event.id === undefined ? [event.name, ": ", event.key] : [event.id] };
   if (verb === "removed") return [`${what} `, id, " removed"];
   return [`${what} `, id, event.before === null ? " added" : " changed"];
 }

@@ -1,16 +1,24 @@
-// JSON that preserves numbers exactly: 45.0 stays 45.0, and integers may have any size. So an edit
-// changes nothing but the edited field.
+// JSON that keeps the digits of numbers: 45.0 stays 45.0, and integers may have any size. A number
+// that JavaScript would write otherwise is a raw value, which JSON.stringify writes as it was.
 
-/** Parses JSON. Objects become Maps, and numbers keep their text. */
 export function parse(text) {
-  return JSON.parse(text, (key, value, { source }) => {
-    if (typeof value === "number") return JSON.rawJSON(source);
-    return value === null || typeof value !== "object" || Array.isArray(value) ? value : new Map(Object.entries(value));
-  });
+  return JSON.parse(text, (key, value, { source }) =>
+    typeof value === "number" && String(value) !== source ? JSON.rawJSON(source) : value,
+  );
 }
 
-export function write(value) {
-  return JSON.stringify(value, (key, each) => (each instanceof Map ? Object.fromEntries(each) : each));
+/** Returns a parsed number for calculations, which may be rounded; NaN for any other value. */
+export function numberOf(value) {
+  return JSON.isRawJSON(value) ? Number(value.rawJSON) : typeof value === "number" ? value : NaN;
+}
+
+/** Returns whether a parsed value is a JSON object. */
+export const isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value) && !JSON.isRawJSON(value);
+
+/** Returns `sum + after - before` for parsed integers. A missing one counts as 0. */
+export function changed(sum, before, after) {
+  const whole = (value) => BigInt(JSON.stringify(value ?? 0));
+  return parse(String(whole(sum) + whole(after) - whole(before)));
 }
 
 /** Writes a number as a float, which Erlang and Java distinguish from an integer. */

@@ -1,10 +1,9 @@
 // Initializes the page.
 
 import * as charts from "./charts.js";
-import { onTokenNeeded } from "./api.js";
 import * as data from "./data-table.js";
 import * as drawer from "./drawer.js";
-import { byId, setText } from "./dom.js";
+import { byId } from "./dom.js";
 import * as events from "./events.js";
 import * as forms from "./forms.js";
 import * as glossary from "./glossary.js";
@@ -17,8 +16,10 @@ import { summarize, TacticalMap } from "./map.js";
 import * as nodes from "./nodes-table.js";
 import * as outbox from "./outbox.js";
 import { store } from "./store.js";
+import * as token from "./token.js";
 import { findMark } from "./find.js";
 
+token.start();
 glossary.start();
 drawer.start();
 header.start();
@@ -70,26 +71,6 @@ store.on(["overlay"], () => {
   }, 250);
 });
 setInterval(summarize, 1000);
-
-onTokenNeeded(
-  (wasRefused) =>
-    new Promise((resolve) => {
-      const dialog = byId("token-dialog");
-      const input = byId("token");
-      setText(byId("token-problem"), wasRefused ? "That token was refused." : "");
-      input.value = "";
-      dialog.addEventListener("cancel", (event) => event.preventDefault());
-      byId("token-form").onsubmit = (event) => {
-        event.preventDefault();
-        const given = input.value.trim();
-        if (given === "") return;
-        dialog.close();
-        resolve(given);
-      };
-      dialog.showModal();
-      input.focus();
-    }),
-);
 
 live.start();
 lists.start();

@@ -1,7 +1,7 @@
 // Draws the tactical map on a canvas. Marks with the same style share a path, so that thousands of
 // them need only a few calls.
 
-import { palette, reducedMotion } from "./dom.js";
+import { isolated, palette, reducedMotion } from "./dom.js";
 import { age as ageText, coordinate, short } from "./format.js";
 import { digitsOf, roundStep } from "./map-camera.js";
 import { ageMs, freshness, glide, OFFLINE_MS, positionAt, STALE_MS } from "./overlay.js";
@@ -9,6 +9,7 @@ import { ageMs, freshness, glide, OFFLINE_MS, positionAt, STALE_MS } from "./ove
 const GRID_PX = 90;
 const MAX_LABELS = 90;
 const LABEL_LENGTH = 22;
+const LONE_LABEL_LENGTH = 40;
 const LABEL_HEIGHT = 13;
 /** Entities are drawn smaller if more are in view. */
 const CROWDED = 400;
@@ -84,7 +85,7 @@ function waypoints(context, camera, { overlay, isSelected }, colors, labels) {
     context.beginPath();
     context.arc(px, py, 2.4, 0, 7);
     context.fill();
-    labels.add(px, py - 8, 13, mark.label, colors.way, isChosen ? 3 : 1);
+    labels.add(px, py - 8, 13, [mark.label], colors.way, isChosen ? 3 : 1);
   }
 }
 
@@ -106,7 +107,7 @@ function annotations(context, camera, { overlay, isSelected }, colors, labels) {
     context.moveTo(px - 4, py + 2);
     context.lineTo(px + 1.5, py + 2);
     context.stroke();
-    labels.add(px, py, 9, mark.label, colors.note, isChosen ? 3 : 1);
+    labels.add(px, py, 9, [mark.label], colors.note, isChosen ? 3 : 1);
   }
 }
 
@@ -145,8 +146,7 @@ function entities(context, camera, scene, colors, labels) {
     if (isChosen) halo(context, seen.px, seen.py, size + 9, colors);
     if (isChosen || inView.length <= MAX_LABELS) {
       const since = fresh === "fresh" ? null : `${ageText(age)} ago`;
-      const notes = [since, fresh === "offline" ? null : seen.mark.status].filter(Boolean);
-      const words = notes.length > 0 ? [short(seen.mark.label, LABEL_LENGTH), ...notes].join(" · ") : seen.mark.label;
+      const words = [seen.mark.label, since, fresh === "offline" ? null : seen.mark.status].filter(Boolean);
       labels.add(seen.px, seen.py, size + 4, words, fresh === "fresh" ? colors.ink : colors["ink-3"], isChosen ? 3 : 0);
     }
   }
@@ -234,10 +234,11 @@ class Labels {
     this.#colors = colors;
   }
 
-  /** Adds a label for a mark with a radius in pixels. */
-  add(px, py, radius, text, color, weight) {
+  /** Adds a label of one or more pieces, for a mark with a radius in pixels. */
+  add(px, py, radius, pieces, color, weight) {
     if (this.#wanted.length < 4 * MAX_LABELS || weight > 1) {
-      this.#wanted.push({ px, py, radius, text: short(text, LABEL_LENGTH + 18), color, weight });
+      const text = pieces.map((piece) => isolated(short(piece, pieces.length > 1 ? LABEL_LENGTH : LONE_LABEL_LENGTH))).join(" · ");
+      this.#wanted.push({ px, py, radius, text, color, weight });
     }
   }
 

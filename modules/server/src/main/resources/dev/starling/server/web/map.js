@@ -1,6 +1,7 @@
 // The tactical map, with its mouse, touch and keyboard controls.
 
 import { announce, byId, h, onColors, setAttribute, setText, sizeCanvas } from "./dom.js";
+import { freeCorner } from "./drawer.js";
 import { age, coordinate, count, plural } from "./format.js";
 import { bounds, Camera, digitsOf, roundStep } from "./map-camera.js";
 import { paint } from "./map-draw.js";
@@ -12,6 +13,7 @@ const ZOOM_STEP = 1.5;
 const CLICK_PX = 5;
 const HIT_PX = 16;
 const MARGIN = 60;
+const EDGE_PX = 20;
 
 export class TacticalMap {
   #canvas;
@@ -105,10 +107,9 @@ export class TacticalMap {
     const box = bounds(this.#everything());
     if (!box || this.#camera.width === 0) return;
     const { toScreenX, toScreenY, width, height } = this.#camera;
-    const edge = 20;
     const isInside =
-      toScreenX(box.minX) > edge && toScreenX(box.maxX) < width - edge &&
-      toScreenY(box.maxY) > edge && toScreenY(box.minY) < height - edge;
+      toScreenX(box.minX) > EDGE_PX && toScreenX(box.maxX) < width - EDGE_PX &&
+      toScreenY(box.maxY) > EDGE_PX && toScreenY(box.minY) < height - EDGE_PX;
     if (!this.#isFitted || !isInside) this.fit();
   }
 
@@ -121,11 +122,32 @@ export class TacticalMap {
   zoomIn = () => this.zoom(ZOOM_STEP);
   zoomOut = () => this.zoom(1 / ZOOM_STEP);
 
-  /** Centers the map on a mark. */
+  /** Brings a mark to the center of what the user sees of the map. */
   show(mark) {
+    if (this.#canvas.getBoundingClientRect().bottom > freeCorner().y) this.#canvas.scrollIntoView({ block: "start" });
+    this.#center(mark);
+  }
+
+  /** Moves the map if a mark is outside of it, or under the side panel. */
+  reveal(mark) {
+    const isVisible = this.#visiblePart().contains(this.#camera.toScreenX(mark.x), this.#camera.toScreenY(mark.y));
+    if (!isVisible) this.#center(mark);
+  }
+
+  #center(mark) {
+    const { width, height } = this.#visiblePart();
     this.#isFollowing = false;
     this.#camera.center(mark.x, mark.y);
+    this.#camera.panBy((width - this.#camera.width) / 2, (height - this.#camera.height) / 2);
     this.repaint();
+  }
+
+  /** Returns the part of the map, from its top left corner, that the side panel leaves free; all if it leaves nothing. */
+  #visiblePart() {
+    const [box, free] = [this.#canvas.getBoundingClientRect(), freeCorner()];
+    const part = (room, whole) => (room > 2 * EDGE_PX ? Math.min(room, whole) : whole) / this.#unit;
+    const [width, height] = [part(free.x - box.left, box.width), part(free.y - box.top, box.height)];
+    return { width, height, contains: (px, py) => px > EDGE_PX && py > EDGE_PX && px < width - EDGE_PX && py < height - EDGE_PX };
   }
 
   /** Makes the next click, or Enter, pick a position instead of selecting a mark. */
@@ -286,13 +308,7 @@ export class TacticalMap {
     const now = marks.findIndex((mark) => store.isSelected(mark.kind, mark.id));
     const next = marks[now < 0 ? 0 : (now + direction + marks.length) % marks.length];
     store.select({ kind: next.kind, id: next.id });
-    this.#bringIntoView(next);
     announce(`${next.kind} ${next.label}${next.status ? ", " + next.status : ""}`);
-  }
-
-  #bringIntoView(mark) {
-    const [px, py] = [this.#camera.toScreenX(mark.x), this.#camera.toScreenY(mark.y)];
-    if (px < 30 || py < 30 || px > this.#camera.width - 30 || py > this.#camera.height - 30) this.show(mark);
   }
 }
 
@@ -324,9 +340,8 @@ export function summarize() {
   setText(byId("map-unplaced"), unplaced > 0 ? `${unplaced} without a position` : "");
 }
 
-/** Formats the position of a mark. */
+/** Formats the position of a mark that has one. */
 export function placeWords(mark) {
-  if (!mark.placed) return "none";
   const digits = (value) => coordinate(value, Math.min(6, (String(value).split(".")[1] ?? "").length));
   return [mark.x, mark.y, mark.z].filter((value) => value !== null).map(digits).join(", ");
 }

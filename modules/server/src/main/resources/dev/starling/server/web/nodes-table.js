@@ -2,7 +2,7 @@
 
 import { byId, h, keyed, setAttribute, setText } from "./dom.js";
 import { SHOWN_ROWS, want } from "./fleet.js";
-import { age, alias, bitRate, byName, bytes, count, middle, millis, percent, tagTexts } from "./format.js";
+import { age, alias, bitRate, byName, bytes, count, middle, millis, percent, tagPieces, tagTexts } from "./format.js";
 import { store } from "./store.js";
 import { badge, nodeName, sparkline } from "./symbols.js";
 import { causes, troubleWords, urgency } from "./trouble.js";
@@ -165,7 +165,7 @@ function update(row, node) {
   setAttribute(parts.kind, "data-term", kindOf(node));
   const tags = tagTexts(node);
   if (tags.length > SHOWN_TAGS) tags.push(`${tags.splice(SHOWN_TAGS - 1).length} more`);
-  keyed(parts.tags, tags, (tag) => tag, (tag) => h("span", { class: "tag", title: tag }, tag), () => {});
+  keyed(parts.tags, tags, (tag) => tag, (tag) => h("span", { class: "tag", title: tag }, ...tagPieces(tag)), () => {});
   const load = node.process;
   setText(parts.version, node.commit ?? load?.version ?? "");
   setText(parts.heap, bytes(load?.heapUsed));

@@ -1,7 +1,7 @@
 // Finds, reads and stores the messages of the outbox.
 
-import { ApiError, request } from "./api.js";
-import { parse, write } from "./lossless.js";
+import { ApiError, exchange } from "./api.js";
+import { parse } from "./lossless.js";
 
 /**
  * @typedef {{id: string, to: string, bytes: number, acceptedAt: number, lifetimeMs: number, outcome: string,
@@ -29,10 +29,10 @@ const MAX_REQUESTS = 50;
  */
 async function read(path, query) {
   const parameters = Object.entries(query).map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
-  const response = await request(`${path}?${parameters.join("&")}`, { signal: AbortSignal.timeout(PATIENCE_MS) });
-  const messages = [parse(await response.text())].flat().map((fields) => ({
-    ...JSON.parse(write(fields)),
-    bodyText: fields.has("body") ? write(fields.get("body")) : undefined,
+  const response = await exchange(`${path}?${parameters.join("&")}`, { patienceMs: PATIENCE_MS });
+  const messages = [parse(response.text)].flat().map((fields) => ({
+    ...fields,
+    bodyText: JSON.stringify(fields.body),
   }));
   return { messages, after: /after=([^&>]*)>; rel="next"/.exec(response.headers.get("Link") ?? "")?.[1] };
 }
@@ -86,6 +86,6 @@ export async function bodyOf(id) {
  */
 export async function send(body, key) {
   const headers = { "Idempotency-Key": key };
-  const response = await request(PATH, { method: "POST", body, headers, signal: AbortSignal.timeout(PATIENCE_MS) });
-  return { id: (await response.json()).id, warning: response.headers.get("Starling-Warning") };
+  const response = await exchange(PATH, { method: "POST", body, headers, patienceMs: PATIENCE_MS });
+  return { id: JSON.parse(response.text).id, warning: response.headers.get("Starling-Warning") };
 }

@@ -2,7 +2,8 @@
 
 import { write } from "./api.js";
 import { byId, h, keyed, setAttribute, setText } from "./dom.js";
-import { age, plural } from "./format.js";
+import { confirmFirst, failure, show } from "./form.js";
+import { age, jsonPieces, plural } from "./format.js";
 import { bodyOf, exact, list } from "./outbox-api.js";
 import { store } from "./store.js";
 
@@ -104,12 +105,15 @@ class MessageList {
   /** @param {Stored} message */
   #create({ id, to, bytes }) {
     const body = h("code", { class: "stored-body" });
-    const showBody = () =>
-      this.#attempt(async () => {
+    const showBody = async () => {
+      try {
         const text = await bodyOf(id);
         if (text === undefined) throw new Error("A body needs the token for writing, and a disk that can read it.");
-        setText(body, text);
-      });
+        setText(body, jsonPieces(text));
+      } catch (error) {
+        this.#say({ text: /** @type {Error} */ (error).message, tone: "bad" });
+      }
+    };
     return h(
       "li",
       { "data-id": id },
@@ -124,31 +128,21 @@ class MessageList {
 
   /** @param {string} id */
   #cancelButton(id) {
-    const [first, second] = ["Cancel…", "Cancel it"];
     const cancel = async () => {
       /** @type {Stored} */
       const ended = await write("DELETE", `/outbox/${id}`);
-      this.#say(`${id}: ${stateWords(ended)}.`, ended.mayHaveArrived ? "warn" : "ok");
+      this.#say({ text: `${id}: ${stateWords(ended)}.`, tone: ended.mayHaveArrived ? "warn" : "ok" });
       this.refresh(0);
     };
-    const button = h("button", { class: "button danger stored-cancel", type: "button" }, first);
-    button.addEventListener("click", () => (button.textContent === first ? setText(button, second) : this.#attempt(cancel)));
-    button.addEventListener("blur", () => setText(button, first));
+    const button = h("button", { class: "button danger stored-cancel", type: "button" }, "Cancel…");
+    confirmFirst(button, "Cancel it");
+    button.addEventListener("click", () => cancel().catch((/** @type {Error} */ error) => this.#say(failure(error))));
     return button;
   }
 
-  /** @param {() => Promise<void>} action */
-  #attempt(action) {
-    action().catch((/** @type {Error} */ error) => this.#say(error.message, "bad"));
-  }
-
-  /**
-   * @param {string} text
-   * @param {string} tone
-   */
-  #say(text, tone) {
-    setText(this.#result, text);
-    setAttribute(this.#result, "data-tone", tone);
+  /** @param {import("./form.js").Outcome} outcome */
+  #say(outcome) {
+    show(this.#result, outcome);
     this.#result.scrollIntoView({ block: "nearest" });
   }
 }
@@ -165,7 +159,7 @@ function update(item, message) {
   const waited = store.now() - message.acceptedAt;
   const left = message.outcome === "pending" ? `, ${age(message.lifetimeMs - waited)} left` : "";
   setAttribute(item, "data-outcome", message.outcome);
-  if (message.bodyText !== undefined) setText(part("body"), message.bodyText);
+  if (message.bodyText !== undefined) setText(part("body"), jsonPieces(message.bodyText));
   setText(part("state"), stateWords(message));
   setText(part("time"), `stored ${age(waited)} ago${left}`);
   setText(part("blocked"), message.blocked ? `Blocks the later messages: ${message.blocked}` : "");

@@ -1,5 +1,6 @@
 // The shared state as displayed on the map.
 
+import { changed, numberOf } from "./lossless.js";
 import { MAX_ENTRIES, MAX_MARKS } from "./pages.js";
 
 /** Time without updates after which an entity starts to fade, and after which it counts as offline. */
@@ -16,7 +17,8 @@ const GLIDE_MS = 350;
 const EARLIEST_EPOCH_MS = 1e12;
 const MAX_AHEAD_MS = 60000;
 
-const KINDS = { entity: "entities", waypoint: "waypoints", annotation: "annotations" };
+/** The kinds that can have a position, with their collections. */
+export const KINDS = { entity: "entities", waypoint: "waypoints", annotation: "annotations" };
 
 export class Overlay {
   entities = new Map();
@@ -133,7 +135,7 @@ export class Overlay {
       [this.collections, this.page, this.#pinned].forEach((each) => each.delete(place));
       return;
     }
-    const value = kind === "counter" ? (known?.value ?? 0) + (event.value ?? 0) - (event.before ?? 0) : event.value;
+    const value = kind === "counter" ? changed(known?.value, event.before, event.value) : event.value;
     const made = KINDS[kind] ? mark(kind, id, value, event.at, known) : entry(kind, event.name, key, value, event.at, known);
     this.#keep(made);
     if (this.page.has(place)) this.page.set(place, made);
@@ -157,11 +159,14 @@ function dated(made, writtenAt) {
   return writtenAt === undefined ? made : Object.assign(made, { seenAt: writtenAt, isTimeKnown: true, isDated: true });
 }
 
-function idOf(name, key) {
+/** Returns the pieces of the id of an entry. */
+function idPieces(name, key) {
   // Without quotes, the key "b: c" of "a" would be the key "c" of "a: b".
   const first = /^"|: /.test(name) ? JSON.stringify(name) : name;
-  return key === "" ? first : `${first}: ${key}`;
+  return key === "" ? [first] : [first, ": ", key];
 }
+
+const idOf = (name, key) => idPieces(name, key).join("");
 const placeOf = ({ kind, id }) => `${kind} ${id}`;
 
 /** Creates an entry of a named map or set, or a counter. */
@@ -176,7 +181,7 @@ function entry(kind, name, key, value, seenAt, before) {
     placed: false,
     heading: null,
     status: null,
-    label: idOf(name, key),
+    idPieces: idPieces(name, key),
     /** Path of the entry in the API. */
     path: `/${kind}s/${encodeURIComponent(name)}${kind === "counter" ? "" : `/${encodeURIComponent(key)}`}`,
   };
@@ -185,12 +190,13 @@ function entry(kind, name, key, value, seenAt, before) {
 const kindOf = (event) => event.type.slice(0, event.type.indexOf("_"));
 
 function mark(kind, id, value, seenAt, before) {
-  const position = value.position ?? null;
-  const placed =
-    Array.isArray(position) && Number.isFinite(position[0]) && Number.isFinite(position[1]);
+  const position = Array.isArray(value.position) ? value.position.slice(0, 3).map(numberOf) : [];
+  const placed = Number.isFinite(position[0]) && Number.isFinite(position[1]);
+  const heading = numberOf(value.heading);
   const made = {
     kind,
     id,
+    idPieces: [id],
     value,
     seenAt,
     /** Whether `seenAt` is the time of a change, and not that of the first reading. */
@@ -207,7 +213,7 @@ function mark(kind, id, value, seenAt, before) {
     x: placed ? position[0] : 0,
     y: placed ? position[1] : 0,
     z: placed && Number.isFinite(position[2]) ? position[2] : null,
-    heading: Number.isFinite(value.heading) ? value.heading : null,
+    heading: Number.isFinite(heading) ? heading : null,
     status: text(value.status),
     label: text(value.label) ?? text(value.text) ?? id,
     // Start position and start time of the animation; see positionAt.
@@ -242,7 +248,7 @@ export function glide(mark, now) {
 
 /** Returns the time since the last update of an entity: its `last_updated` field, or else its last write. */
 export function ageMs(mark, now) {
-  const stated = mark.value.last_updated;
+  const stated = numberOf(mark.value.last_updated);
   const usable =
     Number.isFinite(stated) && stated > EARLIEST_EPOCH_MS && stated < now + MAX_AHEAD_MS;
   return Math.max(0, now - (usable ? stated : mark.seenAt));

@@ -1,6 +1,6 @@
 // Reads shared data from the node in pages, so that this page holds a bounded part of any store.
 
-import { getJson } from "./api.js";
+import { getData } from "./api.js";
 
 /**
  * @typedef {{kind: string, id?: string, name?: string, key?: string, value: unknown}} Entry
@@ -20,6 +20,9 @@ const MAX_REQUESTS_OF_A_KIND = 4;
 /** One request searches up to 20,000 entries or 16 MiB. */
 const MAX_REQUESTS_OF_A_SEARCH = 1000;
 
+/** A search may read the whole store, so it pauses for so many times its duration. */
+const REST = 10;
+
 /**
  * Follows the pages of a list until it has `limit` entries.
  *
@@ -35,7 +38,7 @@ async function read(parameters, limit, goOn) {
   for (let requests = 1; ; requests++) {
     query.set("limit", String(limit - entries.length));
     /** @type {Page} */
-    const page = await getJson(`/entries?${query}`);
+    const page = await getData(`/entries?${query}`);
     entries = entries.concat(page.entries);
     if (page.next === null || entries.length >= limit || !goOn(requests)) return { ...page, entries };
     query.set("after", page.next);
@@ -69,6 +72,7 @@ export async function readEntities() {
 export class Pager {
   /** The filter, which the node applies. */
   search = "";
+  /** Whether the page that was asked for has not arrived yet. A refresh does not count. */
   isLoading = false;
   /** @type {string | null} Why the last request has failed. */
   problem = null;
@@ -77,16 +81,22 @@ export class Pager {
   /** @type {string[]} Where each page after the first begins, up to the current one. */
   #starts = [];
   #generation = 0;
+  /** When the page was asked for, and the count of changes then. */
+  #read = { at: 0, changes: 0 };
+  #restUntil = 0;
   #size;
   #show;
+  #changes;
 
   /**
    * @param {number} size entries of a page
    * @param {(page: Page | null) => void} show called after each change, with the page if it is new
+   * @param {() => number} changes counts the changes of the data
    */
-  constructor(size, show) {
+  constructor(size, show, changes) {
     this.#size = size;
     this.#show = show;
+    this.#changes = changes;
   }
 
   get number() {
@@ -115,24 +125,32 @@ export class Pager {
     this.reload();
   }
 
-  /** Reads the page again. Does not repeat a search that has succeeded, since it may read the whole store. */
+  /** Returns how old the page is; 0 if the data has not changed since. */
+  get ageMs() {
+    return this.isLoading || this.#changes() === this.#read.changes ? 0 : performance.now() - this.#read.at;
+  }
+
+  /** Reads the page again. Repeats a search only if the data has changed, and after a rest. */
   refresh() {
-    if (!this.isLoading && (this.search === "" || this.problem !== null)) this.#load();
+    const isCurrent = this.search !== "" && this.problem === null && this.#changes() === this.#read.changes;
+    if (!isCurrent && performance.now() >= this.#restUntil) this.#load();
   }
 
   /** Reads the page again, also if that needs a search. */
   reload() {
     this.#next = null;
+    this.isLoading = true;
     this.#load();
     this.#show(null);
   }
 
   async #load() {
+    const [began, changes] = [performance.now(), this.#changes()];
+    this.#restUntil = Infinity;
     const generation = ++this.#generation;
     const after = this.#starts.at(-1);
     const parameters = { search: this.search, ...(after === undefined ? {} : { after }) };
     const isWanted = () => generation === this.#generation;
-    this.isLoading = true;
     let page = null;
     let problem = null;
     try {
@@ -143,7 +161,11 @@ export class Pager {
     if (!isWanted()) return;
     this.isLoading = false;
     this.problem = problem;
-    if (page) this.#next = page.next;
+    this.#restUntil = performance.now() + (this.search === "" ? 0 : REST * (performance.now() - began));
+    if (page) {
+      this.#next = page.next;
+      this.#read = { at: began, changes };
+    }
     this.#show(page);
   }
 }

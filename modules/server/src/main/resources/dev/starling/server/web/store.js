@@ -19,7 +19,8 @@ class Store {
   voters = null;
   overlay = new Overlay();
   log = new EventLog();
-  connection = { state: "connecting", asOf: null, attempt: 0, retryAt: null, problem: null };
+  /** `status` is that of the answer that `problem` describes; 0 if there was none. */
+  connection = { state: "connecting", asOf: null, attempt: 0, retryAt: null, problem: null, status: 0, needsToken: false };
   /** What has been read from the node. Until then, an empty list does not mean that there is nothing. */
   isLoaded = { nodes: false, overlay: false };
   /** One sample per second, oldest first. */

@@ -22,6 +22,20 @@ export function urgency(node) {
   return [node.isBlocked, isFaulty, hasProblems(node), isGone && node.pending, isGone, node.status === "suspect", true].findIndex(Boolean);
 }
 
+/** @param {Problem} problem */
+function severity({ kind, code }) {
+  // That another node cannot be reached is mostly a cause of the other problems, and says less.
+  const isOfReaching = ["candidate", "discovery", "peer"].includes(code);
+  return [code === "quorum", kind === "disk", kind === "quorum", !isOfReaching, true].indexOf(true);
+}
+
+/**
+ * Returns the problems with the most serious first.
+ *
+ * @param {Problem[]} problems
+ */
+export const bySeverity = (problems) => problems.toSorted((a, b) => severity(a) - severity(b));
+
 /**
  * Returns the causes in a few words; empty if there are none.
  *
@@ -54,7 +68,8 @@ export function problemList() {
       element.hidden = !node?.problems?.length;
       if (!node?.problems) return;
       const create = () => h("li", {}, h("b", {}), h("span", {}));
-      keyed(list, node.problems, (/** @type {Problem} */ each) => node.problems?.indexOf(each), create, updateProblem);
+      const problems = bySeverity(node.problems);
+      keyed(list, problems, (/** @type {Problem} */ each) => problems.indexOf(each), create, updateProblem);
       const more = node.moreProblems ? `Its log has ${plural(node.moreProblems, "more problem")}. ` : "";
       setText(note, more + (node.status === "healthy" ? "" : "This is its last report."));
     },

@@ -126,6 +126,17 @@ class PagingTest {
   }
 
   @Test
+  void aSearchFindsAValueAsTheDashboardShowsIt() throws Exception {
+    Value ann = Value.map(Map.of("name", Value.of("Ann"), "home", Value.of("C:\\temp \"x\"")));
+    api.swarm.map("m", String.class, Value.class).put("k", ann).toCompletableFuture().join();
+
+    for (String shown : List.of("name+ann", "C:%5Ctemp", "%22x%22,+name", "%22name%22:%22Ann")) {
+      assertEquals(1, entries("?search=" + shown).size(), shown);
+    }
+    assertEquals(0, entries("?search=home+ann").size());
+  }
+
+  @Test
   void aSearchExaminesABoundedPartInEachRequest() throws Exception {
     SharedSet<String> set = api.swarm.set("s", String.class);
     for (int i = 0; i <= Listing.MAX_EXAMINED; i++) {

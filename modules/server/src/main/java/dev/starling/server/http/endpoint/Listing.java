@@ -174,10 +174,14 @@ public final class Listing {
     last = new Position(item.kind(), item.name(), item.key());
     if (paging.search().isEmpty()
         || paging.matches(item.name().isEmpty() ? item.key() : item.name() + ": " + item.key())
-        || (item.kind() != Kind.SET && paging.matches(JsonValueWriter.write(item.value())))) {
+        || (item.kind() != Kind.SET && matches(item.value()))) {
       items.add(item);
       pageBytes += bytes;
     }
+  }
+
+  private boolean matches(Value value) {
+    return paging.matches(JsonValueWriter.write(value)) || paging.matches(Wording.of(value));
   }
 
   private Page<Item> read(Kind kind, String name, PageQuery query) {
