@@ -175,7 +175,7 @@ public final class OutboxCommand extends CommandGroup {
     @Override
     JsonNode ask(ApiClient node) throws NotReachableException, ApiException {
       byte[] message = message().toString().getBytes(StandardCharsets.UTF_8);
-      ApiClient.Response answer = MessageRequest.post(node, PATH, message, headers(node));
+      ApiClient.Response answer = MessageRequest.post(node, PATH, message, headers());
       String warning = answer.header("Starling-Warning");
       if (!warning.isEmpty()) {
         err().println("starling: " + Printable.of(warning));
@@ -184,7 +184,7 @@ public final class OutboxCommand extends CommandGroup {
       return answer.body();
     }
 
-    private Map<String, String> headers(ApiClient node) throws NotReachableException, ApiException {
+    private Map<String, String> headers() {
       if (key == null) {
         return Map.of();
       }

@@ -187,7 +187,9 @@ final class Vehicle implements Device {
       grants = offer.grants();
       offers++;
       if (offer.refusal().isEmpty()) {
-        from.send(new FeedMessage.Open(++feeds, offers, List.copyOf(marks), digests(), null));
+        from.send(
+            new FeedMessage.Open(
+                ++feeds, offers, List.copyOf(marks), digests(), null, List.of(), 0));
       }
     } else if (message instanceof FeedMessage.Opened answer && answer.feed() == feeds) {
       handleOpened(from, answer);

@@ -686,7 +686,6 @@ public final class TacticalOverlay implements Protocol {
 
   /**
    * Returns the next message for a member, built from the current values; null if there is none.
-   * See {@link Effects#wake}.
    *
    * @param maxBytes the size that suits the link. The message may be larger
    */
