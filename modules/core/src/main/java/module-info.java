@@ -13,6 +13,10 @@ module dev.starling.core {
   exports dev.starling.core to
       dev.starling.swarm,
       dev.starling.testkit;
+  exports dev.starling.core.atomic to
+      dev.starling.swarm;
+  exports dev.starling.core.atomic.client to
+      dev.starling.swarm;
   exports dev.starling.core.comms to
       dev.starling.swarm,
       dev.starling.testkit;

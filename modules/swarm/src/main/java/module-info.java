@@ -23,6 +23,7 @@ module dev.starling.swarm {
   exports dev.starling.swarm.internal.events to
       dev.starling.testkit;
   exports dev.starling.swarm.internal.host to
+      dev.starling.bucket4j,
       dev.starling.discovery,
       dev.starling.server,
       dev.starling.shedlock,

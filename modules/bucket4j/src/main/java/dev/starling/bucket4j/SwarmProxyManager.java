@@ -2,6 +2,7 @@ package dev.starling.bucket4j;
 
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.AtomicMap;
 import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
 import io.github.bucket4j.distributed.proxy.AbstractProxyManager;
 import io.github.bucket4j.distributed.proxy.AbstractProxyManagerBuilder;
@@ -21,39 +22,35 @@ import java.util.concurrent.CompletableFuture;
  * boolean admitted = buckets.getProxy(tenant, () -> configuration).tryConsume(1);
  * }</pre>
  *
- * <p>Each call is a {@link SharedMap#update(Object, Duration, java.util.function.Function)
- * SharedMap.update}, with its guarantees and exceptions, and so needs voters. A call that throws
- * has admitted nothing, but may have used up tokens. Buckets refill by the wall clock of the node
- * that is called. Keys may have any length.
+ * <p>Each call is an atomic call as in {@link SharedMap#update(Object, Duration,
+ * java.util.function.Function) SharedMap.update}, with its guarantees, and so needs voters. A call
+ * that throws has admitted nothing, but may have used up tokens. Buckets refill by the wall clock
+ * of the node that is called. Keys may have any length.
  *
- * <p><b>Expiry.</b> Without a strategy, a bucket stays for 3,650 days, which is also the maximum. A
- * fixed time to live is used as it is. With other strategies, a bucket stays at least as long as
- * they say, and usually a quarter longer.
+ * <p><b>Expiry.</b> A bucket stays for as long as its strategy says. Without one, it stays for
+ * 3,650 days, which is also the maximum.
  *
- * <p><b>Timeout.</b> {@code requestTimeout} is 30 s unless you set it, and limits the wait for the
- * key's lock. If others have held it for that long, the call throws Bucket4j's {@link
- * io.github.bucket4j.TimeoutException}. A blocking call can take longer, as {@code update} can. An
- * asynchronous call fails with that exception when the time is over, whatever it waits for. If it
- * has got its turn just before that, it may take up to a second more.
+ * <p><b>Timeout.</b> {@code requestTimeout} is 30 s unless you set it. A call that has no decision
+ * by then, or can expect no leader, throws Bucket4j's {@link io.github.bucket4j.TimeoutException}.
+ * If it has got its turn just before that, it may take as long again, but at most a second more.
  *
- * <p><b>Threads.</b> This class is thread-safe, and needs no closing. Asynchronous calls run on up
- * to 64 daemon threads, and those for one key in their order. If 10,000 are unfinished, a further
- * one fails with a {@link dev.starling.core.api.LockException} whose reason is {@code FULL}. The
- * nodes of the test kit belong to one thread, so use only blocking calls with them.
+ * <p><b>Threads.</b> This class is thread-safe, and needs no closing. An asynchronous call holds no
+ * thread while it waits, and has the limits of {@link dev.starling.swarm.AsyncMap}. A flood for one
+ * key thus fails only calls for that key.
  */
 public final class SwarmProxyManager extends AbstractProxyManager<String> {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
   private final BucketStore store;
-  private final AsyncCalls calls = new AsyncCalls();
-  private final long timeoutNanos;
 
   private SwarmProxyManager(Builder builder) {
     super(builder.getClientSideConfig());
-    Expiry expiry =
-        new Expiry(builder.getExpirationAfterWrite().orElse(ExpirationAfterWriteStrategy.none()));
-    store = new BucketStore(builder.map, expiry, this::currentTimeNanos);
-    timeoutNanos = builder.getRequestTimeoutNanos().orElse(DEFAULT_TIMEOUT.toNanos());
+    store =
+        new BucketStore(
+            AtomicMap.of(builder.map),
+            builder.getExpirationAfterWrite().orElse(ExpirationAfterWriteStrategy.none()),
+            this::currentTimeNanos,
+            builder.getRequestTimeoutNanos().orElse(DEFAULT_TIMEOUT.toNanos()));
   }
 
   /**
@@ -68,24 +65,22 @@ public final class SwarmProxyManager extends AbstractProxyManager<String> {
 
   @Override
   protected <T> CommandResult<T> execute(String key, Request<T> request) {
-    return store.execute(key, request, Deadline.after(timeoutNanos));
+    return store.call(key, store.executing(request));
   }
 
   @Override
   protected <T> CompletableFuture<CommandResult<T>> executeAsync(String key, Request<T> request) {
-    Deadline deadline = Deadline.after(timeoutNanos);
-    return calls.submit(key, deadline, () -> store.execute(key, request, deadline));
+    return store.callAsync(key, store.executing(request));
   }
 
   @Override
   public void removeProxy(String key) {
-    store.remove(key, Deadline.after(timeoutNanos));
+    store.call(key, BucketStore::removing);
   }
 
   @Override
   protected CompletableFuture<Void> removeAsync(String key) {
-    Deadline deadline = Deadline.after(timeoutNanos);
-    return calls.submit(key, deadline, () -> store.remove(key, deadline)).thenAccept(found -> {});
+    return store.callAsync(key, BucketStore::removing).thenAccept(found -> {});
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.starling.core;
 
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Role;
+import dev.starling.core.atomic.AtomicManager;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.comms.Monitoring;
 import dev.starling.core.leaf.Rosters;
@@ -23,6 +24,7 @@ final class CoordinationLayer {
   final TopologyManager topology;
   final Rosters rosters;
   final LockManager locks;
+  final AtomicManager atomics;
   private Vote vote;
   private final NetworkLayer network;
   private final DataLayer data;
@@ -109,6 +111,17 @@ final class CoordinationLayer {
             start.problems(),
             start.random()::nextLong,
             network.output);
+    this.atomics =
+        new AtomicManager(
+            self,
+            start.incarnation(),
+            topology::mandate,
+            locks,
+            data.overlay,
+            network.peers,
+            config.health().forgetAfter(),
+            network.output);
+    locks.setAtomics(atomics);
   }
 
   /** Returns the last vote that was given to the journal. */

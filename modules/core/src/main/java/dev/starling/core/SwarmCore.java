@@ -1,6 +1,7 @@
 package dev.starling.core;
 
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.atomic.AtomicManager;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.config.DurableAcks;
 import dev.starling.core.dial.Connector;
@@ -14,6 +15,7 @@ import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.lifecycle.ReadyRecord;
 import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.lock.LockManager;
+import dev.starling.core.message.AtomicMessage;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.LabelMessage;
@@ -188,6 +190,7 @@ public final class SwarmCore implements Timed {
         .add(network.connector.redials())
         .add(network.paths)
         .add(coordination.locks, LockMessage.class, coordination.locks::handleMessage)
+        .add(coordination.atomics, AtomicMessage.class, coordination.atomics::handleMessage)
         .add(delivery.labels, LabelMessage.class, delivery.labels::handleMessage)
         .add(membership.lifecycle);
     if (ready != null) {
@@ -222,6 +225,10 @@ public final class SwarmCore implements Timed {
     if (data.aside != null) {
       data.aside = null;
       data.durability.storeEverything();
+    }
+    if (message instanceof OverlayMessage.StateRequest request && request.urgent()) {
+      // An earlier leader must hear of this one before it gets another confirmation.
+      coordination.topology.mandate(now).announceTerm(now);
     }
     membership.move.handleMessage(now, from, message);
   }
@@ -364,6 +371,11 @@ public final class SwarmCore implements Timed {
   /** Returns the named locks. */
   public LockManager locks() {
     return coordination.locks;
+  }
+
+  /** Returns the atomic calls of maps. */
+  public AtomicManager atomics() {
+    return coordination.atomics;
   }
 
   /** Returns the component that publishes and receives the messages of topics. */

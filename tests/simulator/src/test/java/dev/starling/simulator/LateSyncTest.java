@@ -66,7 +66,7 @@ class LateSyncTest {
   @Test
   void releasesSurveysAndHandoversSyncIt() {
     assertSyncedBy((overlay, now) -> overlay.copies().hurryOwnWrites(now));
-    assertSyncedBy((overlay, now) -> overlay.copies().beginSurvey().ask(now, "b", false));
+    assertSyncedBy((overlay, now) -> overlay.copies().beginSurvey(false).ask(now, "b", false));
     assertSyncedBy(TacticalOverlay::markForHandover);
   }
 

@@ -18,6 +18,7 @@ import dev.starling.core.lock.table.Transfers;
 import dev.starling.core.message.Completeness;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.LockChanges;
+import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.MessageCheck;
 import dev.starling.core.overlay.Copies;
@@ -34,6 +35,7 @@ import dev.starling.core.topology.Mandate;
 import dev.starling.core.topology.SeatGuard;
 import dev.starling.core.topology.Unfinished;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -67,6 +69,16 @@ public final class LockManager implements Protocol, LockKeeper {
       BiConsumer<Now, String> toCommander,
       BiConsumer<Now, String> toVoter,
       Predicate<String> sendsParts) {}
+
+  /** The atomic calls, which come after the locks. */
+  public interface Atomics {
+    /** Returns whether a request waits, and comes again in {@link #handleHeldBack}. */
+    boolean holdsBack(Now now, String from, LockMessage.Request request);
+
+    void handleLeaving(Now now);
+
+    boolean isIdle();
+  }
 
   private record Clients(
       CommanderLink link,
@@ -120,6 +132,8 @@ public final class LockManager implements Protocol, LockKeeper {
   private @Nullable Clients clients;
   private @Nullable LockServer server;
 
+  private @Nullable Atomics atomics;
+  private boolean resigning;
   private boolean warned;
 
   /**
@@ -172,6 +186,51 @@ public final class LockManager implements Protocol, LockKeeper {
     return clients(now).shards();
   }
 
+  /** Returns the way to the commander. */
+  public CommanderLink link(Now now) {
+    return clients(now).link();
+  }
+
+  /** Returns what makes shared data safe, and fetches them. */
+  public GrantData data(Now now) {
+    return clients(now).data();
+  }
+
+  /** Called once, before the first input. */
+  public void setAtomics(Atomics calls) {
+    atomics = calls;
+  }
+
+  /** Takes requests that have waited while atomic calls changed keys without their locks. */
+  public void handleHeldBack(List<Map.Entry<String, LockMessage.Request>> requests) {
+    if (server != null) {
+      server.forgetReleasedWrites();
+      for (Map.Entry<String, LockMessage.Request> each : requests) {
+        server.handleRequest(each.getKey(), each.getValue());
+      }
+    }
+  }
+
+  /** Returns false if this node commands, and knows that all such locks are free. */
+  public boolean mayBeHeld(Now now, String prefix, Predicate<String> names) {
+    if (server == null || !server.isDecided()) {
+      return true;
+    }
+    for (List<LockEntry> next = table.locks(now, prefix, 1);
+        !next.isEmpty() && next.get(0).name().startsWith(prefix);
+        next = table.locks(now, next.get(0).name(), 1)) {
+      if (next.get(0).freeMillis() > 0 && names.test(next.get(0).name())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether further writes would not be safe when the command passes on. */
+  public boolean isPassingCommand(Now now) {
+    return resigning || jobData(now).isPassing();
+  }
+
   /** Returns whether this node holds a lock or a shard. */
   public boolean holdsAny(Now now) {
     return clients != null && (clients.locks().holdsAny(now) || clients.shards().holdsAny(now));
@@ -220,8 +279,8 @@ public final class LockManager implements Protocol, LockKeeper {
   }
 
   /** Returns false after {@link #carryNoData}. */
-  public boolean carriesData(Now now) {
-    return clients(now).data().isOn();
+  public boolean carriesData() {
+    return clients == null || clients.data().isOn();
   }
 
   /** Returns what makes the shared data follow the command. */
@@ -236,6 +295,7 @@ public final class LockManager implements Protocol, LockKeeper {
 
   /** Runs an action once the command may pass on, because the writes of this node are safe. */
   public void secureCommand(Now now, Consumer<Now> resign) {
+    resigning = true;
     jobData(now).secure(now, () -> true, resign);
   }
 
@@ -253,11 +313,15 @@ public final class LockManager implements Protocol, LockKeeper {
   public void handleLeaving(Now now) {
     client(now).handleLeaving(now);
     shards(now).handleLeaving(now);
+    if (atomics != null) {
+      atomics.handleLeaving(now);
+    }
   }
 
   /** Returns whether the program holds no lock or shard, and waits for no answer. */
   public boolean isIdle() {
-    return clients == null || (clients.locks().isIdle() && clients.shards().isIdle());
+    return (clients == null || (clients.locks().isIdle() && clients.shards().isIdle()))
+        && (atomics == null || atomics.isIdle());
   }
 
   /** Returns the number of shards whose tasks may run on this node, in all groups. */
@@ -375,7 +439,9 @@ public final class LockManager implements Protocol, LockKeeper {
       if (server != null && request.action().isSyncViaLeader()) {
         clients(now).syncServer().handleRequest(now, from, request);
       } else if (server != null) {
-        server.handleRequest(from, request);
+        if (atomics == null || !atomics.holdsBack(now, from, request)) {
+          server.handleRequest(from, request);
+        }
       } else if (!request.action().isSyncViaLeader() && request.term() > table.term()) {
         keep(request);
       }

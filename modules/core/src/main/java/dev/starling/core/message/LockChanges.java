@@ -14,6 +14,8 @@ import java.util.List;
  *     commander has not said. It is not part of the text
  * @param large whether the locks of this version take more than {@link #SMALL_LOCK_BYTES}. The text
  *     then has the format 2
+ * @param reserved a timestamp above those of all leases so far; 0 if this version does not raise
+ *     it. It is not part of the text
  */
 public record LockChanges(
     long term,
@@ -21,7 +23,8 @@ public record LockChanges(
     boolean whole,
     List<LockEntry> entries,
     long clockNanos,
-    boolean large) {
+    boolean large,
+    long reserved) {
   /** The table of a swarm that has never granted a lock. */
   public static final LockChanges NONE = new LockChanges(0, 0, true, List.of());
 
@@ -50,6 +53,17 @@ public record LockChanges(
     entries = List.copyOf(entries);
   }
 
+  /** Creates a version that reserves no timestamps. */
+  public LockChanges(
+      long term,
+      long version,
+      boolean whole,
+      List<LockEntry> entries,
+      long clockNanos,
+      boolean large) {
+    this(term, version, whole, entries, clockNanos, large, 0);
+  }
+
   /** Creates a version of a small table, without a clock. */
   public LockChanges(long term, long version, boolean whole, List<LockEntry> entries) {
     this(term, version, whole, entries, 0, false);
@@ -62,12 +76,17 @@ public record LockChanges(
 
   /** Returns this version with a clock. */
   public LockChanges at(long nanos) {
-    return new LockChanges(term, version, whole, entries, nanos, large);
+    return new LockChanges(term, version, whole, entries, nanos, large, reserved);
+  }
+
+  /** Returns this version with a reservation. */
+  public LockChanges reserving(long stamp) {
+    return new LockChanges(term, version, whole, entries, clockNanos, large, stamp);
   }
 
   /** Returns this version with other entries. */
   public LockChanges with(List<LockEntry> others) {
-    return new LockChanges(term, version, whole, others, clockNanos, large);
+    return new LockChanges(term, version, whole, others, clockNanos, large, reserved);
   }
 
   /** Returns whether there are too many entries for the lane of the votes. */
@@ -167,6 +186,7 @@ public record LockChanges(
     check.term("term", term);
     check.count("version", version);
     check.range("clock", clockNanos, 0, MAX_CLOCK_NANOS);
+    check.stamp("reserved", reserved);
     check.range("bytes", bytes(), 0, maxBytes());
     for (LockEntry entry : entries) {
       check.term("token", entry.token().term());

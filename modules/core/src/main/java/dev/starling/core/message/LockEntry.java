@@ -41,7 +41,9 @@ public record LockEntry(
   /** The owner of a participant whose timers keep running late. */
   public static final String SLOW = "slow";
 
-  private static final int MAX_TEXT_BYTES = 128;
+  /** The most bytes of a name or an owner. */
+  public static final int MAX_TEXT_BYTES = 128;
+
   private static final int MAX_NODE_BYTES = 255;
 
   /** The most that the numbers and separators of a line of {@link LockChanges} take. */

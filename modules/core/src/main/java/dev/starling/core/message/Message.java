@@ -21,6 +21,7 @@ public sealed interface Message
         RosterMessage,
         FeedMessage,
         LockMessage,
+        AtomicMessage,
         LinkMessage {
   /**
    * Returns the feature that the receiver needs; null if every Starling node takes this message.

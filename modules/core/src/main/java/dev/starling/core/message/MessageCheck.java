@@ -2,10 +2,13 @@ package dev.starling.core.message;
 
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Token;
 import dev.starling.core.api.Value;
 import dev.starling.core.config.CommsConfig;
 import dev.starling.core.value.OverlayLimits;
+import dev.starling.core.value.SharedEntry;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.HybridClock;
@@ -161,6 +164,25 @@ public final class MessageCheck {
       return bytes;
     }
     return BODY.maxValueBytes() + 1L;
+  }
+
+  /** What a leader is asked to write. The size of a value is checked when it is decoded. */
+  void entryOfMap(OverlayKey key, Value.@Nullable Dictionary value) {
+    SharedKey place = SharedKey.of(key);
+    String why = null;
+    try {
+      if (place == null || place.kind() != SharedKind.MAP) {
+        why = "it belongs to no map";
+      } else if (value != null && SharedEntry.of(value) == null) {
+        why = "its value is no entry";
+      } else {
+        SharedKey.checkName(place.collection());
+        var unused = place.toOverlayKey();
+      }
+    } catch (OverlayException e) {
+      why = e.getMessage();
+    }
+    fault = fault == null && why != null ? "key: " + why : fault;
   }
 
   void vector(VersionVector vector) {

@@ -206,8 +206,14 @@ public sealed interface OverlayMessage extends Message {
    * Requests the complete {@link State} of the receiver.
    *
    * @param survey a number that the answer repeats; 0 for none
+   * @param urgent whether atomic calls wait for all that the answer shows
    */
-  record StateRequest(long survey) implements OverlayMessage {
+  record StateRequest(long survey, boolean urgent) implements OverlayMessage {
+    /** Creates a request that is not urgent. */
+    public StateRequest(long survey) {
+      this(survey, false);
+    }
+
     /** Creates a request that belongs to no survey. */
     public StateRequest() {
       this(0);

@@ -5,11 +5,14 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.OverlayMessage.RemainingLife;
+import dev.starling.core.overlay.peer.OverlayMembers;
+import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
+import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.HybridClock;
@@ -32,11 +35,17 @@ public final class StampedWrites {
   private final Durability durability;
   private final Synchronizer synchronizer;
   private final AwaitedAcks acks;
+  private final OverlayMembers members;
   private final List<Delta<OverlayKey, Value.Dictionary>> deltas = new ArrayList<>();
   private int stages;
 
   StampedWrites(
-      OverlayReplica replica, Durability durability, Synchronizer synchronizer, AwaitedAcks acks) {
+      OverlayReplica replica,
+      Durability durability,
+      Synchronizer synchronizer,
+      AwaitedAcks acks,
+      OverlayMembers members) {
+    this.members = members;
     this.replica = replica;
     this.durability = durability;
     this.synchronizer = synchronizer;
@@ -51,6 +60,40 @@ public final class StampedWrites {
   /** Returns the entry of a key without the changes that are still being stored. */
   public @Nullable Write<OverlayKey, Value.Dictionary> shown(OverlayKey key) {
     return replica.store().write(key);
+  }
+
+  /** Returns the entry that the next write replaces; null if there is none, or it has expired. */
+  public @Nullable Write<OverlayKey, Value.Dictionary> latest(OverlayKey key) {
+    Write<OverlayKey, Value.Dictionary> write = replica.staged().write(key);
+    return write != null && replica.expiry().isHidden(key) && write.equals(shown(key))
+        ? null
+        : write;
+  }
+
+  /** Returns the store with the changes that are still being stored. */
+  public CausalStore<OverlayKey, Value.Dictionary> staged() {
+    return replica.staged();
+  }
+
+  /** Returns whether a change of a key is still being stored. */
+  public boolean isPending(OverlayKey key) {
+    return !replica.staged().writes(key).equals(replica.store().writes(key));
+  }
+
+  public AtomicEntries atomicEntries() {
+    return replica.atomicEntries();
+  }
+
+  /** Returns why this node cannot write now; null if it can. */
+  public @Nullable String refusal(Now now) {
+    String refusal = members.writeRefusal();
+    return refusal == null ? durability.refusal(now) : refusal;
+  }
+
+  /** Same as {@link #stage}, within the limits, for changes that no node may get in part. */
+  public void stageTogether(Now now, List<Item> items) {
+    stages += deltas.addAll(replica.stageTogether(now, items)) ? 1 : 0;
+    items.forEach(item -> announceLife(now, item));
   }
 
   /**

@@ -24,6 +24,7 @@ public final class Survey {
   }
 
   private final long number;
+  private final boolean urgent;
   private final OverlayReplica replica;
   private final Requests requests;
   private final OverlayMembers members;
@@ -32,8 +33,14 @@ public final class Survey {
   private final Set<String> caughtUp = new HashSet<>();
   private final Set<String> hurried = new HashSet<>();
 
-  Survey(long number, OverlayReplica replica, Requests requests, OverlayMembers members) {
+  Survey(
+      long number,
+      boolean urgent,
+      OverlayReplica replica,
+      Requests requests,
+      OverlayMembers members) {
     this.number = number;
+    this.urgent = urgent;
     this.replica = replica;
     this.requests = requests;
     this.members = members;
@@ -42,7 +49,7 @@ public final class Survey {
   /** Asks a member once on each connection, and otherwise only {@code again}. */
   public void ask(Now now, String member, boolean again) {
     if (asked.add(member) || again) {
-      requests.send(now, member, new OverlayMessage.StateRequest(number));
+      requests.send(now, member, new OverlayMessage.StateRequest(number, urgent));
     }
   }
 

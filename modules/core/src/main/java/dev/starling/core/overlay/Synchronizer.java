@@ -239,6 +239,9 @@ final class Synchronizer {
       if (request.survey() != 0) {
         replica.sync();
       }
+      if (request.urgent() && !peer.expectedVector().covers(replica.vector())) {
+        deltas.askToKeep(now, peer, replica.vector(), false);
+      }
       vectors.answer(now, peer, request);
       if (peer.isLeafLink()) {
         deltas.repair(now, peer);

@@ -151,7 +151,7 @@ public final class TacticalOverlay implements Protocol {
             majority,
             onDisk,
             new WriteGuards(this::restamp));
-    this.stamped = new StampedWrites(replica, durability, synchronizer, acks);
+    this.stamped = new StampedWrites(replica, durability, synchronizer, acks, members);
     this.members = members;
     this.majority = majority;
   }

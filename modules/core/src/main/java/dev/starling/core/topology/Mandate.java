@@ -9,6 +9,7 @@ import dev.starling.core.port.Now;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -19,24 +20,28 @@ public final class Mandate {
   private final ShownTopology shown;
   private final Participation participation;
   private final Runnable decide;
+  private final Consumer<Now> announce;
   private long decisions;
 
   /**
    * Describes a running election.
    *
    * @param decide makes the election decide at once
+   * @param announce implements {@link #announceTerm}
    */
   Mandate(
       Electorate electorate,
       Election election,
       ShownTopology shown,
       Participation participation,
-      Runnable decide) {
+      Runnable decide,
+      Consumer<Now> announce) {
     this.electorate = electorate;
     this.election = election;
     this.shown = shown;
     this.participation = participation;
     this.decide = decide;
+    this.announce = announce;
   }
 
   void handleDecided() {
@@ -186,6 +191,17 @@ public final class Mandate {
             && election.commandEndNanos(now) - now.nanos() > 0
         ? commander.token().term()
         : 0;
+  }
+
+  /** Returns whether this node has heard of a later term, whatever its own lease says. */
+  public boolean knowsTermAfter(long term) {
+    Token known = electorate.highest();
+    return known != null && known.term() > term;
+  }
+
+  /** Tells the members the highest term, before anything else that this node sends from now on. */
+  public void announceTerm(Now now) {
+    announce.accept(now);
   }
 
   /** Returns why this node has no connection to a commander that runs; otherwise null. */

@@ -1,6 +1,7 @@
 package dev.starling.core.topology;
 
 import dev.starling.core.api.Commander;
+import dev.starling.core.api.Token;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.TopologyMessage.State;
 import dev.starling.core.message.VoterSet;
@@ -120,6 +121,17 @@ final class StateSender {
         return untilNanos;
       }
     }
+    send(now, current, known);
+    return Long.MAX_VALUE;
+  }
+
+  /** Returns whether the last state had this highest token. */
+  boolean hasSent(@Nullable Token highest) {
+    return sent != null && Objects.equals(sent.token(), highest);
+  }
+
+  /** Sends a state at once; only to some members if the others have {@code known} its news. */
+  void send(Now now, State current, boolean known) {
     sent = current;
     sentNanos = now.nanos();
     Consumer<String> tell = node -> effects.send(node, current);
@@ -128,7 +140,6 @@ final class StateSender {
     } else {
       members.tellAll(tell);
     }
-    return Long.MAX_VALUE;
   }
 
   /** Each step of a node that leaves is sent at once, since others wait for it or miss it. */

@@ -129,9 +129,17 @@ public final class TopologyManager implements Protocol, ElectionView {
       snapshots = new TopologySnapshots(electorate, election, members, health);
       participation = new Participation(now, electorate, election, this::changed);
       admin = new VoterAdmin(electorate, election, participation, shown, effects);
-      mandate = new Mandate(electorate, election, shown, participation, () -> urgent = true);
+      mandate =
+          new Mandate(
+              electorate, election, shown, participation, () -> urgent = true, this::announceTerm);
       jobs = new Jobs(electorate, shown, news -> spread(news, ""));
       electorate.locks = locks.get();
+    }
+
+    private void announceTerm(Now now) {
+      if (!sender.hasSent(electorate.highest())) {
+        sender.send(now, state(now, this), false);
+      }
     }
 
     private void changed(Now now) {

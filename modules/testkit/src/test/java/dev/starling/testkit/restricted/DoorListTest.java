@@ -67,6 +67,7 @@ class DoorListTest {
       OverlayMessage: *
       VoteMessage: *
       LockMessage: *
+      AtomicMessage: *
       ViewMessage: *
       """;
 

@@ -35,13 +35,23 @@ final class CatchUp {
   private long askedNanos;
   private @Nullable SyncViaLeader sync;
 
-  CatchUp(Now now, CommanderLink link, Copies copies, DataQuorum quorum, LongSupplier ids) {
+  /** Whether a majority does not wait for the other quorum members. */
+  private final boolean quick;
+
+  CatchUp(
+      Now now,
+      CommanderLink link,
+      Copies copies,
+      DataQuorum quorum,
+      LongSupplier ids,
+      boolean quick) {
+    this.quick = quick;
     this.link = link;
     this.mandate = link.mandate;
     this.copies = copies;
     this.quorum = quorum;
     this.ids = ids;
-    this.survey = copies.beginSurvey();
+    this.survey = copies.beginSurvey(quick);
     this.sinceNanos = now.nanos();
     this.askedNanos = now.nanos();
   }
@@ -69,7 +79,9 @@ final class CatchUp {
       return commander != null && isCaughtUpViaLeader(now, commander);
     }
     if (!quorum.isAllHeard(survey::isCaughtUpWith)) {
-      return now.nanos() - sinceNanos >= graceNanos() && isProven(now, own) && !awaitsPredecessor();
+      return (quick || now.nanos() - sinceNanos >= graceNanos())
+          && isProven(now, own)
+          && !awaitsPredecessor();
     }
     if (isProven(now, own)) {
       return true;
@@ -94,10 +106,14 @@ final class CatchUp {
   }
 
   private boolean isProven(Now now, Completeness own) {
-    Predicate<String> whole = node -> has(node, Completeness.WHOLE);
-    return (quorum.isQuorum(own == Completeness.WHOLE, whole) && quorum.isMajority(now, whole))
+    return areWholeMajority(now, quorum, own, node -> has(node, Completeness.WHOLE))
         || (quorum.isEverySeat(survey::isCaughtUpWith)
             && quorum.isQuorum(true, survey::isCaughtUpWith));
+  }
+
+  static boolean areWholeMajority(
+      Now now, DataQuorum quorum, Completeness own, Predicate<String> whole) {
+    return quorum.isQuorum(own == Completeness.WHOLE, whole) && quorum.isMajority(now, whole);
   }
 
   private boolean has(String node, Completeness least) {

@@ -128,10 +128,15 @@ public final class CommanderLink {
         && (commander == null || !mandate.isSelf(commander.node()));
   }
 
-  public void send(Now now, Commander commander, LockMessage request) {
+  /** Opens a connection to the commander, or keeps it open. */
+  public void connect(Now now, Commander commander) {
     if (mandate.ownTerm(now) == 0) {
       connectCommander.accept(now, commander.node());
     }
+  }
+
+  public void send(Now now, Commander commander, LockMessage request) {
+    connect(now, commander);
     send.accept(commander.node(), request);
   }
 
@@ -176,13 +181,18 @@ public final class CommanderLink {
 
   /** As above, for a wait that a shorter pause of this node than a lease can explain. */
   public String whyUnanswered(Now now, long minPauseNanos) {
+    return whyUnanswered(now, "locks", minPauseNanos);
+  }
+
+  /** The same for another kind of requests, in the plural. */
+  public String whyUnanswered(Now now, String what, long minPauseNanos) {
     String pause = ownPause(now, Math.min(minPauseNanos, mandate.leaseNanos()));
     if (pause != null) {
       return pause;
     }
     Commander commander = mandate.commander();
     if (commander == null) {
-      return "locks need a commander, and there is none: " + mandate.whyNoCommander();
+      return what + " need a commander, and there is none: " + mandate.whyNoCommander();
     }
     String apart = mandate.whyCommanderIsApart();
     if (apart != null) {
@@ -200,9 +210,9 @@ public final class CommanderLink {
           + " out; wait for longer";
     }
     return ("the commander %s has not answered in time. If it has failed, an election follows."
-            + " Otherwise it lacks a majority of voters that can store locks, or its lease store, or"
+            + " Otherwise it lacks a majority of voters that can store %s, or its lease store, or"
             + " does not give this node the right \"write\"")
-        .formatted(node);
+        .formatted(node, what);
   }
 
   /** Returns whether a commander can answer a release of this node with {@code freed}. */

@@ -207,6 +207,11 @@ public final class JobData {
     }
   }
 
+  /** Returns whether further writes would not be safe when the command passes on. */
+  public boolean isPassing() {
+    return phase == Phase.SECURING || phase == Phase.PASSED;
+  }
+
   public boolean isBehind() {
     return behindTerm != 0;
   }

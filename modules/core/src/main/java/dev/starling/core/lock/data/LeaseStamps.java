@@ -14,10 +14,12 @@ import dev.starling.crdt.HybridClock;
  *
  * <p><b>Invariant: a floor is above all earlier floors, and above the ceiling of each lease that
  * has ended without a release.</b> A ceiling lies at most one lease of the commander ahead, and not
- * beyond the end of its own lease. So time alone sees to that, unless a lease is cut short.
+ * beyond the end of its own lease. So time alone sees to that, unless a lease is cut short or the
+ * clocks go back. The next commander has other clocks, and begins above the reservation in the
+ * table.
  */
 public final class LeaseStamps {
-  /** Clocks that differ by more are not followed, as in all shared data. */
+  /** If the median goes back by more, only the floors stay ahead of it. */
   private static final long BOUND = HybridClock.stamp(HybridClock.DEFAULT_BOUND_MILLIS, 0);
 
   private final Copies copies;
@@ -49,13 +51,23 @@ public final class LeaseStamps {
     long median = copies.swarmStamp(now);
     long continued = base + span((now.nanos() - baseNanos) / 11 * 10);
     if (continued - median > BOUND) {
-      nextFloor = 0;
+      stayAbove(continued + leaseSpan());
     } else if (continued > median) {
       return continued;
     }
     base = median;
     baseNanos = now.nanos();
     return median;
+  }
+
+  /** Earlier leases may have had timestamps below this one. */
+  public void stayAbove(long stamp) {
+    nextFloor = Math.max(nextFloor, stamp);
+  }
+
+  /** Returns the lease of the commander as a difference of timestamps. */
+  public long leaseSpan() {
+    return span(leaseNanos);
   }
 
   /** Returns the timestamps for a grant or a renewal. */
@@ -69,24 +81,20 @@ public final class LeaseStamps {
   /** A lease will end after that time, and no longer when its holder was told. */
   public void handleCutShort(Now now, long leftMillis) {
     if (LockTable.withoutMargin(leftMillis) * NANOS_PER_MILLI < leaseNanos) {
-      long aboveAll = time(now) + span(leaseNanos);
-      nextFloor = Math.max(nextFloor, aboveAll);
+      stayAbove(time(now) + leaseSpan());
     }
   }
 
   /**
-   * Returns the timestamps of an answer. If it has none, or the commander's clock is far off, the
-   * holder derives them from its own median.
+   * Returns the timestamps of an answer. If it has none, the holder derives them from its median.
    *
    * @param tookNanos the time since the request was sent
    */
   static Stamps accept(Answer answer, long median, long tookNanos, long leaseNanos) {
-    Stamps given = answer.stamps();
     long asked = Math.max(0, median - span(tookNanos));
-    return given != null
-            && given.floor() >= asked - BOUND
-            && given.floor() <= median + BOUND + span(leaseNanos)
-        ? given
-        : new Stamps(asked, asked + ahead(answer.validMillis(), leaseNanos));
+    Stamps given = answer.stamps();
+    return given == null
+        ? new Stamps(asked, asked + ahead(answer.validMillis(), leaseNanos))
+        : given;
   }
 }

@@ -119,6 +119,6 @@ final class OwnCopy {
       copies.endSurvey(survey);
     }
     phase = next;
-    survey = next == Phase.SURVEYING ? copies.beginSurvey() : null;
+    survey = next == Phase.SURVEYING ? copies.beginSurvey(false) : null;
   }
 }

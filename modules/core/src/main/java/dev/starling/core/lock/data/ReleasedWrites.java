@@ -68,6 +68,11 @@ public final class ReleasedWrites {
     }
   }
 
+  /** Makes all next holders catch up with a majority. */
+  public void forgetAll() {
+    Arrays.fill(slots, new NamedWrites(++failures, VersionVector.EMPTY));
+  }
+
   private void forget(String name) {
     slots[slot(name)] = new NamedWrites(++failures, VersionVector.EMPTY);
   }

@@ -63,7 +63,7 @@ public final class VoterDisks implements SeatGuard {
 
   /** The wait for a step from one version of the set. */
   private final class Wait {
-    final Survey survey = copies.beginSurvey();
+    final Survey survey = copies.beginSurvey(false);
     final Cut own = new Cut(copies.vector(), new Pauses(alarm));
     final Map<String, Cut> cuts = new HashMap<>();
     final Pauses polls = new Pauses(alarm);

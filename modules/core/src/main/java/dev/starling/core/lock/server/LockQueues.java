@@ -44,24 +44,6 @@ final class LockQueues {
   /** The locks that were refused to a request that does not wait, since their last grant. */
   private final Set<String> tried = new HashSet<>();
 
-  /**
-   * The locks whose waiters have given up, and until when they count as wanted. Otherwise a holder
-   * would hardly ever hear of callers with short waits.
-   */
-  private final Map<String, Long> missedUntilNanos = new HashMap<>();
-
-  /** A waiter gives up. It counts until its place would have ended. */
-  void withdraw(String name, long claim) {
-    Place place = byClaim.get(claim);
-    if (place != null) {
-      if (missedUntilNanos.size() >= MAX_PLACES) {
-        missedUntilNanos.clear();
-      }
-      missedUntilNanos.put(name, place.endNanos);
-    }
-    remove(name, claim);
-  }
-
   void handleTried(String name) {
     if (tried.size() >= MAX_PLACES) {
       tried.clear();
@@ -71,15 +53,11 @@ final class LockQueues {
 
   void handleGranted(String name) {
     tried.remove(name);
-    missedUntilNanos.remove(name);
   }
 
   /** Returns whether somebody other than its holder has asked for a lock. */
-  boolean isWanted(Now now, String name) {
-    Long untilNanos = missedUntilNanos.get(name);
-    return queues.containsKey(name)
-        || tried.contains(name)
-        || (untilNanos != null && untilNanos - now.nanos() > 0);
+  boolean isWanted(String name) {
+    return queues.containsKey(name) || tried.contains(name);
   }
 
   boolean isCrowded(String name) {

@@ -17,6 +17,7 @@ import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Request;
 import dev.starling.core.message.LockMessage.Result;
 import dev.starling.core.message.ShardSet;
+import dev.starling.core.message.Stamps;
 import dev.starling.core.port.Now;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -102,6 +103,16 @@ public final class LockServer {
     receive(from, request.term(), request);
   }
 
+  /** Keys have changed without their locks. */
+  public void forgetReleasedWrites() {
+    releasedWrites.forgetAll();
+  }
+
+  /** Returns whether the table shows all that was granted or asked for so far. */
+  public boolean isDecided() {
+    return replication.isRecovered() && received.isEmpty();
+  }
+
   public void handleRenew(String from, LockMessage.Renew request) {
     receive(from, request.term(), request);
   }
@@ -128,6 +139,7 @@ public final class LockServer {
     }
     if (!begun) {
       begun = true;
+      stamps.stayAbove(table.reserved());
       table.locks(now).forEach(entry -> releasedWrites.handleGranted(entry.name()));
       shards.handleAway(now, node -> !replication.reaches(node));
     }
@@ -163,8 +175,18 @@ public final class LockServer {
       decided.add(new Decided(to, replication.latest(), done));
     } else {
       replication.writeFreed(now);
+      Stamps given = stampsOfLease(message);
+      if (given != null && table.term() == replication.term) {
+        replication.reserveAbove(now, given.ceiling() + Stamps.ROOM, stamps.leaseSpan());
+      }
       decided.add(new Decided(to, table.version(), message));
     }
+  }
+
+  private static @Nullable Stamps stampsOfLease(LockMessage message) {
+    return message instanceof LockMessage.Renewed renewed
+        ? renewed.stamps()
+        : message instanceof Answer answer && answer.validMillis() > 0 ? answer.stamps() : null;
   }
 
   /** Returns null if a later request has overtaken this one on another connection. */
@@ -217,7 +239,7 @@ public final class LockServer {
     Answer answer = answer(request, result, valid, after == null ? List.of() : List.of(after));
     boolean acquires = request.action() == Action.TRY || request.action() == Action.WAIT;
     if (valid > 0) {
-      answer = answer.with(stamps.next(now, valid), queues.isWanted(now, request.name()));
+      answer = answer.with(stamps.next(now, valid), queues.isWanted(request.name()));
     }
     return acquires && result == Result.DONE
         ? answer.with(releasedWrites.of(request.name()))
@@ -276,7 +298,7 @@ public final class LockServer {
   }
 
   private Result release(Now now, @Nullable LockEntry entry, Request request) {
-    queues.withdraw(request.name(), request.claim());
+    queues.remove(request.name(), request.claim());
     if (entry == null) {
       return forced.contains(request.claim()) ? Result.GONE : Result.DONE;
     }

@@ -18,6 +18,12 @@ public final class LockReplay {
   public LockChanges table() {
     LockChanges last = table.image();
     return new LockChanges(
-        last.term(), last.version(), true, last.entries(), last.clockNanos(), table.wasLarge());
+        last.term(),
+        last.version(),
+        true,
+        last.entries(),
+        last.clockNanos(),
+        table.wasLarge(),
+        last.reserved());
   }
 }

@@ -84,9 +84,15 @@ public final class LockTable {
   private long restatedNanos;
 
   private boolean wasLarge;
+  private long reserved;
 
   public long term() {
     return term;
+  }
+
+  /** Returns a timestamp above those of all leases that commanders have confirmed. */
+  public long reserved() {
+    return reserved;
   }
 
   public long version() {
@@ -236,7 +242,8 @@ public final class LockTable {
 
   private LockChanges wholeAt(long clockNanos) {
     List<LockEntry> entries = slots.values().stream().map(slot -> slot.at(clockNanos)).toList();
-    return new LockChanges(term, version, true, entries, clocked ? clockNanos : 0, isLarge());
+    return new LockChanges(
+        term, version, true, entries, clocked ? clockNanos : 0, isLarge(), reserved);
   }
 
   /**
@@ -249,12 +256,14 @@ public final class LockTable {
     entries.removeIf(
         entry -> entry.shards() == null && entry.leaseMillis() == 0 && entry.freeMillis() == 0);
     long bytes = entries.stream().mapToLong(LockTable::lockBytes).sum();
-    return new LockChanges(term, version, true, entries, 0, bytes > LockChanges.SMALL_LOCK_BYTES);
+    return new LockChanges(
+        term, version, true, entries, 0, bytes > LockChanges.SMALL_LOCK_BYTES, reserved);
   }
 
   /** Returns the table as the first version of a term. */
   LockChanges first(Now now, long nextTerm) {
-    return new LockChanges(nextTerm, 1, true, whole(now).entries(), FIRST_NANOS, isLarge());
+    return new LockChanges(
+        nextTerm, 1, true, whole(now).entries(), FIRST_NANOS, isLarge(), reserved);
   }
 
   /** Returns the next version, with these entries changed. */
@@ -303,6 +312,7 @@ public final class LockTable {
     term = changes.term();
     version = changes.version();
     wasLarge |= changes.large();
+    reserved = Math.max(reserved, changes.reserved());
     changes.entries().forEach(entry -> put(now, entry, changes.whole()));
   }
 

@@ -234,6 +234,15 @@ public final class Replication {
     write(now, List.of());
   }
 
+  /** Makes the latest version have a reservation above a timestamp, which lasts for some room. */
+  public void reserveAbove(Now now, long stamp, long room) {
+    // A lease store refuses the writes of holders.
+    if (stamp >= table.reserved() && !mandate.hasStore()) {
+      writeFreed(now);
+      spread(now, table.next(now, List.of()).reserving(stamp + room));
+    }
+  }
+
   /** Writes a version that renews the leases of a node in its groups of shards. */
   public void prolong(Now now, Prolonged prolonged) {
     writeFreed(now);

@@ -2,9 +2,6 @@ package dev.starling.core.overlay.store;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
-import dev.starling.core.api.OverlaySnapshot;
-import dev.starling.core.api.Value;
-import dev.starling.crdt.CausalStore;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -32,7 +29,7 @@ public final class GapNotes {
     }
   }
 
-  OverlaySnapshot snapshotOf(CausalStore<OverlayKey, Value.Dictionary> store) {
-    return new OverlaySnapshot(store, null, store.size() - keys.size());
+  int size() {
+    return keys.size();
   }
 }

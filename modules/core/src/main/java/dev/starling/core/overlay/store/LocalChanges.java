@@ -26,6 +26,7 @@ final class LocalChanges {
   private final List<Delta.Entry<OverlayKey, Value.Dictionary>> entries = new ArrayList<>();
 
   private long entryBytes;
+  private boolean together;
 
   /** The counter of the latest change that is in the store or in a delta. */
   private long counter;
@@ -43,6 +44,12 @@ final class LocalChanges {
     this.self = self;
     this.stamps = stamps;
     this.counter = store.next(self).counter() - 1;
+  }
+
+  /** Makes all changes one delta, whatever its size, so that no node has only a part of them. */
+  LocalChanges together() {
+    together = true;
+    return this;
   }
 
   /** Adds a write, or a removal if the value is null. Ignores the removal of an absent key. */
@@ -83,7 +90,7 @@ final class LocalChanges {
 
   private void append(Delta.Entry<OverlayKey, Value.Dictionary> entry) {
     long bytes = DeltaLog.size(entry);
-    if (DeltaLog.SPAN_BYTES + entryBytes + bytes > DeltaLog.MAX_BATCH_BYTES) {
+    if (!together && DeltaLog.SPAN_BYTES + entryBytes + bytes > DeltaLog.MAX_BATCH_BYTES) {
       finishDelta();
     }
     entries.add(entry);

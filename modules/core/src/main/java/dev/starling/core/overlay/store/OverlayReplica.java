@@ -23,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,6 +35,7 @@ import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The store of this node, the clock for its writes, and the log of recent deltas. */
@@ -81,6 +83,7 @@ public final class OverlayReplica {
   private final Queue<Staged> waiting = new ArrayDeque<>();
 
   private final GapNotes notes = new GapNotes();
+  private final AtomicEntries atomicEntries = new AtomicEntries();
   private OverlaySnapshot snapshot;
 
   private BiConsumer<OverlayKey, Value.@Nullable Dictionary> watcher = (key, value) -> {};
@@ -133,8 +136,8 @@ public final class OverlayReplica {
     this.disk = disk;
     this.store = store;
     this.staged = store;
-    store.forEachKey(key -> notes.update(key, true));
-    this.snapshot = notes.snapshotOf(store);
+    store.forEachKey(key -> noteHidden(key, true));
+    this.snapshot = snapshotOf(store);
     this.shares = shares;
   }
 
@@ -162,6 +165,10 @@ public final class OverlayReplica {
   /** Reports each change of a map or set from now on, just before its event. */
   public void watchEntries(BiConsumer<OverlayKey, Value.@Nullable Dictionary> next) {
     watcher = watcher.andThen(next);
+  }
+
+  public AtomicEntries atomicEntries() {
+    return atomicEntries;
   }
 
   public StoreLimits limits() {
@@ -376,6 +383,40 @@ public final class OverlayReplica {
     return stage(changes, unlimited);
   }
 
+  /**
+   * The same as one delta. The limits of the store apply to all but its hidden entries.
+   *
+   * @throws OverlayException if the store has no room; nothing is staged then
+   */
+  public List<Delta<OverlayKey, Value.Dictionary>> stageTogether(
+      Now now, List<FeedMessage.Item> items) {
+    Map<OverlayKey, Value.Dictionary> values = new HashMap<>();
+    for (FeedMessage.Item item : items) {
+      if (item.value() != null && !AtomicEntries.includes(item.key())) {
+        values.put(item.key(), item.value());
+      }
+    }
+    limits.check(values, staged);
+    clock.read(now, store);
+    try {
+      return stage(together(items.stream()), false);
+    } catch (OverlayException full) {
+      CausalStore<OverlayKey, Value.Dictionary> after = staged;
+      for (Delta<OverlayKey, Value.Dictionary> delta :
+          together(items.stream().filter(item -> !AtomicEntries.includes(item.key()))).toDeltas()) {
+        after = after.apply(delta);
+      }
+      limits.checkWritten(staged, after);
+      return stage(together(items.stream()), true);
+    }
+  }
+
+  private LocalChanges together(Stream<FeedMessage.Item> items) {
+    LocalChanges changes = new LocalChanges(staged, self, LongUnaryOperator.identity()).together();
+    items.forEach(item -> changes.add(item.key(), item.value(), replaced -> item.stamp()));
+    return changes;
+  }
+
   Removals removals() {
     return removals;
   }
@@ -556,7 +597,7 @@ public final class OverlayReplica {
           });
     }
     try {
-      merge(now, saved, true);
+      merge(now, AtomicEntries.withoutStale(saved, store), true);
     } catch (StoreLimits.NoMemoryException e) {
       throw new OverlayException(
           OverlayException.Reason.FULL,
@@ -624,9 +665,18 @@ public final class OverlayReplica {
     }
   }
 
+  private void noteHidden(OverlayKey key, boolean present) {
+    notes.update(key, present);
+    atomicEntries.update(key, present);
+  }
+
+  private OverlaySnapshot snapshotOf(CausalStore<OverlayKey, Value.Dictionary> of) {
+    return new OverlaySnapshot(of, null, of.size() - notes.size() - atomicEntries.size());
+  }
+
   private void setStore(CausalStore<OverlayKey, Value.Dictionary> after) {
     store = after;
-    snapshot = notes.snapshotOf(after);
+    snapshot = snapshotOf(after);
   }
 
   /** A member has sent its wall clock. */
@@ -656,8 +706,8 @@ public final class OverlayReplica {
     if (event != null) {
       events.emit(event);
     } else {
-      notes.update(key, shown != null);
-      snapshot = notes.snapshotOf(store);
+      noteHidden(key, shown != null);
+      snapshot = snapshotOf(store);
     }
   }
 }

@@ -15,39 +15,35 @@ import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Reference;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
-import dev.starling.swarm.internal.host.LeaseScope;
+import dev.starling.swarm.internal.state.Deciding;
 import dev.starling.swarm.internal.state.RemoteUpdate;
 import dev.starling.swarm.internal.state.SharedData;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The requests with which BEAM processes update the keys of maps. Used on the event loop.
  *
- * <p>This node writes only while it has the lock of the key. So unlike the holder of a named lock,
- * a process needs no signal or promise, and its lock can go as soon as it is out of reach.
+ * <p>Only the leader writes. So unlike the holder of a named lock, a process needs no signal or
+ * promise, and its turn can go as soon as it is out of reach.
  */
 public final class UpdateRequests implements ProcessHandler {
   private static final int MAX_OPEN = 10_000;
-
-  /** Each commit blocks a thread until a majority has its write. Further ones wait. */
-  private static final int MAX_COMMITTING = 128;
 
   private static final List<Term> OPTIONS =
       Stream.of("wait", "ttl", "ack", "timeout").<Term>map(Atom::of).toList();
 
   private final LocalSwarm swarm;
-  private final Executor commits;
   private final LocalProcess watcher;
 
-  /** The updates of each process that wait for their lock or their commit. They can be nested. */
+  /** The updates of each process that wait for their turn or their commit. They can be nested. */
   private final Map<Pid, Map<Place, Open>> byCaller = new HashMap<>();
 
   private int count;
@@ -55,13 +51,12 @@ public final class UpdateRequests implements ProcessHandler {
   private record Place(String map, String key) {}
 
   /**
-   * @param answer that of {@code begin_update}, which is done once the update has its lock
+   * @param answer that of {@code begin_update}, which is done once the update has its turn
    */
   private record Open(RemoteUpdate update, Reference monitor, CompletableFuture<Term> answer) {}
 
   public UpdateRequests(ErlNode node, LocalSwarm swarm) {
     this.swarm = swarm;
-    this.commits = new BoundedExecutor(swarm.executor(), MAX_COMMITTING, MAX_OPEN);
     this.watcher = node.spawn(this).permanent();
   }
 
@@ -73,14 +68,16 @@ public final class UpdateRequests implements ProcessHandler {
         .query("cancel_update", 2, this::cancel);
   }
 
-  /** Returns a handler whose writes are under the locks of the calling process's updates. */
+  /**
+   * Returns a handler whose writes count as those of the functions that the calling process runs.
+   */
   public Requests.Handler underUpdatesOfCaller(Requests.Handler handler) {
     return args -> {
       Map<Place, Open> updates = byCaller.get(args.caller());
       if (updates == null) {
         return handler.handle(args);
       }
-      List<LeaseScope> scopes =
+      List<Deciding> scopes =
           updates.values().stream()
               .filter(open -> open.answer.isDone())
               .map(open -> open.update.enterScope())
@@ -88,7 +85,9 @@ public final class UpdateRequests implements ProcessHandler {
       try {
         return handler.handle(args);
       } finally {
-        scopes.forEach(LeaseScope::close);
+        for (int i = scopes.size() - 1; i >= 0; i--) {
+          scopes.get(i).close();
+        }
       }
     };
   }
@@ -134,16 +133,17 @@ public final class UpdateRequests implements ProcessHandler {
     }
     byCaller.computeIfAbsent(caller, first -> new HashMap<>()).put(place, open);
     count++;
-    var unused = update.granted().whenComplete((done, why) -> answer(caller, place, open, why));
+    var unused = update.granted().whenComplete((old, why) -> answer(caller, place, open, old, why));
     return open.answer;
   }
 
-  private void answer(Pid caller, Place place, Open open, @Nullable Throwable failure) {
+  private void answer(
+      Pid caller, Place place, Open open, Optional<Value> old, @Nullable Throwable failure) {
     if (open.answer.isDone()) {
       return; // It was cancelled.
     }
     if (failure == null) {
-      open.answer.complete(TupleTerm.of(Atom.OK, MapRequests.toTerm(open.update.read())));
+      open.answer.complete(TupleTerm.of(Atom.OK, MapRequests.toTerm(old)));
     } else {
       var unused = remove(caller, place);
       open.answer.complete(LockRequests.error(failure));
@@ -154,13 +154,13 @@ public final class UpdateRequests implements ProcessHandler {
     Open open = remove(args.caller(), place(args));
     if (open == null || !open.answer.isDone()) {
       String why =
-          "this process does not have the lock of that key, perhaps after a lost connection";
+          "this process does not have the turn of that key, perhaps after a lost connection";
       cancel(open, why);
       return refusal(LockException.Reason.UNAVAILABLE, why);
     }
     try {
-      Value value = args.value(2);
-      return CompletableFuture.runAsync(() -> open.update.commit(value), commits)
+      return open.update
+          .finish(args.value(2))
           .handle((done, failure) -> failure == null ? Atom.OK : LockRequests.error(failure));
     } catch (RuntimeException e) {
       open.update.cancel();

@@ -1,6 +1,5 @@
 package dev.starling.swarm.internal.lock;
 
-import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Token;
 import dev.starling.core.lock.client.Claim;
 import dev.starling.core.lock.client.Deadline;
@@ -85,16 +84,6 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   }
 
   CompletableFuture<Lease> acquire(long waitMillis) {
-    return acquire(waitMillis, (core, now) -> {});
-  }
-
-  /**
-   * Asks for the lock.
-   *
-   * @param condition runs on the event loop before the request and after the grant. If it throws,
-   *     the future fails, and the lock is given back
-   */
-  CompletableFuture<Lease> acquire(long waitMillis, BiConsumer<SwarmCore, Now> condition) {
     CompletableFuture<Lease> granted = locks.openInternal();
     locks.core.input(
         (core, now) -> {
@@ -102,26 +91,11 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
             locks.core.afterInput(() -> granted.cancel(false));
             return;
           }
-          RuntimeException refusal = refusal(condition, core, now);
-          if (refusal != null) {
-            locks.core.afterInput(() -> granted.completeExceptionally(refusal));
-            return;
-          }
           String warning = core.locks().takeWarning(now);
           if (warning != null) {
             Locks.LOG.log(Level.WARNING, "locks: {0}", warning);
           }
-          Claim.Caller caller =
-              locks.caller(
-                  granted,
-                  answer -> {
-                    RuntimeException late = refusal(condition, core, locks.clock.get());
-                    if (late != null) {
-                      withdraw();
-                      granted.completeExceptionally(late);
-                    }
-                    return this;
-                  });
+          Claim.Caller caller = locks.caller(granted, answer -> this);
           claim =
               core.locks().client(now).acquire(now, terms, waitMillis * 1_000_000, this, caller);
         });
@@ -129,16 +103,6 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     locks.waits.begin(this);
     var unused = granted.whenComplete((lease, failure) -> locks.waits.end(this));
     return granted;
-  }
-
-  private static @Nullable RuntimeException refusal(
-      BiConsumer<SwarmCore, Now> condition, SwarmCore core, Now now) {
-    try {
-      condition.accept(core, now);
-      return null;
-    } catch (RuntimeException e) {
-      return e;
-    }
   }
 
   /** Nobody waits for the grant any more. */
@@ -266,17 +230,6 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     return Guard.hasWrites(this)
         && (outcome.isDone() || locks.waiting.prepare(outcome))
         && !outcome.join();
-  }
-
-  /** Returns whether the next holder is known to get the data of this closed lease. */
-  boolean awaitHandover() {
-    if (!outcome.isDone()) {
-      // As a pending call, it also ends if a node that stops has accepted the release and drops it.
-      CompletableFuture<Boolean> known = locks.openInternal();
-      var unused = outcome.thenAccept(known::complete);
-      return locks.waiting.prepare(known) && known.exceptionally(ended -> false).join();
-    }
-    return outcome.join();
   }
 
   /** Ends this lease outside of an input. */

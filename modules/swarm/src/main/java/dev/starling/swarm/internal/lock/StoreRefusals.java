@@ -11,7 +11,7 @@ import dev.starling.swarm.internal.host.LeaseScope;
  * promise, because it lets a node command that is cut off from all others.
  */
 public final class StoreRefusals {
-  static final String OF_UPDATE =
+  public static final String OF_UPDATE =
       "with a lease store, a leader that is cut off from the other nodes would confirm updates that"
           + " are then lost. Use voters instead: set Quorum.majorityOf (--voters)";
 

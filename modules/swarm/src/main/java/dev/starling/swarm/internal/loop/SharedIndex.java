@@ -14,7 +14,6 @@ import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.port.Now;
 import dev.starling.core.slice.NameMap;
-import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
@@ -416,13 +415,14 @@ public final class SharedIndex {
     return collections.get(kind, collection, key);
   }
 
-  /** The same as {@link #get}, with the time to live. */
-  public @Nullable SharedEntry getEntry(SharedKey place) {
+  /** The same as {@link #get}, in the form in which it is stored. */
+  public Value.@Nullable Dictionary getEntry(SharedKey place) {
     OverlayKey key = place.toOverlayKey();
     if (use.noteRead()) {
       use.noteKey(key.kind(), key.id());
     }
-    return SharedEntry.of(collections.entry(place.kind(), place.collection(), place.key()));
+    Value.Dictionary stored = collections.entry(place.kind(), place.collection(), place.key());
+    return CollectionIndex.valueOf(stored) == null ? null : stored;
   }
 
   public synchronized void follow(Follower follower) {

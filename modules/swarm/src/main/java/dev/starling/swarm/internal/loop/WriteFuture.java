@@ -17,6 +17,7 @@ public final class WriteFuture<T extends @Nullable Object> extends OffloadedFutu
   private final Executor callbacks;
   private final WriteFuture<?> origin;
   private volatile boolean read;
+  private volatile @Nullable Runnable canceled;
 
   public WriteFuture(Executor callbacks) {
     this(callbacks, null);
@@ -26,6 +27,21 @@ public final class WriteFuture<T extends @Nullable Object> extends OffloadedFutu
     super(callbacks);
     this.callbacks = callbacks;
     this.origin = origin == null ? this : origin;
+  }
+
+  /** Sets what runs if the program cancels this future. */
+  public void onCancel(Runnable action) {
+    canceled = action;
+  }
+
+  @Override
+  public boolean cancel(boolean mayInterruptIfRunning) {
+    boolean first = !isDone() && super.cancel(mayInterruptIfRunning);
+    Runnable action = canceled;
+    if (first && action != null) {
+      action.run();
+    }
+    return isCancelled();
   }
 
   boolean isRead() {

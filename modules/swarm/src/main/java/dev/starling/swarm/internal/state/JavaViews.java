@@ -34,16 +34,11 @@ public final class JavaViews {
   private JavaViews() {}
 
   /**
-   * Returns a view of a map.
+   * Returns a view of a set.
    *
-   * @param keyType objects of other types are no keys, even if their text is that of a key
-   * @param clear removes all entries
+   * @param type objects of other types are no elements, even if their text is that of one
+   * @param clear removes all elements
    */
-  public static <K, V> Map<K, V> of(SharedMap<K, V> map, Class<?> keyType, Runnable clear) {
-    return new AsMap<>(map, boxed(keyType), clear);
-  }
-
-  /** Returns a view of a set. The arguments are as for a map. */
   public static <E> Set<E> of(SharedSet<E> set, Class<?> type, Runnable clear) {
     return new AsSet<>(set, boxed(type), clear);
   }
@@ -109,15 +104,19 @@ public final class JavaViews {
   }
 
   @SuppressWarnings("unchecked") // Each cast follows a check of the type.
-  private static final class AsMap<K, V> extends AbstractMap<K, V> {
+  abstract static class AsMap<K, V> extends AbstractMap<K, V> {
     private final SharedMap<K, V> map;
     private final Class<?> keyType;
     private final Runnable clear;
 
     AsMap(SharedMap<K, V> map, Class<?> keyType, Runnable clear) {
       this.map = map;
-      this.keyType = keyType;
+      this.keyType = boxed(keyType);
       this.clear = clear;
+    }
+
+    final boolean isKey(Object key) {
+      return keyType.isInstance(key);
     }
 
     @Override
@@ -127,7 +126,7 @@ public final class JavaViews {
 
     @Override
     public @Nullable V get(@Nullable Object key) {
-      return key != null && keyType.isInstance(key) ? map.get((K) key).orElse(null) : null;
+      return key != null && isKey(key) ? map.get((K) key).orElse(null) : null;
     }
 
     /** Returns null also for a value that cannot be read, so that it can be replaced. */

@@ -89,13 +89,15 @@ record NamedCollection(
   CompletionStage<Void> put(String key, SharedEntry entry) {
     SharedKey shared = new SharedKey(kind, name, key);
     OverlayKey place = shared.toOverlayKey();
-    locks.handlePut(shared, entry.ttlMillis());
+    Deciding.handlePut(index, shared, entry.ttlMillis());
     Value.Dictionary stored = entry.toStored();
     return writes.put(place, stored, List.of(index.draft(place, stored)));
   }
 
   CompletionStage<Boolean> remove(String key) {
-    OverlayKey place = new SharedKey(kind, name, key).toOverlayKey();
+    SharedKey shared = new SharedKey(kind, name, key);
+    Deciding.checkRemoval(index, shared);
+    OverlayKey place = shared.toOverlayKey();
     return writes.remove(place, List.of(index.draft(place, null)));
   }
 

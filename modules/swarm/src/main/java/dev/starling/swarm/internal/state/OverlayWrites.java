@@ -132,6 +132,14 @@ final class OverlayWrites {
     return calls;
   }
 
+  Ack ack() {
+    return ack;
+  }
+
+  Duration timeout() {
+    return timeout;
+  }
+
   boolean waitsForOthers() {
     return ack != Ack.LOCAL;
   }

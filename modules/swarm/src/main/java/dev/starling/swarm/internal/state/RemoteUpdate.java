@@ -1,22 +1,28 @@
 package dev.starling.swarm.internal.state;
 
 import dev.starling.core.api.Ack;
+import dev.starling.core.api.LockException;
 import dev.starling.core.api.Value;
 import dev.starling.core.value.SharedEntry;
-import dev.starling.swarm.internal.host.LeaseScope;
+import dev.starling.core.value.SharedKey;
+import dev.starling.swarm.internal.host.Verdict;
+import dev.starling.swarm.internal.lock.Locks;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link KeyUpdate} whose function runs in another process, so that no thread waits for its lock
- * or its function. Belongs to the event loop until it is handed to the thread that commits it.
+ * An update whose function runs in another process, so that no thread waits for it. Belongs to the
+ * event loop, where its stages complete. They fail as {@code SharedMap.update} does.
  */
-public final class RemoteUpdate {
-  private final KeyUpdate update;
-  private final @Nullable Long ttlMillis;
-  private final CompletionStage<Void> granted;
+public final class RemoteUpdate extends KeyCall {
+  private final long ttlMillis;
+  private final CompletableFuture<Optional<Value>> granted = new CompletableFuture<>();
+  private final Deciding scope = new Deciding(this);
+  private Value.@Nullable Dictionary read;
 
   /**
    * The settings of an update.
@@ -24,42 +30,59 @@ public final class RemoteUpdate {
    * @param ttlMillis 0 for a permanent entry; null for the time to live that it has
    */
   public record Options(
-      Duration lockWait, @Nullable Long ttlMillis, Ack ack, Duration ackTimeout) {}
+      Duration turnWait, @Nullable Long ttlMillis, Ack ack, Duration ackTimeout) {}
 
-  RemoteUpdate(NamedCollection data, String key, Options options) {
-    this.ttlMillis = options.ttlMillis();
-    this.update = KeyUpdate.withoutThread(data.withAck(options.ack(), options.ackTimeout()), key);
-    this.granted = update.request(options.lockWait());
+  private RemoteUpdate(NamedCollection data, SharedKey place, long ttlMillis) {
+    super(data, place, Runnable::run);
+    this.ttlMillis = ttlMillis;
   }
 
-  /** Completes when this update has the lock. Fails as {@code SharedMap.update} does. */
-  public CompletionStage<Void> granted() {
+  static RemoteUpdate begin(NamedCollection data, String key, Options options) {
+    long waitNanos = Locks.waitNanos(options.turnWait());
+    RemoteUpdate update =
+        new RemoteUpdate(
+            data.withAck(options.ack(), options.ackTimeout()),
+            new SharedKey(data.kind(), data.name(), key),
+            Objects.requireNonNullElse(options.ttlMillis(), Verdict.USUAL_TTL));
+    var unused =
+        update.ended.exceptionally(
+            why -> update.granted.completeExceptionally(update.explain(why)));
+    update.request(waitNanos);
+    return update;
+  }
+
+  @Override
+  void turn(Value.@Nullable Dictionary present) {
+    read = present;
+    granted.complete(Optional.ofNullable(SharedEntry.of(present)).map(SharedEntry::value));
+  }
+
+  /** Completes with the present value when this update has its turn. */
+  public CompletionStage<Optional<Value>> granted() {
     return granted;
   }
 
-  /** Returns the present value. Call it once, after the grant. */
-  public Optional<Value> read() {
-    return update.compute(Optional::ofNullable);
+  /** Lets the calling thread act for the function, after the grant. */
+  public Deciding enterScope() {
+    return scope.enter();
   }
 
-  /** Puts the writes of the calling thread under the lock, after the grant. */
-  public LeaseScope enterScope() {
-    return LeaseScope.enter(update.lock().lease());
+  /**
+   * Ends the turn, and completes once the leader has confirmed that.
+   *
+   * @param value null to write nothing, and only to confirm what was read
+   * @throws OverlayException if the value is too large. The update is still open then
+   */
+  public CompletionStage<Boolean> finish(@Nullable Value value) {
+    commit(read, value == null ? null : scope.toStored(SharedEntry.of(read), value, ttlMillis));
+    return ended.exceptionally(
+        why -> {
+          throw explain(why);
+        });
   }
 
-  /** Writes and releases. Blocks and fails as {@code SharedMap.update} does. */
-  public void commit(Value value) {
-    try (update) {
-      if (ttlMillis == null) {
-        update.commit(value, 0);
-      } else {
-        update.commit(new SharedEntry(value, ttlMillis));
-      }
-    }
-  }
-
-  /** Releases the lock without a write, or ends the wait for it. */
+  /** Gives the turn back without a write, or ends the wait for it. */
   public void cancel() {
-    update.lock().closeAsync();
+    cancel(new LockException(LockException.Reason.UNAVAILABLE, "the update was canceled"));
   }
 }

@@ -23,7 +23,7 @@ public final class SharedData {
   /** How long a write waits for other nodes unless the program says otherwise. */
   public static final Duration ACK_TIMEOUT = Duration.ofSeconds(10);
 
-  /** How long an update waits for its lock unless the program says otherwise. */
+  /** How long an atomic call waits for its key unless the program says otherwise. */
   public static final Duration UPDATE_WAIT = Duration.ofSeconds(30);
 
   private static final Codec<Value> VALUES = Codec.of(Value.class);
@@ -81,9 +81,9 @@ public final class SharedData {
         kind, name, loop, index, events, locks, kind == SharedKind.COUNTER ? own.unguarded() : own);
   }
 
-  /** Asks for the lock of a key, for a function that runs in another process. */
+  /** Asks for the turn of a key, for a function that runs in another process. */
   public RemoteUpdate beginUpdate(String map, String key, RemoteUpdate.Options options) {
-    return new RemoteUpdate(collection(SharedKind.MAP, map), key, options);
+    return RemoteUpdate.begin(collection(SharedKind.MAP, map), key, options);
   }
 
   public SortedSet<String> names(SharedKind kind) {

@@ -16,6 +16,7 @@ final class LockCodec {
   private static final String TERM = "term";
   private static final String LOCKS = "locks";
   private static final String CLOCK = "clock";
+  private static final String RESERVED = "reserved";
 
   static final List<MessageType<?>> TYPES =
       List.of(
@@ -212,12 +213,14 @@ final class LockCodec {
 
   private static LockChanges locks(FieldReader in) throws FieldException {
     return LockChanges.parse(FieldReader.text(LOCKS, in.get(LOCKS), LockChanges.MAX_BYTES + 100))
-        .at(orZero(in, CLOCK));
+        .at(orZero(in, CLOCK))
+        .reserving(orZero(in, RESERVED));
   }
 
   private static void put(FieldWriter out, LockChanges locks) {
     out.put(LOCKS, locks.text());
     putUnlessZero(out, CLOCK, locks.clockNanos());
+    putUnlessZero(out, RESERVED, locks.reserved());
   }
 
   private static void putUnlessZero(FieldWriter out, String key, long value) {

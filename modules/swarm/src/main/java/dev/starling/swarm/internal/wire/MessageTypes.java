@@ -27,6 +27,7 @@ public final class MessageTypes {
                   RosterCodec.TYPES,
                   FeedCodec.TYPES,
                   LockCodec.TYPES,
+                  AtomicCodec.TYPES,
                   LinkCodec.TYPES)
               .flatMap(List::stream)
               .toList());

@@ -93,8 +93,15 @@ final class OverlayCodec {
           MessageType.of(
               OverlayMessage.StateRequest.class,
               "overlay_state_request",
-              (request, out) -> putSurvey(out, request.survey()),
-              in -> new OverlayMessage.StateRequest(survey(in))),
+              (request, out) -> {
+                putSurvey(out, request.survey());
+                if (request.urgent()) {
+                  out.put("urgent", true);
+                }
+              },
+              in ->
+                  new OverlayMessage.StateRequest(
+                      survey(in), in.get("urgent") != null && in.bool("urgent"))),
           MessageType.of(
               OverlayMessage.Changes.class,
               "overlay_changes",

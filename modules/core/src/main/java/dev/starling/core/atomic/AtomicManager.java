@@ -1,0 +1,197 @@
+package dev.starling.core.atomic;
+
+import dev.starling.core.api.Commander;
+import dev.starling.core.atomic.client.AtomicClient;
+import dev.starling.core.atomic.leader.AtomicServer;
+import dev.starling.core.lock.LockManager;
+import dev.starling.core.lock.data.PendingReleases;
+import dev.starling.core.message.AtomicMessage;
+import dev.starling.core.message.LockMessage;
+import dev.starling.core.overlay.Copies;
+import dev.starling.core.overlay.StampedWrites;
+import dev.starling.core.overlay.TacticalOverlay;
+import dev.starling.core.port.Greeting;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
+import dev.starling.core.port.Protocol;
+import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.topology.Mandate;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's parts in atomic calls: it makes its own ({@link AtomicClient}), and orders those of
+ * all nodes while it commands ({@link AtomicServer}). It settles after the locks. Not thread-safe.
+ */
+public final class AtomicManager implements Protocol, LockManager.Atomics {
+  private final String self;
+  private final Function<Now, Mandate> mandates;
+  private final LockManager locks;
+  private final Copies copies;
+  private final StampedWrites store;
+  private final PeerView peers;
+  private final Duration forgetAfter;
+  private final ProtocolEffects effects;
+
+  /** The messages between the client and the server of this node. */
+  private final Queue<AtomicMessage> local = new ArrayDeque<>();
+
+  private @Nullable AtomicClient client;
+
+  /** Stays until its term is closed, and another one has begun. */
+  private @Nullable AtomicServer server;
+
+  /** That of an earlier term which the disk has not let it close yet. */
+  private @Nullable AtomicServer former;
+
+  private @Nullable KeyLockGate gate;
+  private final long session;
+  private boolean leaving;
+
+  /** Whether the server may order at the end of the last input. */
+  private boolean commands;
+
+  /** Creates the part of a process, whose session is a number that no other one of its name has. */
+  public AtomicManager(
+      String self,
+      long session,
+      Function<Now, Mandate> mandates,
+      LockManager locks,
+      TacticalOverlay overlay,
+      PeerView peers,
+      Duration forgetAfter,
+      ProtocolEffects effects) {
+    this.self = self;
+    this.session = session;
+    this.mandates = mandates;
+    this.locks = locks;
+    this.copies = overlay.copies();
+    this.store = overlay.stamped();
+    this.peers = peers;
+    this.forgetAfter = forgetAfter;
+    this.effects = effects;
+  }
+
+  /** Returns the calls of this node. */
+  public AtomicClient client(Now now) {
+    if (client == null) {
+      client =
+          new AtomicClient(
+              session, locks.link(now), locks.data(now), copies, store, peers, this::send);
+      if (leaving) {
+        client.handleLeaving(now);
+      }
+    }
+    return client;
+  }
+
+  private void send(String node, AtomicMessage message) {
+    if (node.equals(self)) {
+      local.add(message);
+    } else if (peers.isGreeted(node)) {
+      effects.send(node, message);
+    }
+  }
+
+  public void handleMessage(Now now, String from, AtomicMessage message) {
+    if (message instanceof AtomicMessage.Requests requests) {
+      if (server != null && server.term == requests.term()) {
+        server.handleRequests(now, from, requests);
+      }
+    } else if (client != null) {
+      client.handleReplies(now, (AtomicMessage.Replies) message);
+    }
+  }
+
+  @Override
+  public void handleGreeted(Now now, Greeting greeting) {
+    if (client != null && greeting.isFirst()) {
+      client.handleConnected(greeting.node());
+    }
+  }
+
+  @Override
+  public void handleDisconnected(Now now, String node) {
+    if (server != null) {
+      server.handleDisconnected(now, node);
+    }
+  }
+
+  @Override
+  public boolean holdsBack(Now now, String from, LockMessage.Request request) {
+    followTerm(now);
+    return gate != null && gate.holdsBack(now, from, request);
+  }
+
+  @Override
+  public void handleLeaving(Now now) {
+    leaving = true;
+    if (client != null) {
+      client.handleLeaving(now);
+    }
+  }
+
+  @Override
+  public boolean isIdle() {
+    return client == null || client.isIdle();
+  }
+
+  private void followTerm(Now now) {
+    Mandate mandate = mandates.apply(now);
+    long term = mandate.ownTerm(now);
+    Commander leader = mandate.commander();
+    if (server != null && leader != null && leader.token().term() != server.term) {
+      server.stop(now);
+      former = former == null ? server : former;
+      server = null;
+      gate = null;
+    }
+    if (server == null && term != 0) {
+      // No call stays open for longer than half of the lower limit.
+      long memoryNanos =
+          Math.max(
+              forgetAfter.toNanos(), 2 * PendingReleases.RELEASE_LEASES * mandate.leaseNanos());
+      server =
+          new AtomicServer(
+              now, term, memoryNanos, mandate, locks.data(now), copies, store, this::send);
+      gate = new KeyLockGate(now, server, locks, peers, mandate.leaseNanos());
+    }
+    if (former != null && former.close(now)) {
+      former = null;
+    }
+    commands = term != 0 && former == null && !locks.isPassingCommand(now);
+  }
+
+  @Override
+  public void settle(Now now) {
+    followTerm(now);
+    do {
+      for (AtomicMessage next = local.poll(); next != null; next = local.poll()) {
+        handleMessage(now, self, next);
+      }
+      if (client != null) {
+        client.update(now);
+      }
+      if (server != null && gate != null && local.isEmpty()) {
+        server.takeAlarm(now);
+        if (commands) {
+          gate.update(now);
+        } else {
+          server.stop(now);
+        }
+        server.sendReplies();
+      }
+    } while (!local.isEmpty());
+  }
+
+  @Override
+  public long untilNextNanos(Now now) {
+    long untilNanos = client == null ? Long.MAX_VALUE : client.untilNextNanos(now);
+    return commands && server != null && gate != null
+        ? Math.min(untilNanos, Math.min(server.untilNextNanos(now), gate.untilNextNanos(now)))
+        : untilNanos;
+  }
+}

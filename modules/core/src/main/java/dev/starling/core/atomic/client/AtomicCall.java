@@ -1,0 +1,76 @@
+package dev.starling.core.atomic.client;
+
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.AtomicMessage;
+import dev.starling.core.port.Now;
+import dev.starling.crdt.VersionVector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One atomic call of a program. Its methods run within an input, and must not cause another one. It
+ * ends with {@link #done}, {@link #failed} or {@link #needsLock}.
+ */
+public abstract class AtomicCall {
+  enum Phase {
+    NEW,
+    WAITING,
+    /** Its function runs. */
+    RUNNING,
+    UNSENT,
+    SENT,
+    /** A majority has its write, which has yet to reach this node. */
+    CONFIRMED,
+    ENDED
+  }
+
+  protected final OverlayKey key;
+  Phase phase = Phase.NEW;
+
+  /** Its place among the calls of this node. */
+  long id;
+
+  /** Whether it may decide again after a conflict. */
+  boolean repeatable;
+
+  boolean withdrawn;
+  long waitNanos;
+  long waitEndNanos;
+  long deadlineNanos;
+  long bytes;
+  @Nullable Decision decision;
+
+  /** The write as it is sent first, apart from its id. */
+  AtomicMessage.@Nullable Step write;
+
+  /** Whether the leader may know the turn of that write. */
+  boolean hasTurn;
+
+  long writeId;
+  long firstTerm;
+  long sentNanos;
+  VersionVector written = VersionVector.EMPTY;
+
+  protected AtomicCall(OverlayKey key) {
+    this.key = key;
+  }
+
+  boolean changesKey() {
+    return decision != null && decision.value() != null;
+  }
+
+  /** Returns why the call may not go on; null if it may. Asked until its write is sent. */
+  protected abstract @Nullable RuntimeException refusal(Now now);
+
+  /** It has the turn. {@link AtomicClient#commit} or {@link AtomicClient#cancel} must follow. */
+  protected abstract void granted(Value.@Nullable Dictionary present);
+
+  /** A majority and this node have these changes, which include the result. */
+  protected abstract void done(Now now, VersionVector written);
+
+  /** Nothing was written, and the caller must take the lock of the key within that time. */
+  protected abstract void needsLock(long waitLeftNanos);
+
+  /** Only an {@link OutcomeUnknownException} means that something may have been written. */
+  protected abstract void failed(RuntimeException why);
+}

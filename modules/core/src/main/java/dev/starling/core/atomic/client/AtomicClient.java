@@ -1,0 +1,542 @@
+package dev.starling.core.atomic.client;
+
+import dev.starling.core.api.Commander;
+import dev.starling.core.api.LockException;
+import dev.starling.core.api.LockException.Reason;
+import dev.starling.core.api.OutcomeUnknownException;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.atomic.client.AtomicCall.Phase;
+import dev.starling.core.lock.client.LockClient;
+import dev.starling.core.lock.data.CommanderLink;
+import dev.starling.core.lock.data.GrantData;
+import dev.starling.core.lock.data.PendingReleases;
+import dev.starling.core.message.AtomicMessage;
+import dev.starling.core.message.AtomicMessage.Ask;
+import dev.starling.core.message.AtomicMessage.Reply;
+import dev.starling.core.message.AtomicMessage.Result;
+import dev.starling.core.message.AtomicMessage.Step;
+import dev.starling.core.message.ProtocolNumber;
+import dev.starling.core.overlay.Copies;
+import dev.starling.core.overlay.StampedWrites;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
+import dev.starling.core.topology.Mandate;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the atomic calls of this node through their phases. The calls of a key share a turn: each
+ * computes with the value of the one before, and no write waits for the answer to another.
+ */
+public final class AtomicClient {
+  /** What all unfinished calls may take, and those of one key. */
+  static final long MAX_BYTES = 32 << 20;
+
+  static final long MAX_KEY_BYTES = MAX_BYTES / 8;
+
+  /** What a call takes besides its values. */
+  static final long CALL_BYTES = 1 << 10;
+
+  /** How long a call that does not wait for other calls still waits for the leader. */
+  private static final long MOMENT_NANOS = 1_000_000_000;
+
+  private final CommanderLink link;
+  private final Mandate mandate;
+  private final Copies copies;
+  private final PeerView peers;
+  private final RequestSender sender;
+  private final Map<OverlayKey, Line> lines = new LinkedHashMap<>();
+
+  /** The lines that wait until fewer have a place at the leader. */
+  private final Set<Line> unplaced = new LinkedHashSet<>();
+
+  private final Set<AtomicCall> confirmed = new LinkedHashSet<>();
+
+  /** All calls but those that run. Compares differences, since the clock may wrap around. */
+  private final NavigableSet<AtomicCall> byDeadline =
+      new TreeSet<>(
+          (a, b) ->
+              a.deadlineNanos == b.deadlineNanos
+                  ? Long.compare(a.id, b.id)
+                  : Long.signum(a.deadlineNanos - b.deadlineNanos));
+
+  /** The leader that has all steps so far; null if none has. */
+  private @Nullable Commander asked;
+
+  private long lastId;
+  private long bytes;
+  private int places;
+  private long repeatedNanos;
+  private long busyNanos;
+  private boolean leaving;
+
+  /** Creates the client of a process, whose session is a random number. */
+  public AtomicClient(
+      long session,
+      CommanderLink link,
+      GrantData data,
+      Copies copies,
+      StampedWrites store,
+      PeerView peers,
+      BiConsumer<String, AtomicMessage> send) {
+    this.link = link;
+    this.mandate = link.mandate;
+    this.copies = copies;
+    this.peers = peers;
+    this.sender = new RequestSender(session, link, data, copies, store, send);
+  }
+
+  // What the program does.
+
+  /** Waits for a turn, for a call that decides at most once. */
+  public void request(Now now, AtomicCall call, long waitNanos) {
+    if (admit(now, call, waitNanos, 0)) {
+      join(call, false);
+    }
+  }
+
+  /** Writes without a turn if the key has the value that was read. Otherwise waits for a turn. */
+  public void attempt(Now now, AtomicCall call, long waitNanos, Decision decision) {
+    call.repeatable = true;
+    if (!admit(now, call, waitNanos, decision.heapBytes())) {
+      return;
+    }
+    if (lineOf(call).calls == 1) {
+      queueWrite(call, decision, Ask.TRY);
+    } else {
+      join(call, false);
+    }
+  }
+
+  /** A call has decided in its turn. */
+  public void commit(Now now, AtomicCall call, Decision decision) {
+    if (call.phase != Phase.RUNNING || refuses(now, call)) {
+      return;
+    }
+    Line line = lineOf(call);
+    // Under overload, each call gets its turn just before the end of its wait.
+    long graceNanos = Math.min(call.waitNanos, MOMENT_NANOS);
+    long leftNanos = Math.max(call.waitEndNanos - now.nanos(), graceNanos);
+    setDeadline(call, now.nanos() + (call.repeatable ? leftNanos : answerNanos()));
+    queueWrite(call, decision, decision.strict() ? Ask.SWAP : Ask.WRITE);
+    line.writes++;
+    line.value = decision.after();
+    passOn(now, line);
+  }
+
+  /** Ends a call, unless its write was sent. */
+  public void cancel(Now now, AtomicCall call, RuntimeException why) {
+    call.withdrawn = true;
+    if (call.phase.compareTo(Phase.SENT) < 0) {
+      fail(now, call, why);
+    }
+  }
+
+  /** The same, unless its function has begun. */
+  public void withdraw(Now now, AtomicCall call, RuntimeException why) {
+    if (call.repeatable || call.phase == Phase.WAITING) {
+      cancel(now, call, why);
+    }
+  }
+
+  private long answerNanos() {
+    return PendingReleases.RELEASE_LEASES * mandate.leaseNanos();
+  }
+
+  private boolean admit(Now now, AtomicCall call, long waitNanos, long valueBytes) {
+    if (call.phase != Phase.NEW || refuses(now, call)) {
+      return false;
+    }
+    Line line = lines.get(call.key);
+    long more = CALL_BYTES + valueBytes;
+    if (leaving) {
+      fail(now, call, new LockException(Reason.UNAVAILABLE, LockClient.LEAVING));
+    } else if (line != null && line.bytes + more > MAX_KEY_BYTES) {
+      fail(now, call, crowded(line.calls + " calls of this node wait for that key"));
+    } else if (bytes + more > MAX_BYTES) {
+      fail(now, call, crowded("the atomic calls of this node take " + bytes + " bytes"));
+    } else {
+      if (lines.isEmpty()) {
+        repeatedNanos = now.nanos();
+      }
+      boolean free = line == null && mandate.commander() != null;
+      lines.computeIfAbsent(call.key, Line::new).calls++;
+      call.id = ++lastId;
+      call.waitNanos = waitNanos == 0 && free ? MOMENT_NANOS : waitNanos;
+      call.waitEndNanos = now.nanos() + call.waitNanos;
+      setBytes(call, more);
+      setDeadline(call, call.waitEndNanos);
+      return true;
+    }
+    return false;
+  }
+
+  private static LockException crowded(String why) {
+    return new LockException(Reason.FULL, why + ", the maximum; try again later");
+  }
+
+  private boolean refuses(Now now, AtomicCall call) {
+    RuntimeException why = call.refusal(now);
+    if (why != null) {
+      fail(now, call, why);
+    }
+    return why != null;
+  }
+
+  /** A write is repeated only for as long as leaders keep its receipt. */
+  private boolean refusesWrite(Now now, AtomicCall call) {
+    if (call.deadlineNanos - now.nanos() > answerNanos()) {
+      setDeadline(call, now.nanos() + answerNanos());
+    }
+    return refuses(now, call);
+  }
+
+  private Line lineOf(AtomicCall call) {
+    return Objects.requireNonNull(lines.get(call.key));
+  }
+
+  private void setBytes(AtomicCall call, long own) {
+    lineOf(call).bytes += own - call.bytes;
+    bytes += own - call.bytes;
+    call.bytes = own;
+  }
+
+  private void setDeadline(AtomicCall call, long nanos) {
+    byDeadline.remove(call);
+    call.deadlineNanos = nanos;
+    byDeadline.add(call);
+  }
+
+  private void queueWrite(AtomicCall call, Decision decision, Ask ask) {
+    Line line = lineOf(call);
+    call.phase = Phase.UNSENT;
+    call.decision = decision;
+    call.hasTurn = line.trustsTurn();
+    call.write =
+        new Step(ask, 0, call.key, line.turn, line.writes, decision.read(), decision.value());
+    setBytes(call, CALL_BYTES + decision.heapBytes());
+    sender.add(call.write, call);
+  }
+
+  // Turns.
+
+  private void join(AtomicCall call, boolean first) {
+    Line line = lineOf(call);
+    call.phase = Phase.WAITING;
+    call.decision = null;
+    if (first) {
+      line.waiting.addFirst(call);
+    } else {
+      line.waiting.addLast(call);
+    }
+    ask(line);
+  }
+
+  /** Asks for a turn that covers all calls so far, unless one runs. */
+  private void ask(Line line) {
+    if (line.running != null) {
+      return;
+    }
+    if (line.waiting.isEmpty()) {
+      leavePlace(line);
+    } else if (!line.placed && places >= AtomicMessage.MAX_PLACES) {
+      unplaced.add(line);
+    } else {
+      places += line.placed ? 0 : 1;
+      line.placed = true;
+      sender.add(new Step(Ask.WAIT, lastId, line.key, 0), null);
+    }
+  }
+
+  /** The leader learns of that when it gives the turn. */
+  private void leavePlace(Line line) {
+    unplaced.remove(line);
+    places -= line.placed ? 1 : 0;
+    line.placed = false;
+    if (places < AtomicMessage.MAX_PLACES && !unplaced.isEmpty()) {
+      Line next = unplaced.iterator().next();
+      unplaced.remove(next);
+      ask(next);
+    }
+  }
+
+  /** Lets the next call run in this turn, or gives the turn back. */
+  private void passOn(Now now, Line line) {
+    line.running = null;
+    while (line.servesNext(now) && (line.writes == 0 || bytes < MAX_BYTES)) {
+      AtomicCall next = line.waiting.remove();
+      RuntimeException refusal = next.refusal(now);
+      if (refusal == null) {
+        next.phase = Phase.RUNNING;
+        byDeadline.remove(next);
+        line.running = next;
+        next.granted(line.value);
+        return;
+      }
+      forget(now, next);
+      next.failed(refusal);
+    }
+    sender.add(new Step(Ask.FREE, 0, line.key, line.turn), null);
+    if (!unplaced.isEmpty()) {
+      leavePlace(line); // A busy key must not keep its place.
+    }
+    ask(line);
+  }
+
+  // What the leader says.
+
+  /** Takes the answers of any leader. Only a confirmation holds beyond its term. */
+  public void handleReplies(Now now, AtomicMessage.Replies message) {
+    if (message.session() != sender.session) {
+      return;
+    }
+    boolean current = asked != null && asked.token().term() == message.term();
+    for (Reply reply : message.replies()) {
+      OverlayKey key = reply.key();
+      AtomicCall call = key == null ? sender.callOf(reply.id()) : null;
+      if (call != null && reply.result() == Result.DONE) {
+        sender.close(call);
+        call.phase = Phase.CONFIRMED;
+        call.written = message.written();
+        confirmed.add(call);
+      } else if (call != null && current) {
+        handleFailure(now, call, reply);
+      } else if (key != null && current) {
+        handlePlace(now, key, reply);
+      }
+    }
+  }
+
+  private void handleFailure(Now now, AtomicCall call, Reply reply) {
+    if (reply.result() == Result.AGAIN) {
+      sender.repeat(call);
+      lineOf(call).doubtTurn();
+    } else if (reply.result() != Result.CONFLICT || !call.repeatable || call.withdrawn) {
+      end(now, call, reply);
+    } else {
+      sender.close(call);
+      setDeadline(call, call.waitEndNanos);
+      join(call, true);
+    }
+  }
+
+  private void handlePlace(Now now, OverlayKey key, Reply reply) {
+    Line line = lines.get(key);
+    boolean waits = line != null && line.placed && line.running == null;
+    if (reply.result() == Result.TURN) {
+      if (line != null && waits) {
+        line.begin(now, reply, mandate.leaseNanos() / 50);
+        passOn(now, line);
+      } else {
+        sender.add(new Step(Ask.FREE, 0, key, reply.turn()), null);
+      }
+    } else if (line != null && reply.result() == Result.TAKEN) {
+      line.taken = true;
+    } else if (line != null && waits) {
+      List.copyOf(line.waiting).forEach(call -> end(now, call, reply));
+    }
+  }
+
+  private void end(Now now, AtomicCall call, Reply reply) {
+    switch (reply.result()) {
+      case LOCK -> useLock(now, call);
+      case REFUSED -> fail(now, call, reply.refusal());
+      case CROWDED -> fail(now, call, crowded("too many atomic calls wait at the leader"));
+      case CONFLICT ->
+          fail(
+              now,
+              call,
+              unavailable("its turn was lost before the write, and the key has changed"));
+      default -> giveUp(now, call, "the leader has changed, and cannot tell");
+    }
+  }
+
+  private void useLock(Now now, AtomicCall call) {
+    forget(now, call);
+    call.needsLock(Math.max(0, call.waitEndNanos - now.nanos()));
+  }
+
+  /** Ends a call without an answer. */
+  private void giveUp(Now now, AtomicCall call, String why) {
+    boolean mayCount = call.phase.compareTo(Phase.SENT) >= 0 && call.changesKey();
+    fail(now, call, mayCount ? new OutcomeUnknownException(why) : unavailable(why));
+  }
+
+  private static LockException unavailable(String why) {
+    return new LockException(Reason.UNAVAILABLE, why);
+  }
+
+  private void fail(Now now, AtomicCall call, RuntimeException why) {
+    forget(now, call);
+    call.failed(why);
+  }
+
+  private void forget(Now now, AtomicCall call) {
+    Phase phase = call.phase;
+    call.phase = Phase.ENDED;
+    if (phase == Phase.NEW) {
+      return;
+    }
+    Line line = lineOf(call);
+    byDeadline.remove(call);
+    setBytes(call, 0);
+    busyNanos = now.nanos();
+    switch (phase) {
+      case WAITING -> {
+        if (line.waiting.remove(call) && line.waiting.isEmpty()) {
+          ask(line);
+        }
+      }
+      case RUNNING -> passOn(now, line);
+      case UNSENT -> line.doubtTurn();
+      case SENT -> {
+        sender.close(call);
+        line.doubtTurn();
+      }
+      default -> confirmed.remove(call);
+    }
+    if (--line.calls == 0) {
+      lines.remove(line.key);
+    }
+  }
+
+  // Time and connections.
+
+  /** A connection has begun, so a leader may have missed steps. */
+  public void handleConnected(String node) {
+    asked = asked != null && asked.node().equals(node) ? null : asked;
+  }
+
+  /** Called after each input. */
+  public void update(Now now) {
+    if (!lines.isEmpty() || sender.hasSteps()) {
+      endCalls(now);
+      send(now);
+    }
+    if (lines.isEmpty() && untilNextNanos(now) <= 0) {
+      sender.sayIdle(now, Objects.equals(asked, mandate.commander()) ? asked : null);
+    }
+  }
+
+  private void endCalls(Now now) {
+    // The caller reads its own write, and its next plain write replaces it.
+    while (!confirmed.isEmpty() && copies.has(confirmed.iterator().next().written)) {
+      AtomicCall call = confirmed.iterator().next();
+      forget(now, call);
+      call.done(now, call.written);
+    }
+    while (!byDeadline.isEmpty() && byDeadline.first().deadlineNanos - now.nanos() <= 0) {
+      expire(now, byDeadline.first());
+    }
+  }
+
+  private void expire(Now now, AtomicCall call) {
+    Line line = lineOf(call);
+    if (call.phase == Phase.CONFIRMED) {
+      giveUp(now, call, "a majority has its result, but this node has not got that in time");
+    } else if (call.phase == Phase.WAITING
+        && mandate.commander() != null
+        && (line.taken || line.running != null || unplaced.contains(line))) {
+      fail(
+          now,
+          call,
+          new LockException(Reason.TAKEN, "other calls have had the key for the whole wait"));
+    } else {
+      giveUp(
+          now,
+          call,
+          link.whyUnanswered(now, "atomic calls", Math.max(call.waitNanos, MOMENT_NANOS)));
+    }
+  }
+
+  private void send(Now now) {
+    Commander leader = mandate.commander();
+    boolean changed = !Objects.equals(leader, asked);
+    asked = leader;
+    if (changed || now.nanos() - repeatedNanos >= mandate.leaseNanos() / 5) {
+      repeat(now, changed);
+    }
+    if (leader == null || !sender.hasSteps()) {
+      return;
+    }
+    link.connect(now, leader);
+    if (mandate.isSelf(leader.node()) || peers.protocolOf(leader.node()) > ProtocolNumber.FIRST) {
+      sender.flush(now, leader, call -> refusesWrite(now, call));
+    } else if (peers.isGreeted(leader.node())) {
+      useLocks(now);
+    }
+  }
+
+  /** Repeated requests are also signs of life. */
+  private void repeat(Now now, boolean changed) {
+    repeatedNanos = now.nanos();
+    for (AtomicCall call : List.copyOf(byDeadline)) {
+      boolean waits =
+          call.phase == Phase.WAITING || (call.phase == Phase.UNSENT && call.repeatable);
+      if (waits && !refuses(now, call) && mandate.isHopeless()) {
+        expire(now, call);
+      }
+    }
+    sender.prune();
+    sender.repeatOlder(now, mandate.leaseNanos());
+    if (changed) {
+      sender.startOver();
+    }
+    for (Line line : List.copyOf(lines.values())) {
+      if (changed) {
+        line.doubtTurn();
+      }
+      if (line.running != null) {
+        sender.add(new Step(Ask.HOLD, 0, line.key, line.turn), null);
+      } else if (line.placed) {
+        ask(line);
+      }
+    }
+  }
+
+  /** The leader orders no calls. A function that runs finds that out when it has decided. */
+  private void useLocks(Now now) {
+    for (AtomicCall call : List.copyOf(byDeadline)) {
+      if (call.phase == Phase.SENT && call.changesKey()) {
+        giveUp(now, call, "the leader has changed to an earlier release");
+      } else if (call.phase != Phase.CONFIRMED && call.phase != Phase.ENDED) {
+        useLock(now, call);
+      }
+    }
+    sender.prune();
+    sender.startOver();
+  }
+
+  /** This node leaves, so only the calls that have decided or do so now go on. */
+  public void handleLeaving(Now now) {
+    leaving = true;
+    for (AtomicCall call : List.copyOf(byDeadline)) {
+      if (call.phase == Phase.WAITING) {
+        fail(now, call, unavailable(LockClient.LEAVING));
+      }
+    }
+  }
+
+  public boolean isIdle() {
+    return lines.isEmpty();
+  }
+
+  public long untilNextNanos(Now now) {
+    if (lines.isEmpty()) {
+      long idleNanos = leaving ? 0 : mandate.leaseNanos();
+      return sender.hasReceipts() ? busyNanos + idleNanos - now.nanos() : Long.MAX_VALUE;
+    }
+    long untilNanos = repeatedNanos + mandate.leaseNanos() / 5 - now.nanos();
+    return byDeadline.isEmpty()
+        ? untilNanos
+        : Math.min(untilNanos, byDeadline.first().deadlineNanos - now.nanos());
+  }
+}

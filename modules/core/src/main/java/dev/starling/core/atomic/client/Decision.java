@@ -1,0 +1,24 @@
+package dev.starling.core.atomic.client;
+
+import dev.starling.core.api.Value;
+import dev.starling.core.message.AtomicMessage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a call has made of the value of its key. Values are in the form in which they are stored.
+ *
+ * @param read null if the key was absent
+ * @param value null to write nothing; or {@link AtomicMessage#REMOVAL}
+ * @param strict whether the write also yields to a plain one that came during its turn
+ */
+public record Decision(
+    Value.@Nullable Dictionary read, Value.@Nullable Dictionary value, boolean strict) {
+  /** Returns the value that the next call gets. */
+  Value.@Nullable Dictionary after() {
+    return value == null ? read : value.equals(AtomicMessage.REMOVAL) ? null : value;
+  }
+
+  long heapBytes() {
+    return AtomicMessage.bytesOf(read) + AtomicMessage.bytesOf(value);
+  }
+}

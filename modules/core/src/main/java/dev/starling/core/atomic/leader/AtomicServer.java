@@ -1,0 +1,437 @@
+package dev.starling.core.atomic.leader;
+
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
+import dev.starling.core.atomic.leader.Caller.Waiting;
+import dev.starling.core.lock.data.GrantData;
+import dev.starling.core.lock.data.QuickSurveys;
+import dev.starling.core.lock.table.Alarm;
+import dev.starling.core.message.AtomicMessage;
+import dev.starling.core.message.AtomicMessage.Ask;
+import dev.starling.core.message.AtomicMessage.Reply;
+import dev.starling.core.message.AtomicMessage.Result;
+import dev.starling.core.message.AtomicMessage.Step;
+import dev.starling.core.message.FeedMessage.Item;
+import dev.starling.core.overlay.Copies;
+import dev.starling.core.overlay.StampedWrites;
+import dev.starling.core.overlay.TacticalOverlay;
+import dev.starling.core.overlay.WriteCallback;
+import dev.starling.core.port.Now;
+import dev.starling.core.topology.Mandate;
+import dev.starling.crdt.VersionVector;
+import dev.starling.crdt.Write;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the atomic calls of one term of the election. A call begins only after a survey that is
+ * younger than it, so it sees each write that a majority had. The writes are made in an {@link
+ * OwnTerm}, of which there are several if the leader has to stop in between.
+ */
+public final class AtomicServer {
+  /** What the steps that wait may take, and those of one node. */
+  static final long MAX_WAITING_BYTES = 64 << 20;
+
+  static final long MAX_CALLER_BYTES = MAX_WAITING_BYTES / 4;
+
+  /** The most steps that one input decides. */
+  private static final int SLICE = 512;
+
+  public final long term;
+  private final Mandate mandate;
+  private final Copies copies;
+  private final StampedWrites store;
+  private final QuickSurveys surveys;
+  private final long memoryNanos;
+  private final Replies replies;
+  private final Batches batches;
+  private final Turns turns;
+  private final EarlierTerms earlier;
+  private final KeyWriter writer;
+  private final Map<String, Caller> callers = new HashMap<>();
+
+  /** The callers with steps that wait, or with receipts that can go. */
+  private final Set<Caller> pending = new LinkedHashSet<>();
+
+  private final Alarm alarm = new Alarm();
+  private final Alarm forgetting = new Alarm();
+  private long waitingBytes;
+  private long settledNanos;
+
+  /** The survey after which the own term begins; 0 if none is asked for. */
+  private long opening;
+
+  private @Nullable OwnTerm own;
+
+  /** The entry that closes the last own term, until the disk has taken it. */
+  private @Nullable Item closing;
+
+  /**
+   * Begins a term of the election.
+   *
+   * @param memoryNanos for how long a node may return with a write or a call of long ago
+   */
+  public AtomicServer(
+      Now now,
+      long term,
+      long memoryNanos,
+      Mandate mandate,
+      GrantData data,
+      Copies copies,
+      StampedWrites store,
+      BiConsumer<String, AtomicMessage> send) {
+    this.term = term;
+    this.mandate = mandate;
+    this.copies = copies;
+    this.store = store;
+    this.memoryNanos = memoryNanos;
+    this.surveys = data.quickSurveys();
+    this.replies = new Replies(term, send);
+    this.batches = new Batches(term, mandate, data, copies, store);
+    this.turns = new Turns(mandate.leaseNanos(), replies);
+    this.earlier = new EarlierTerms(copies, store, batches, memoryNanos);
+    this.writer = new KeyWriter(copies, store, earlier, turns, batches, replies);
+    this.settledNanos = now.nanos();
+    forgetting.setWithin(now, memoryNanos);
+  }
+
+  public void handleRequests(Now now, String from, AtomicMessage.Requests message) {
+    Caller caller = callers.get(from);
+    if (caller == null || caller.session != message.session()) {
+      handleDisconnected(now, from);
+      caller = new Caller(from, message.session());
+      callers.put(from, caller);
+    }
+    caller.heardNanos = now.nanos();
+    caller.forgetBefore(message.oldest());
+    caller.idle = message.steps().isEmpty() && own != null;
+    List<Step> inTurns = new ArrayList<>();
+    List<Step> beginning = new ArrayList<>();
+    boolean repeats = false;
+    for (Step step : message.steps()) {
+      (step.ask() == Ask.WAIT || step.ask() == Ask.TRY ? beginning : inTurns).add(step);
+      repeats |= step.ask() == Ask.REPEAT;
+    }
+    boolean proven = (beginning.isEmpty() && !repeats) || carriesAnswer(now, caller, message);
+    long survey = proven ? 0 : surveys.next();
+    queue(caller, caller.inTurns, inTurns, repeats ? survey : 0, message);
+    queue(caller, caller.beginning, beginning, survey, message);
+    if (caller.idle) {
+      pending.add(caller);
+    }
+  }
+
+  /** Among three voters, the leader and the sender are a majority. */
+  private boolean carriesAnswer(Now now, Caller from, AtomicMessage.Requests message) {
+    VersionVector has = message.has();
+    return has != null && copies.has(has) && surveys.isMajorityWith(now, from.node);
+  }
+
+  private void queue(
+      Caller caller,
+      Deque<Waiting> to,
+      List<Step> steps,
+      long survey,
+      AtomicMessage.Requests message) {
+    long bytes = 0;
+    for (Step step : steps) {
+      bytes += step.heapBytes();
+    }
+    if (caller.waitingBytes + bytes > MAX_CALLER_BYTES
+        || waitingBytes + bytes > MAX_WAITING_BYTES) {
+      steps.forEach(step -> replies.turnAway(caller, step, Reply.to(step, Result.CROWDED)));
+    } else if (!steps.isEmpty()) {
+      to.add(new Waiting(steps, bytes, survey, message));
+      caller.waitingBytes += bytes;
+      waitingBytes += bytes;
+      pending.add(caller);
+    }
+  }
+
+  private List<Step> take(Caller caller, Deque<Waiting> from) {
+    Waiting next = from.remove();
+    caller.waitingBytes -= next.bytes();
+    waitingBytes -= next.bytes();
+    return next.steps();
+  }
+
+  private void takeAll(Caller caller, Consumer<Step> action) {
+    for (Deque<Waiting> queue : List.of(caller.inTurns, caller.beginning)) {
+      while (!queue.isEmpty()) {
+        take(caller, queue).forEach(action);
+      }
+    }
+  }
+
+  /** A node sends its steps again on its next connection. */
+  public void handleDisconnected(Now now, String node) {
+    Caller caller = callers.get(node);
+    if (caller != null) {
+      takeAll(caller, step -> {});
+      pending.remove(caller);
+      turns.handleDisconnected(now, caller);
+    }
+  }
+
+  /** Returns whether there is any reason to {@link #order}. */
+  public boolean hasWork() {
+    return own != null || !pending.isEmpty() || earlier.needsCare();
+  }
+
+  public boolean hasUnconfirmed() {
+    return batches.hasUnconfirmed();
+  }
+
+  public boolean hasTurns() {
+    return turns.isAnyHeld();
+  }
+
+  /**
+   * Decides what can be decided. For a node that commands at this instant.
+   *
+   * @param begins false to finish only the present turns
+   */
+  public void order(Now now, boolean begins) {
+    // A leaf may not know of the further candidates.
+    String crowd = pending.isEmpty() ? null : mandate.crowdRefusal();
+    if (crowd != null) {
+      OverlayException why = new OverlayException(OverlayException.Reason.NOT_ALLOWED, crowd);
+      turnAway(now, step -> Reply.refusing(step, why));
+      return;
+    }
+    String refusal = store.refusal(now);
+    if (refusal != null && !mandate.hasVoters()) {
+      // With voters, another node takes over.
+      turnAway(now, step -> Reply.refusing(step, TacticalOverlay.notKept(refusal)));
+    } else if (refusal != null || isOutdated()) {
+      stop(now);
+    }
+    if (refusal != null || !close(now)) {
+      return;
+    }
+    if (own == null && opening == 0) {
+      mandate.announceTerm(now);
+      opening = surveys.next();
+    }
+    surveys.update(now);
+    if (own == null && surveys.isComplete(opening)) {
+      own = earlier.begin(now, mandate.leaseNanos());
+      opening = 0;
+    }
+    OwnTerm current = own;
+    if (current != null && isOutdated()) {
+      stop(now);
+      alarm.setWithin(now, 0);
+    } else if (current != null) {
+      orderIn(now, current, begins);
+    }
+  }
+
+  private boolean isOutdated() {
+    return own != null && (earlier.hasRival(own) || !own.writer.equals(store.self()));
+  }
+
+  private void orderIn(Now now, OwnTerm current, boolean begins) {
+    if (!current.isOpen()) {
+      reserve(now, current);
+    }
+    if (!current.isOpen()) {
+      return;
+    }
+    if (!pending.isEmpty()) {
+      decide(now, current, begins);
+    }
+    turns.passOn(now, begins ? writer::valueOf : null);
+    if (now.nanos() - settledNanos >= mandate.leaseNanos() / 5) {
+      settledNanos = now.nanos();
+      earlier.settle(now);
+    }
+    earlier.update(now);
+    if (earlier.isSweeping()) {
+      alarm.setWithin(now, 0);
+    } else if (earlier.needsCare()) {
+      alarm.setWithin(now, settledNanos + mandate.leaseNanos() / 5 - now.nanos());
+    }
+    if (forgetting.take(now)) {
+      forgetSilent(now);
+    }
+  }
+
+  private void reserve(Now now, OwnTerm current) {
+    Item entry = current.reserve(copies.swarmStamp(now));
+    if (entry != null) {
+      store.stage(now, List.of(entry), false);
+      batches.commit(
+          now,
+          earlier.changes(),
+          (then, outcome, written) -> {
+            if (outcome == Batches.Outcome.CONFIRMED) {
+              current.allow(entry.stamp());
+            }
+          });
+    }
+  }
+
+  private void decide(Now now, OwnTerm current, boolean begins) {
+    if (mayWrite()) {
+      reserve(now, current);
+    }
+    long time = copies.swarmStamp(now);
+    int left = SLICE;
+    for (Caller caller : List.copyOf(pending)) {
+      left = decide(now, current, time, caller, caller.inTurns, left);
+      left = begins ? decide(now, current, time, caller, caller.beginning, left) : left;
+      pending.remove(caller);
+      if (caller.hasWaiting()) {
+        pending.add(caller);
+      } else if (caller.idle) {
+        caller.idle = false;
+        remove(now, current, List.of(caller.receipts.key));
+      }
+      if (left <= 0) {
+        alarm.setWithin(now, 0);
+        break;
+      }
+    }
+    writer.commit(now, current);
+  }
+
+  /** A leader that only answers reads needs no reservation. */
+  private boolean mayWrite() {
+    for (Caller caller : pending) {
+      for (Deque<Waiting> queue : List.of(caller.inTurns, caller.beginning)) {
+        for (Step step : queue.isEmpty() ? List.<Step>of() : queue.element().steps()) {
+          if (step.ask() == Ask.WAIT || needsStamp(step)) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
+  }
+
+  private boolean needsStamp(Step step) {
+    return step.value() != null || (step.ask().isWrite() && earlier.isInDoubt());
+  }
+
+  /** Returns how many more steps this input may decide. */
+  private int decide(
+      Now now, OwnTerm current, long time, Caller caller, Deque<Waiting> queue, int most) {
+    int left = most;
+    while (left > 0 && !queue.isEmpty() && isReady(now, caller, queue.element())) {
+      if (!current.mayStamp(time) && queue.element().steps().stream().anyMatch(this::needsStamp)) {
+        alarm.setWithin(now, mandate.leaseNanos() / 25);
+        break;
+      }
+      for (Step step : take(caller, queue)) {
+        left--;
+        if (step.ask().isWrite()) {
+          writer.decide(now, current, time, caller, step);
+        } else {
+          turns.handle(now, caller, step);
+        }
+      }
+    }
+    return left;
+  }
+
+  private boolean isReady(Now now, Caller caller, Waiting next) {
+    return copies.has(next.message().needs())
+        && (surveys.isComplete(next.survey()) || carriesAnswer(now, caller, next.message()));
+  }
+
+  /** Forgets the processes that have ended without a word, and their receipts. */
+  private void forgetSilent(Now now) {
+    forgetting.setWithin(now, memoryNanos);
+    callers
+        .values()
+        .removeIf(
+            caller ->
+                now.nanos() - caller.heardNanos >= memoryNanos
+                    && caller.places == 0
+                    && !caller.hasWaiting());
+    Set<OverlayKey> stale = new TreeSet<>(store.atomicEntries().receipts());
+    callers.values().forEach(caller -> stale.remove(caller.receipts.key));
+    remove(now, Objects.requireNonNull(own), stale);
+  }
+
+  private void remove(Now now, OwnTerm current, Collection<OverlayKey> receipts) {
+    writer.commit(now, current);
+    for (OverlayKey key : receipts) {
+      if (store.staged().get(key) != null) {
+        store.write(now, Item.removal(key, 0), false, WriteCallback.IGNORED);
+      }
+    }
+  }
+
+  /** Stops, and answers all steps without applying any. */
+  public void turnAway(Now now, Function<Step, Reply> why) {
+    turns.clear((caller, step) -> replies.add(caller, why.apply(step)));
+    stop(now);
+    for (Caller caller : pending) {
+      takeAll(caller, step -> replies.turnAway(caller, step, why.apply(step)));
+    }
+    pending.clear();
+  }
+
+  /** Others may write from now on, so it must begin again with a survey. */
+  public void stop(Now now) {
+    turns.clear((caller, step) -> {});
+    surveys.abandon();
+    opening = 0;
+    if (own != null) {
+      closing = own.close(earlier.end(now));
+      own = null;
+    }
+    close(now);
+  }
+
+  /** Closes the last own term if that is due. Returns false until that is stored. */
+  public boolean close(Now now) {
+    Item entry = closing;
+    if (entry == null) {
+      return true;
+    }
+    // Only its writer can vouch for a term. An entry that is gone was given up by a later leader.
+    Write<OverlayKey, Value.Dictionary> staged = store.staged().write(entry.key());
+    if (staged == null || !staged.dot().replica().equals(store.self())) {
+      closing = null;
+    } else if (TermEntry.of(staged).open() && store.refusal(now) == null) {
+      store.write(now, entry, false, WriteCallback.IGNORED);
+      copies.hurryOwnWrites(now);
+    }
+    Write<OverlayKey, Value.Dictionary> shown = store.shown(entry.key());
+    closing = shown != null && !TermEntry.of(shown).open() ? null : closing;
+    return closing == null;
+  }
+
+  /** Called before the work of each input. */
+  public void takeAlarm(Now now) {
+    alarm.take(now);
+  }
+
+  /** Called after it. */
+  public void sendReplies() {
+    replies.send();
+  }
+
+  public long untilNextNanos(Now now) {
+    long untilNanos = Math.min(alarm.untilNanos(now), surveys.untilNextNanos(now));
+    return own == null || !own.isOpen()
+        ? untilNanos
+        : Math.min(untilNanos, Math.min(turns.untilNextNanos(now), forgetting.untilNanos(now)));
+  }
+}

@@ -1,0 +1,66 @@
+package dev.starling.core.atomic.leader;
+
+import dev.starling.core.message.AtomicMessage;
+import dev.starling.core.message.AtomicMessage.Reply;
+import dev.starling.core.message.AtomicMessage.Step;
+import dev.starling.crdt.VersionVector;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** What the leader knows of one process that makes atomic calls. */
+final class Caller {
+  /**
+   * Steps of one message that wait.
+   *
+   * @param survey the one that they need, unless the message carries its answer; 0 for none
+   */
+  record Waiting(List<Step> steps, long bytes, long survey, AtomicMessage.Requests message) {}
+
+  final String node;
+  final long session;
+  final Receipts receipts;
+
+  /** The steps within turns, which need no survey and so overtake the others. */
+  final Deque<Waiting> inTurns = new ArrayDeque<>(2);
+
+  final Deque<Waiting> beginning = new ArrayDeque<>(2);
+
+  /** The answers to its open writes, so that a repetition has no effect. Null until confirmed. */
+  final NavigableMap<Long, @Nullable Reply> results = new TreeMap<>();
+
+  final List<Reply> replies = new ArrayList<>();
+
+  /** What it must have before it believes the confirmations so far. */
+  VersionVector written = VersionVector.EMPTY;
+
+  long oldest;
+  long heardNanos;
+  long waitingBytes;
+  int places;
+
+  /** Whether it has said that it is idle, and its receipts are still there. */
+  boolean idle;
+
+  Caller(String node, long session) {
+    this.node = node;
+    this.session = session;
+    this.receipts = new Receipts(node, session);
+  }
+
+  void forgetBefore(long write) {
+    if (write > oldest) {
+      oldest = write;
+      results.headMap(write).clear();
+      receipts.forgetBefore(write);
+    }
+  }
+
+  boolean hasWaiting() {
+    return !inTurns.isEmpty() || !beginning.isEmpty();
+  }
+}

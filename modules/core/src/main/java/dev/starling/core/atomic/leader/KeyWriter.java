@@ -1,0 +1,308 @@
+package dev.starling.core.atomic.leader;
+
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.AtomicMessage;
+import dev.starling.core.message.AtomicMessage.Ask;
+import dev.starling.core.message.AtomicMessage.Reply;
+import dev.starling.core.message.AtomicMessage.Result;
+import dev.starling.core.message.AtomicMessage.Step;
+import dev.starling.core.message.FeedMessage.Item;
+import dev.starling.core.overlay.Copies;
+import dev.starling.core.overlay.StampedWrites;
+import dev.starling.core.port.Now;
+import dev.starling.core.value.SharedEntry;
+import dev.starling.crdt.Dot;
+import dev.starling.crdt.VersionVector;
+import dev.starling.crdt.Write;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides writes and applies them to the ordinary map. Those of one input are a batch, which is
+ * answered once a majority has it.
+ */
+final class KeyWriter {
+  /** A group is one delta, which holds up its connection. */
+  private static final long GROUP_BYTES = 32 << 10;
+
+  /**
+   * A write whose answer waits for the batch.
+   *
+   * @param applies whether it changes its key in this batch
+   */
+  private record Accepted(
+      Caller caller, Step step, Result result, boolean applies, List<Item> items) {}
+
+  private final Copies copies;
+  private final StampedWrites store;
+  private final EarlierTerms earlier;
+  private final Turns turns;
+  private final Batches batches;
+  private final Replies replies;
+
+  /** Writes of different keys that are not staged yet. */
+  private final Map<OverlayKey, Accepted> group = new LinkedHashMap<>();
+
+  private long groupBytes;
+  private List<Accepted> batch = new ArrayList<>();
+
+  /** The writes of other nodes that the batch has read. */
+  private VersionVector read = VersionVector.EMPTY;
+
+  KeyWriter(
+      Copies copies,
+      StampedWrites store,
+      EarlierTerms earlier,
+      Turns turns,
+      Batches batches,
+      Replies replies) {
+    this.copies = copies;
+    this.store = store;
+    this.earlier = earlier;
+    this.turns = turns;
+    this.batches = batches;
+    this.replies = replies;
+  }
+
+  /** Returns the value of a key. All writes so far must be {@linkplain #commit committed}. */
+  Value.@Nullable Dictionary valueOf(OverlayKey key) {
+    return valueOf(earlier.present(key));
+  }
+
+  /** Anything but the entry of a map reads as absent, as it does for programs. */
+  private static Value.@Nullable Dictionary valueOf(
+      @Nullable Write<OverlayKey, Value.Dictionary> write) {
+    return write == null || SharedEntry.of(write.value()) == null ? null : write.value();
+  }
+
+  /**
+   * Decides a write.
+   *
+   * @param time that of the swarm, at which the term {@linkplain OwnTerm#mayStamp may stamp}
+   */
+  void decide(Now now, OwnTerm term, long time, Caller caller, Step step) {
+    if (replies.isRepeated(caller, step)) {
+      return;
+    }
+    if (group.containsKey(step.key()) || groupBytes >= GROUP_BYTES) {
+      stage(now, term);
+    }
+    boolean hasTwin = step.ask() == Ask.REPEAT && step.value() != null;
+    if (hasTwin) {
+      caller.receipts.inherit(term, store.staged().writes(caller.receipts.key));
+    }
+    Write<OverlayKey, Value.Dictionary> present = earlier.present(step.key());
+    try {
+      if (hasTwin && caller.receipts.has(step.id())) {
+        accept(new Accepted(caller, step, Result.DONE, false, List.of()));
+      } else if (hasTwin && caller.receipts.isUnsure(step.id())) {
+        replies.end(caller, Reply.to(step, Result.UNKNOWN));
+      } else if (matches(caller, step, present)) {
+        Value.Dictionary value = step.value();
+        List<Item> items =
+            value == null
+                ? keep(now, term, time, step.key(), present, false)
+                : change(now, term, time, step.key(), present, value);
+        accept(new Accepted(caller, step, Result.DONE, value != null, items));
+        turns.handleWritten(now, caller, step);
+      } else if (step.ask() == Ask.WRITE) {
+        replies.add(caller, Reply.to(step, Result.AGAIN));
+      } else if (hasTwin) {
+        // It has failed only when its twin at the earlier leader cannot count any more.
+        List<Item> items = keep(now, term, time, step.key(), present, true);
+        accept(new Accepted(caller, step, Result.CONFLICT, false, items));
+      } else {
+        replies.end(caller, Reply.to(step, Result.CONFLICT));
+      }
+    } catch (OverlayException full) {
+      refuse(caller, step, full);
+    }
+  }
+
+  /**
+   * Within a turn, only expiry or a plain write can have changed the key. The write replaces it.
+   */
+  private boolean matches(
+      Caller caller, Step step, @Nullable Write<OverlayKey, Value.Dictionary> present) {
+    return step.ask() == Ask.WRITE
+        ? turns.continues(caller, step)
+        : turns.admits(caller, step) && Objects.equals(step.read(), valueOf(present));
+  }
+
+  private List<Item> change(
+      Now now,
+      OwnTerm term,
+      long time,
+      OverlayKey key,
+      @Nullable Write<OverlayKey, Value.Dictionary> present,
+      Value.Dictionary value) {
+    if (value.equals(AtomicMessage.REMOVAL)) {
+      return with(Item.removal(key, 0), earlier.marker(term, key));
+    }
+    long ttlMillis = SharedEntry.ttlMillis(value);
+    boolean shortens =
+        ttlMillis > 0
+            && present != null
+            && earlier.isInDoubt()
+            && ttlMillis < lifeMillis(now, present);
+    Item marker = shortens ? earlier.marker(term, key) : null;
+    return with(new Item(key, term.nextStamp(time), value, 0, null), marker);
+  }
+
+  private long lifeMillis(Now now, Write<OverlayKey, Value.Dictionary> write) {
+    return SharedEntry.ttlMillis(write.value()) == 0
+        ? Long.MAX_VALUE
+        : Math.max(1, store.toItem(now, write).lifeMillis());
+  }
+
+  /**
+   * Returns the changes after which no late write replaces the present value.
+   *
+   * @param evenIfAbsent false if a late creation may count, as an unknown outcome that takes effect
+   */
+  private List<Item> keep(
+      Now now,
+      OwnTerm term,
+      long time,
+      OverlayKey key,
+      @Nullable Write<OverlayKey, Value.Dictionary> present,
+      boolean evenIfAbsent) {
+    if (present == null) {
+      Item marker = evenIfAbsent ? earlier.marker(term, key) : null;
+      // A void write, or one that has expired by a clock which could still be corrected.
+      boolean hides = marker != null || store.staged().get(key) != null;
+      return hides ? with(Item.removal(key, 0), marker) : List.of();
+    }
+    if (earlier.isInDoubt() && present.stamp() <= term.first) {
+      long lifeMillis = lifeMillis(now, present);
+      long left = lifeMillis == Long.MAX_VALUE ? 0 : lifeMillis;
+      return List.of(new Item(key, term.nextStamp(time), present.value(), left, null));
+    }
+    // To write it again would undo a plain remove that is on its way.
+    Dot dot = present.dot();
+    if (!dot.replica().equals(term.writer) && read.get(dot.replica()) < dot.counter()) {
+      read = read.with(dot.replica(), dot.counter());
+    }
+    return List.of();
+  }
+
+  private static List<Item> with(Item change, @Nullable Item marker) {
+    return marker == null ? List.of(change) : List.of(change, marker);
+  }
+
+  private void accept(Accepted write) {
+    write.caller().results.put(write.step().id(), null);
+    if (write.items().isEmpty()) {
+      batch.add(write);
+    } else {
+      group.put(write.step().key(), write);
+      groupBytes += AtomicMessage.bytesOf(write.items().get(0).value());
+    }
+  }
+
+  private void refuse(Caller caller, Step step, OverlayException why) {
+    turns.spoil(step.key());
+    boolean mayCount = step.ask() == Ask.REPEAT && step.value() != null && earlier.isInDoubt();
+    replies.end(caller, mayCount ? Reply.to(step, Result.UNKNOWN) : Reply.refusing(step, why));
+  }
+
+  /** Stages the group, or else its writes one by one, so that each gets its own answer. */
+  private void stage(Now now, OwnTerm term) {
+    if (!group.isEmpty() && tryToStage(now, term, group.values()) != null) {
+      for (Accepted write : group.values()) {
+        OverlayException why = tryToStage(now, term, List.of(write));
+        if (why != null) {
+          refuse(write.caller(), write.step(), why);
+        }
+      }
+    }
+    group.clear();
+    groupBytes = 0;
+  }
+
+  /** Returns why the store does not take the writes; null if it has. */
+  private @Nullable OverlayException tryToStage(
+      Now now, OwnTerm term, Collection<Accepted> writes) {
+    List<Item> items = new ArrayList<>();
+    Set<Caller> callers = new LinkedHashSet<>();
+    for (Accepted write : writes) {
+      items.addAll(write.items());
+      if (write.applies()) {
+        write.caller().receipts.set(write.step().id(), true);
+        callers.add(write.caller());
+      }
+    }
+    for (Caller caller : callers) {
+      caller.receipts.inherit(term, store.staged().writes(caller.receipts.key));
+      items.add(caller.receipts.toItem(term));
+    }
+    try {
+      store.stageTogether(now, items);
+      batch.addAll(writes);
+      return null;
+    } catch (OverlayException why) {
+      writes.forEach(KeyWriter::dropReceipt);
+      return why;
+    }
+  }
+
+  private static void dropReceipt(Accepted write) {
+    if (write.applies()) {
+      write.caller().receipts.set(write.step().id(), false);
+    }
+  }
+
+  /** Ends the batch of this input. */
+  void commit(Now now, OwnTerm term) {
+    stage(now, term);
+    if (batch.isEmpty()) {
+      return;
+    }
+    List<Accepted> writes = batch;
+    batch = new ArrayList<>();
+    VersionVector others = read.join(earlier.changes());
+    read = VersionVector.EMPTY;
+    batches.commit(now, others, (then, outcome, written) -> answer(then, writes, outcome, written));
+  }
+
+  private void answer(
+      Now now, List<Accepted> writes, Batches.Outcome outcome, VersionVector written) {
+    Caller told = null;
+    for (Accepted write : writes) {
+      Caller caller = write.caller();
+      Step step = write.step();
+      if (outcome == Batches.Outcome.NOT_STORED) {
+        dropReceipt(write);
+        caller.results.remove(step.id());
+        replies.add(caller, Reply.to(step, Result.AGAIN));
+      } else if (outcome == Batches.Outcome.UNKNOWN) {
+        // Unless the caller asks this leader again, the next one may still confirm the write.
+        caller.results.replace(step.id(), Reply.to(step, Result.UNKNOWN));
+      } else {
+        replies.end(caller, Reply.to(step, write.result()));
+        if (!caller.equals(told)) {
+          told = caller;
+          tell(now, caller, written);
+        }
+      }
+    }
+  }
+
+  /** A leaf would get the result only in its next turn. */
+  private void tell(Now now, Caller caller, VersionVector written) {
+    caller.written = caller.replies.size() > 1 ? caller.written.join(written) : written;
+    if (!copies.isSource(caller.node)
+        || !copies.isConfirmedBy(caller.node, written.newerThan(copies.ownChanges()))) {
+      copies.askToKeep(now, caller.node, written, false);
+    }
+  }
+}

@@ -1,0 +1,216 @@
+package dev.starling.core.message;
+
+import dev.starling.core.api.LockException;
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Right;
+import dev.starling.core.api.Value;
+import dev.starling.crdt.VersionVector;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A message about the atomic calls of maps. See {@code docs/protocols/atomic.md}. */
+public sealed interface AtomicMessage extends Message {
+  /** The most steps or replies in a message. */
+  int MAX_STEPS = 64;
+
+  /** A write has an id below {@link Requests#oldest} plus this. */
+  int MAX_OPEN_WRITES = 1_024;
+
+  /** The most keys whose turns a node has or awaits at the leader. */
+  int MAX_PLACES = 1_024;
+
+  /** The value of a write that removes its key. No entry of a map is stored like this. */
+  Value.Dictionary REMOVAL = new Value.Dictionary(Map.of());
+
+  @Override
+  default int sinceProtocol() {
+    return ProtocolNumber.CURRENT;
+  }
+
+  @Override
+  default Lane lane() {
+    return Lane.STATE;
+  }
+
+  /** What a step asks for. The order is part of the protocol. */
+  enum Ask {
+    /** The turn of a key, for the calls up to the id. */
+    WAIT,
+    /** A function still runs in this turn, which an earlier leader may have given. */
+    HOLD,
+    FREE,
+    /** A write without a turn, if the key has the value that was read. */
+    TRY,
+    /** A write in a turn. */
+    WRITE,
+    /** The write of a turn that may be lost, if the key has the value that was read. */
+    SWAP,
+    /** The same for a write that an earlier leader may have made. */
+    REPEAT;
+
+    public boolean isWrite() {
+      return compareTo(TRY) >= 0;
+    }
+  }
+
+  /**
+   * One request.
+   *
+   * @param id of a write, or in {@link Ask#WAIT} of a call
+   * @param turn the number that the leader has given it; 0 for none
+   * @param index how many writes of that turn come before this one
+   * @param read null if the key was absent, and in a {@link Ask#WRITE}
+   * @param value null if the write only confirms what was read; or {@link #REMOVAL}
+   */
+  record Step(
+      Ask ask,
+      long id,
+      OverlayKey key,
+      long turn,
+      long index,
+      Value.@Nullable Dictionary read,
+      Value.@Nullable Dictionary value) {
+    /** Creates a step that is no write. */
+    public Step(Ask ask, long id, OverlayKey key, long turn) {
+      this(ask, id, key, turn, 0, null, null);
+    }
+
+    public long heapBytes() {
+      return key.heapBytes() + bytesOf(read) + bytesOf(value);
+    }
+  }
+
+  /** Returns the memory that a value takes. */
+  static long bytesOf(Value.@Nullable Dictionary value) {
+    return value == null ? 0 : value.heapBytes();
+  }
+
+  /** The order is part of the protocol. */
+  enum Result {
+    /** The turn of the key, for the calls up to the id. */
+    TURN,
+    /** Another node has the turn. */
+    TAKEN,
+    DONE,
+    /** The key has another value, or another node has its turn. */
+    CONFLICT,
+    /** The write has had no effect, and can be sent again as a {@link Ask#SWAP}. */
+    AGAIN,
+    UNKNOWN,
+    /** The store does not take the write. */
+    REFUSED,
+    /** Too many requests wait. */
+    CROWDED,
+    /** Nodes of the first protocol update, so the caller must take the lock of the key. */
+    LOCK
+  }
+
+  /**
+   * One answer.
+   *
+   * @param key null in the answer to a write
+   * @param value that of the key in a turn; the {@link #refusal} in {@link Result#REFUSED}
+   */
+  record Reply(
+      Result result,
+      long id,
+      @Nullable OverlayKey key,
+      long turn,
+      Value.@Nullable Dictionary value) {
+    private static final String REASON = "reason";
+    private static final String TEXT = "text";
+
+    /** Answers a write, or a request for a turn. */
+    public static Reply to(Step step, Result result) {
+      return new Reply(result, step.id(), step.ask().isWrite() ? null : step.key(), 0, null);
+    }
+
+    public static Reply refusing(Step step, OverlayException why) {
+      Value.Dictionary value =
+          Value.map(
+              Map.of(
+                  REASON, Value.of(why.reason().name()),
+                  TEXT, Value.of(String.valueOf(why.getMessage()))));
+      return new Reply(Result.REFUSED, step.id(), to(step, Result.REFUSED).key(), 0, value);
+    }
+
+    /** Returns why the leader has refused. */
+    public RuntimeException refusal() {
+      Map<Value, Value> fields = value == null ? Map.of() : value.entries();
+      OverlayException.Reason why =
+          Stream.of(OverlayException.Reason.values())
+              .filter(reason -> Value.of(reason.name()).equals(fields.get(Value.of(REASON))))
+              .findAny()
+              .orElse(OverlayException.Reason.NOT_ALLOWED);
+      String message =
+          fields.get(Value.of(TEXT)) instanceof Value.Text text
+              ? text.value()
+              : "the leader has refused the write";
+      return why == OverlayException.Reason.NOT_ALLOWED
+          ? new LockException(LockException.Reason.NOT_ALLOWED, message)
+          : new OverlayException(why, message);
+    }
+  }
+
+  /**
+   * Steps of one process. Without any, it says that it has become idle.
+   *
+   * @param session a random number of the process
+   * @param oldest the sender has the answers to all writes before this one
+   * @param needs changes of the sender that the leader must have first
+   * @param has null unless the sender is a voter with a whole copy. Then this is its answer to a
+   *     survey: its changes that the leader has not confirmed
+   */
+  record Requests(
+      long term,
+      long session,
+      long oldest,
+      List<Step> steps,
+      VersionVector needs,
+      @Nullable VersionVector has)
+      implements AtomicMessage {
+    @Override
+    public Right right() {
+      return Right.WRITE;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.term("term", term);
+      check.count("oldest", oldest);
+      check.range("steps", steps.size(), 0, MAX_STEPS);
+      check.vector(needs);
+      check.vector(Objects.requireNonNullElse(has, VersionVector.EMPTY));
+      for (Step step : steps) {
+        long most = step.ask().isWrite() ? oldest + MAX_OPEN_WRITES - 1 : MessageCheck.MAX_COUNT;
+        check.range("id", step.id(), 0, most);
+        check.count("index", step.index());
+        check.entryOfMap(step.key(), REMOVAL.equals(step.value()) ? null : step.value());
+      }
+    }
+  }
+
+  /**
+   * Answers to one process.
+   *
+   * @param written changes that a majority has, with the results of the writes that are done
+   */
+  record Replies(long term, long session, List<Reply> replies, VersionVector written)
+      implements AtomicMessage {
+    @Override
+    public Right right() {
+      return Right.LEAD;
+    }
+
+    @Override
+    public void check(MessageCheck check) {
+      check.term("term", term);
+      check.range("replies", replies.size(), 0, MAX_STEPS);
+      check.vector(written);
+    }
+  }
+}

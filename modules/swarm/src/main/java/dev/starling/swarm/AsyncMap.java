@@ -1,0 +1,43 @@
+package dev.starling.swarm;
+
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * The atomic calls of a {@link SharedMap} for threads that must not block, such as those of an
+ * event loop. Each returns at once, and a call that waits holds no thread.
+ *
+ * <pre>{@code
+ * quotas.async().update(tenant, old -> old.orElse(0) + 1).thenAccept(calls -> respond(calls));
+ * }</pre>
+ *
+ * <p>A stage has the result or the exception of the blocking call. Only an argument that is not
+ * usable, such as a key that is too long, is thrown at once. Functions and stages run on the
+ * threads of listeners, which {@link Swarm} describes. A failure that nobody reads is logged.
+ *
+ * <p>To cancel a stage ends its call only while that still waits. So a canceled call may count.
+ *
+ * <p>A node keeps about 4,000 unfinished calls of one key, and 32,000 in all; fewer if their values
+ * are large. A further one fails with a {@link dev.starling.core.api.LockException} whose reason is
+ * {@code FULL}.
+ */
+public interface AsyncMap<K, V> {
+  /** See {@link SharedMap#update(Object, Duration, Function)}. */
+  CompletionStage<V> update(K key, Function<Optional<V>, V> change);
+
+  /** See {@link SharedMap#putIfAbsent}. */
+  CompletionStage<Optional<V>> putIfAbsent(K key, V value);
+
+  /** See {@link SharedMap#take}. */
+  CompletionStage<Optional<V>> take(K key);
+
+  /** See {@link SharedMap#replace}. */
+  CompletionStage<Boolean> replace(K key, V expected, V next);
+
+  /** See {@link SharedMap#remove(Object, Object)}. */
+  CompletionStage<Boolean> remove(K key, V expected);
+
+  /** See {@link SharedMap#getLatest}. */
+  CompletionStage<Optional<V>> getLatest(K key);
+}

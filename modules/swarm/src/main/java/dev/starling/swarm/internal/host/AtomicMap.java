@@ -1,0 +1,40 @@
+package dev.starling.swarm.internal.host;
+
+import dev.starling.swarm.SharedMap;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Atomic calls for Starling's own adapters, whose rules may run several times. A rule first runs on
+ * the calling thread with this node's copy, which saves a round trip. Only its last run counts. The
+ * calls fail as {@link SharedMap#putIfAbsent} does, and pass on what a rule throws.
+ */
+public interface AtomicMap<K, V> {
+  /**
+   * Returns the calls of a map, with the settings of its view.
+   *
+   * @throws IllegalArgumentException if no node has made that map
+   */
+  static <K, V> AtomicMap<K, V> of(SharedMap<K, V> map) {
+    if (map instanceof Source<?, ?> source) {
+      @SuppressWarnings("unchecked") // A map has the calls of its own types.
+      AtomicMap<K, V> calls = (AtomicMap<K, V>) source.atomicCalls();
+      return calls;
+    }
+    throw new IllegalArgumentException(map.getClass().getName() + " is no map of a node");
+  }
+
+  /** A map of a node. */
+  interface Source<K, V> {
+    AtomicMap<K, V> atomicCalls();
+  }
+
+  /** Blocks until the verdict is confirmed, for about {@code wait} at most. */
+  <R> R decide(K key, Duration wait, Function<Optional<V>, Verdict<V, R>> rule);
+
+  /** The same without blocking. To cancel the future ends the call, unless its write has left. */
+  <R> CompletableFuture<R> decideAsync(
+      K key, Duration wait, Function<Optional<V>, Verdict<V, R>> rule);
+}

@@ -1,0 +1,350 @@
+package dev.starling.swarm.internal.state;
+
+import dev.starling.core.SwarmCore;
+import dev.starling.core.api.Ack;
+import dev.starling.core.api.LockException;
+import dev.starling.core.api.LockException.Reason;
+import dev.starling.core.api.OutcomeUnknownException;
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.Right;
+import dev.starling.core.api.Value;
+import dev.starling.core.atomic.client.AtomicCall;
+import dev.starling.core.atomic.client.AtomicClient;
+import dev.starling.core.atomic.client.Decision;
+import dev.starling.core.message.AtomicMessage;
+import dev.starling.core.message.LockEntry;
+import dev.starling.core.overlay.AckCallback;
+import dev.starling.core.overlay.store.WriteGuard;
+import dev.starling.core.port.Now;
+import dev.starling.core.topology.Mandate;
+import dev.starling.core.value.SharedKey;
+import dev.starling.crdt.Dot;
+import dev.starling.crdt.VersionVector;
+import dev.starling.swarm.SwarmException;
+import dev.starling.swarm.TaskTerm;
+import dev.starling.swarm.internal.host.LockAdvice;
+import dev.starling.swarm.internal.lock.StoreRefusals;
+import dev.starling.swarm.internal.loop.InputQueue;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries one atomic call between the event loop and the code that decides it.
+ *
+ * <p><b>Invariant: once its write may have been made, the call succeeds or its outcome is
+ * unknown.</b>
+ */
+abstract class KeyCall extends AtomicCall {
+  final NamedCollection data;
+  final SharedKey place;
+
+  /** The leases of the view and of the thread that has made the call. */
+  final Guards outer;
+
+  /** Runs {@link #turn}. */
+  final Executor executor;
+
+  /** Its stages run on the thread that completes it. Also fails if the node ends. */
+  final CompletableFuture<Boolean> ended;
+
+  private volatile boolean hadTurn;
+  private volatile boolean mayCount;
+  private volatile @Nullable LockedUpdate locked;
+
+  /** What a call that decides only once has decided. */
+  private volatile @Nullable Decision decided;
+
+  private volatile boolean repeatable;
+
+  /** Belongs to the event loop. */
+  private @Nullable SwarmCore core;
+
+  /** Must be created on the thread that makes the call. */
+  KeyCall(NamedCollection data, SharedKey place, Executor executor) {
+    super(place.toOverlayKey());
+    this.data = data;
+    this.place = place;
+    this.executor = executor;
+    this.outer = data.writes().guards().fix(data.index(), key);
+    checkTerms();
+    this.ended = data.writes().calls().open(Runnable::run);
+  }
+
+  /** The call has the key. {@link #commit} or {@link #cancel} must follow. */
+  abstract void turn(Value.@Nullable Dictionary present);
+
+  /** Returns the entry as this node shows it. That counts as a read under the caller's locks. */
+  final Value.@Nullable Dictionary ownCopy() {
+    return data.index().getEntry(place);
+  }
+
+  /** Waits for a turn. */
+  final void request(long waitNanos) {
+    var unused = ownCopy();
+    submit((client, now) -> client.request(now, this, waitNanos));
+  }
+
+  /** Tries what was decided with the {@link #ownCopy}. After a conflict, a turn follows. */
+  final void attempt(
+      long waitNanos, Value.@Nullable Dictionary read, Value.@Nullable Dictionary value) {
+    repeatable = true;
+    Decision decision = decision(read, value);
+    submit((client, now) -> client.attempt(now, this, waitNanos, decision));
+  }
+
+  /**
+   * Ends a turn.
+   *
+   * @param value null to write nothing; or {@link AtomicMessage#REMOVAL}
+   */
+  final void commit(Value.@Nullable Dictionary read, Value.@Nullable Dictionary value) {
+    try {
+      checkTerms();
+    } catch (OverlayException late) {
+      cancel(late);
+      return;
+    }
+    if (ended.isDone()) {
+      return;
+    }
+    Decision decision = decision(read, value);
+    decided = repeatable ? null : decision;
+    LockedUpdate underLock = locked;
+    if (underLock == null) {
+      submit((client, now) -> client.commit(now, this, decision));
+    } else {
+      underLock.commit(value);
+    }
+  }
+
+  /** The holder of a lease must not replace what the next holder writes during its turn. */
+  private Decision decision(Value.@Nullable Dictionary read, Value.@Nullable Dictionary value) {
+    mayCount = value != null && !ended.isDone();
+    return new Decision(read, value, !outer.named().isEmpty());
+  }
+
+  /** Ends a call that has not decided. */
+  final void cancel(RuntimeException why) {
+    LockedUpdate underLock = locked;
+    if (underLock != null) {
+      underLock.close();
+    }
+    submit((client, now) -> client.cancel(now, this, why));
+    ended.completeExceptionally(why);
+  }
+
+  /** Ends the call if it still waits. */
+  final void withdraw(String why) {
+    LockException failure = new LockException(Reason.UNAVAILABLE, why);
+    submit(
+        (client, now) -> {
+          LockedUpdate underLock = locked;
+          if (underLock == null) {
+            client.withdraw(now, this, failure);
+          } else {
+            data.loop().afterInput(() -> underLock.withdraw(failure));
+          }
+        });
+  }
+
+  private void submit(BiConsumer<AtomicClient, Now> step) {
+    if (!ended.isDone() && !data.loop().input(new Input(step))) {
+      data.writes().calls().fail(ended);
+    }
+  }
+
+  /** Adjacent steps share one input, and so one message and one batch. */
+  private final class Input implements BiConsumer<SwarmCore, Now>, InputQueue.Mergeable {
+    private final BiConsumer<AtomicClient, Now> step;
+    private final List<Input> merged = new ArrayList<>(0);
+
+    Input(BiConsumer<AtomicClient, Now> step) {
+      this.step = step;
+    }
+
+    @Override
+    public boolean merge(Object next) {
+      return next instanceof Input input
+          && merged.size() + 1 < AtomicMessage.MAX_STEPS
+          && merged.add(input);
+    }
+
+    @Override
+    public void accept(SwarmCore node, Now now) {
+      core = node;
+      step.accept(node.atomics().client(now), now);
+      merged.forEach(input -> input.accept(node, now));
+    }
+  }
+
+  /** A term can end before its lease. Not for the event loop. */
+  final void checkTerms() {
+    for (TaskTerm term : outer.terms()) {
+      if (!term.isCurrent()) {
+        throw outerEnded();
+      }
+    }
+  }
+
+  private OverlayException outerEnded() {
+    return new OverlayException(
+        OverlayException.Reason.NOT_ALLOWED,
+        refused("the call is under a lock, shard or job whose lease has ended"));
+  }
+
+  /** A node that has just started may learn only later that its swarm has no voters. */
+  @Override
+  protected final @Nullable RuntimeException refusal(Now now) {
+    for (WriteGuard lease : outer.named()) {
+      if (!lease.lasts(now)) {
+        return outerEnded();
+      }
+    }
+    String why = whyNotAllowed(Objects.requireNonNull(core), now);
+    return why == null ? null : new LockException(Reason.NOT_ALLOWED, why);
+  }
+
+  private static @Nullable String whyNotAllowed(SwarmCore core, Now now) {
+    if (!core.peers().ownRights().contains(Right.WRITE)) {
+      return core.peers().ownGrants() == null
+          ? "this node lacks the right \"write\""
+          : "a restricted leaf makes no atomic calls; send a message to a base, which can";
+    }
+    Mandate mandate = core.topology().mandate(now);
+    if (mandate.followsStore()) {
+      return StoreRefusals.OF_UPDATE;
+    }
+    String refusal = mandate.refusalWithoutQuorum("an update is not atomic");
+    return refusal == null ? mandate.crowdRefusal() : refusal;
+  }
+
+  @Override
+  protected final void granted(Value.@Nullable Dictionary present) {
+    mayCount = false;
+    data.loop().afterInput(() -> offerTurn(present));
+  }
+
+  private void offerTurn(Value.@Nullable Dictionary present) {
+    try {
+      executor.execute(() -> begin(present));
+    } catch (RejectedExecutionException closed) {
+      cancel(new SwarmException("the node is closed"));
+    }
+  }
+
+  private void begin(Value.@Nullable Dictionary present) {
+    Decision earlier = decided;
+    if (ended.isDone()) {
+      return;
+    }
+    hadTurn = true;
+    try {
+      checkTerms();
+    } catch (OverlayException late) {
+      cancel(late);
+      return;
+    }
+    if (earlier == null) {
+      turn(present);
+    } else if (Objects.equals(earlier.read(), present)) {
+      commit(present, earlier.value());
+    } else {
+      cancel(new LockException(Reason.UNAVAILABLE, "its turn was lost, and the key has changed"));
+    }
+  }
+
+  @Override
+  protected final void needsLock(long waitLeftNanos) {
+    mayCount = false;
+    if (!Objects.requireNonNull(core).locks().carriesData()) {
+      failed(LockedUpdate.withoutData());
+      return;
+    }
+    LockedUpdate underLock = new LockedUpdate(this, () -> offerTurn(ownCopy()));
+    locked = underLock;
+    data.loop().afterInput(() -> underLock.begin(Duration.ofNanos(waitLeftNanos)));
+  }
+
+  @Override
+  protected final void done(Now now, VersionVector written) {
+    SwarmCore node = Objects.requireNonNull(core);
+    Ack ack = data.writes().ack();
+    boolean reached =
+        ack == Ack.LOCAL || (ack == Ack.MAJORITY && node.topology().mandate(now).hasVoters());
+    if (reached || !mayCount) {
+      data.loop().afterInput(() -> ended.complete(true));
+      return;
+    }
+    List<Dot> changes = new ArrayList<>();
+    written.toMap().forEach((writer, counter) -> changes.add(new Dot(writer, counter)));
+    AckCallback outcome =
+        new AckCallback() {
+          @Override
+          public void acknowledged() {
+            data.loop().afterInput(() -> ended.complete(true));
+          }
+
+          @Override
+          public void unknown(OutcomeUnknownException why) {
+            failed(why);
+          }
+        };
+    node.overlay().copies().hurry(now, written);
+    node.overlay().stamped().awaitAck(now, ack, data.writes().timeout(), changes, outcome);
+  }
+
+  @Override
+  protected final void failed(RuntimeException why) {
+    data.loop().afterInput(() -> ended.completeExceptionally(why));
+  }
+
+  /** Returns the exception for the caller of a call that has {@link #ended} with a failure. */
+  final RuntimeException explain(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    String why = String.valueOf(Objects.requireNonNull(cause).getMessage());
+    if (cause instanceof LockException lock) {
+      return new LockException(lock.reason(), refused(LockAdvice.forProgram(lock).getMessage()));
+    } else if (cause instanceof OverlayException store) {
+      return new OverlayException(store.reason(), why);
+    } else if (cause instanceof OutcomeUnknownException || mayCount) {
+      return new OutcomeUnknownException(
+          "the update of "
+              + describe(place)
+              + " may or may not count, and can still appear: "
+              + why);
+    }
+    return hadTurn
+        ? new LockException(Reason.UNAVAILABLE, refused(why))
+        : new SwarmException(refused(why));
+  }
+
+  final String refused(@Nullable String why) {
+    return "cannot update " + describe(place) + ": " + why;
+  }
+
+  /** Names a key as a grant does, in a short text without control characters. */
+  static String describe(SharedKey place) {
+    int most = LockEntry.MAX_TEXT_BYTES;
+    String cut = "...";
+    byte[] text =
+        ("maps/" + place.collection() + "/" + place.key()).getBytes(StandardCharsets.UTF_8);
+    int end = text.length;
+    if (end > most) {
+      end = most - cut.length();
+      while ((text[end] & 0xc0) == 0x80) {
+        end--; // Within a character.
+      }
+    }
+    return new String(text, 0, end, StandardCharsets.UTF_8).replaceAll("\\p{Cc}", "?")
+        + (end < text.length ? cut : "");
+  }
+}
