@@ -76,6 +76,11 @@ record ProcessAccess(SimulatedProcess process, EventHubs hubs, SharedIndex share
   }
 
   @Override
+  public boolean canBlock() {
+    return Thread.currentThread() instanceof TaskThread || canWait();
+  }
+
+  @Override
   public long randomId() {
     return hubs.randomId(process);
   }

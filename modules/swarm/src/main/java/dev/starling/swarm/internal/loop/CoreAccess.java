@@ -64,6 +64,11 @@ public interface CoreAccess {
     return true;
   }
 
+  /** The same for a caller that waits through the locks, as a task of the test kit can, too. */
+  default boolean canBlock() {
+    return true;
+  }
+
   /** Returns a random number for an id. */
   default long randomId() {
     return ThreadLocalRandom.current().nextLong();

@@ -19,7 +19,7 @@ final class WaitingThread implements Executor {
 
   /** Returns whether a call may begin. Otherwise ends it. */
   boolean mayWaitFor(KeyCall call) {
-    if (!call.data.loop().canWait()) {
+    if (!call.data.loop().canBlock()) {
       throw abandon(call);
     }
     if (Thread.currentThread().isInterrupted()) {
