@@ -103,19 +103,19 @@ final class BucketStore {
         failure instanceof LockException refused
             ? refused.reason() == LockException.Reason.TAKEN
                 || refused.reason() == LockException.Reason.UNAVAILABLE
-            : failure instanceof OutcomeUnknownException && tookNanos >= timeout.toNanos();
+            : failure instanceof OutcomeUnknownException;
     if (!unanswered) {
       return failure;
     }
     TimeoutException late =
         new TimeoutException(
-            "no decision within the request timeout of "
+            "no decision, with a request timeout of "
                 + timeout.toMillis()
                 + " ms: "
                 + failure.getMessage(),
             tookNanos,
             timeout.toNanos());
-    late.initCause(failure);
+    late.addSuppressed(failure);
     return late;
   }
 }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.api.LockException;
 import dev.starling.core.api.OutcomeUnknownException;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.TimeoutException;
@@ -115,8 +114,8 @@ class DecisionsTest extends SimulatedBuckets {
     for (int round = 0; round < 2; round++) {
       isolate("c");
       swarm.advance(ofSeconds(10));
-      LockException refused = assertThrows(LockException.class, () -> onC.tryConsume(1));
-      assertEquals(LockException.Reason.UNAVAILABLE, refused.reason());
+      TimeoutException refused = assertThrows(TimeoutException.class, () -> onC.tryConsume(1));
+      assertTrue(String.valueOf(refused.getMessage()).contains("there is none"));
       assertTrue(bucket("a", "acme").tryConsume(4));
 
       swarm.healAll();
@@ -130,15 +129,9 @@ class DecisionsTest extends SimulatedBuckets {
   void anUnknownOutcomeIsNoAdmission() {
     Bucket onC = bucket("c", "acme");
     assertTrue(onC.tryConsume(1));
-    Duration asked = swarm.elapsed();
-    // Time passes only while the call waits for the lock.
-    onClock =
-        () -> {
-          if (swarm.elapsed().compareTo(asked) > 0) {
-            isolate("c");
-          }
-        };
-    assertThrows(OutcomeUnknownException.class, () -> onC.tryConsume(1));
+    isolate("c");
+    TimeoutException late = assertThrows(TimeoutException.class, () -> onC.tryConsume(1));
+    assertEquals(OutcomeUnknownException.class, late.getSuppressed()[0].getClass());
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.starling.core.api.LockException;
 import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.StarlingException;
 import dev.starling.erldist.support.Ports;
+import io.github.bucket4j.TimeoutException;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.net.URL;
@@ -186,7 +187,7 @@ class RecipesPageTest extends SimulatedBuckets {
             .count());
 
     isolate("c");
-    assertThrows(LockException.class, () -> buckets.get(2).test("admit", "other"));
+    assertThrows(TimeoutException.class, () -> buckets.get(2).test("admit", "other"));
     assertThrows(LockException.class, () -> windows.get(2).test("admit", "other", Instant.EPOCH));
     swarm.advance(ofMinutes(3));
     assertEquals(0, stored("a").size());

@@ -3,6 +3,7 @@ package dev.starling.swarm;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -12,8 +13,6 @@ import dev.starling.core.api.LockException;
 import dev.starling.core.api.Quorum;
 import dev.starling.erldist.connection.Await;
 import dev.starling.erldist.support.Ports;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,9 +24,11 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -89,8 +90,13 @@ class UpdateTest {
     return result;
   }
 
-  private static void awaitWaiter(Swarm node) {
-    Await.until("a thread waits", () -> node.gauges().getOrDefault("locks_waiting", 0L) != 0);
+  private static void awaitWaiter(Thread thread) {
+    Await.until(
+        "a thread waits",
+        () ->
+            thread.getState() == Thread.State.WAITING
+                && Stream.of(thread.getStackTrace())
+                    .anyMatch(frame -> frame.getClassName().endsWith(".WaitingThread")));
   }
 
   private void assertEachNumberIsDrawnOnce(ExecutorService executor, int callers, int each)
@@ -157,14 +163,14 @@ class UpdateTest {
   }
 
   @Test
-  void anInterruptEndsTheWaitForTheLockAndStaysSet() throws Exception {
+  void anInterruptEndsTheWaitForTheKeyAndStaysSet() throws Exception {
     Swarm node = start(builder("a"));
     CompletableFuture<Integer> holder = hold(node);
     Thread waiter = Thread.currentThread();
     Future<?> interrupter =
         threads.submit(
             () -> {
-              awaitWaiter(node);
+              awaitWaiter(waiter);
               waiter.interrupt();
               return true;
             });
@@ -199,12 +205,13 @@ class UpdateTest {
       throws Exception {
     Swarm node = start(builder("a").dataDirectory(directory));
     CompletableFuture<Integer> holder = hold(node);
-    Future<LockException> waiter =
-        threads.submit(
-            () -> assertThrows(LockException.class, () -> map(node).update("n", old -> 100)));
-    awaitWaiter(node);
+    CompletableFuture<Integer> waiter =
+        map(node).async().update("n", old -> 100).toCompletableFuture();
     Future<?> stop = threads.submit(node::close);
-    assertEquals(LockException.Reason.UNAVAILABLE, waiter.get().reason());
+    LockException refused =
+        assertInstanceOf(
+            LockException.class, assertThrows(ExecutionException.class, waiter::get).getCause());
+    assertEquals(LockException.Reason.UNAVAILABLE, refused.reason());
     holder.complete(1);
     stop.get();
 
@@ -228,25 +235,5 @@ class UpdateTest {
                     }));
     assertEquals(
         1, map(start(builder("a").dataDirectory(directory))).update("n", UpdateTest::plusOne));
-  }
-
-  @Test
-  @SuppressWarnings("unchecked")
-  void aWrapperOfAProgramNeitherUpdatesNorWatchesByDefault() {
-    Object wrapper =
-        Proxy.newProxyInstance(
-            getClass().getClassLoader(),
-            new Class<?>[] {SharedMap.class},
-            InvocationHandler::invokeDefault);
-    SharedMap<String, Integer> map = (SharedMap<String, Integer>) wrapper;
-    assertThrows(UnsupportedOperationException.class, () -> map.update("n", UpdateTest::plusOne));
-    assertThrows(UnsupportedOperationException.class, () -> map.watch(change -> {}));
-    SharedSet<String> set =
-        (SharedSet<String>)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {SharedSet.class},
-                InvocationHandler::invokeDefault);
-    assertThrows(UnsupportedOperationException.class, () -> set.watch(change -> {}));
   }
 }

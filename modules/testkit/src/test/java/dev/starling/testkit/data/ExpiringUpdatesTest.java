@@ -129,7 +129,7 @@ class ExpiringUpdatesTest extends ThreeVoters {
     write(map("b"), 1);
     assertEquals(0, read("a") + read("c"));
 
-    assertEquals(Optional.of(1), map("b").putIfAbsent("n", 2));
+    assertEquals(Optional.of(1), await(map("b").async(WAIT).putIfAbsent("n", 2)));
     assertTrue(read("a") + read("c") > 0);
   }
 
@@ -140,7 +140,7 @@ class ExpiringUpdatesTest extends ThreeVoters {
     worldOf(swarm).eventQueue().after(ofSeconds(3).toNanos(), () -> isolate("b"));
 
     LockException e = assertThrows(LockException.class, () -> map("b").putIfAbsent("n", 2));
-    assertTrue(String.valueOf(e.getMessage()).contains("present value"), e.getMessage());
+    assertEquals(LockException.Reason.UNAVAILABLE, e.reason());
   }
 
   @Test

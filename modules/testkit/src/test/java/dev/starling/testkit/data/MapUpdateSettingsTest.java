@@ -1,5 +1,6 @@
 package dev.starling.testkit.data;
 
+import static dev.starling.testkit.Internals.worldOf;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,16 +9,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.starling.core.api.LockException;
-import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.Quorum;
 import dev.starling.swarm.SharedMap;
 import dev.starling.testkit.VirtualSwarm;
 import dev.starling.testkit.support.DurableFleet;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which nodes refuse {@link SharedMap#update}, and what a failing disk does to it. */
 class MapUpdateSettingsTest {
@@ -83,55 +87,48 @@ class MapUpdateSettingsTest {
     fleet.start(DurableFleet.RESTRICTED);
     assertRefused(fleet.swarm, DurableFleet.RESTRICTED, "restricted leaf");
     fleet.startObserver("base@y", it -> it.grantsCarryData(false));
-    assertRefused(fleet.swarm, "base@y", "grantsCarryData(false)");
+    assertEquals(3, fleet.map("base@y").update("n", MapUpdateSettingsTest::plusOne));
   }
 
-  @Test
-  void aFailingDiskRefusesTheWriteAndKeepsNobodyWaiting() {
+  @ParameterizedTest
+  @CsvSource({"base@a, false", "base@a, true", "base@b, false", "base@b, true"})
+  void oneDiskThatFailsOrHangsCostsNoUpdate(String sick, boolean hangs) {
     DurableFleet fleet = new DurableFleet(1, true);
-    SharedMap<String, Integer> map = fleet.map(DurableFleet.B);
-    for (int round = 1; round <= 2; round++) {
-      Duration before = fleet.swarm.elapsed();
-      for (int i = 0; i < 2; i++) {
-        OverlayException e =
-            assertThrows(
-                OverlayException.class,
-                () ->
-                    map.update(
-                        "n",
-                        old -> {
-                          fleet.disks.makeReadOnly(DurableFleet.B);
-                          return 100;
-                        }));
-        assertEquals(OverlayException.Reason.NOT_KEPT, e.reason());
-      }
-      assertEquals(round, fleet.map(DurableFleet.C).update("n", MapUpdateSettingsTest::plusOne));
-      Duration taken = fleet.swarm.elapsed().minus(before);
-      assertTrue(taken.toSeconds() < 3, taken.toString());
-      fleet.disks.heal(DurableFleet.B);
-      fleet.swarm.advance(ofSeconds(20));
-    }
-    assertEquals(3, map.update("n", MapUpdateSettingsTest::plusOne));
-  }
-
-  @Test
-  void aSilentDiskKeepsNeitherTheCallerNorTheLockForEver() {
-    DurableFleet fleet = new DurableFleet(1, true);
+    assertEquals(1, fleet.map(DurableFleet.B).update("n", MapUpdateSettingsTest::plusOne));
     Duration before = fleet.swarm.elapsed();
-    assertThrows(
-        OutcomeUnknownException.class,
-        () ->
-            fleet
-                .map(DurableFleet.B)
-                .update(
-                    "n",
-                    old -> {
-                      fleet.disks.stall(DurableFleet.B, ofMinutes(3));
-                      return 100;
-                    }));
-    assertEquals(1, fleet.map(DurableFleet.C).update("n", MapUpdateSettingsTest::plusOne));
-    assertTrue(fleet.swarm.elapsed().minus(before).toSeconds() < 90);
-    fleet.swarm.advance(ofMinutes(3));
-    assertEquals(2, fleet.map(DurableFleet.B).update("n", MapUpdateSettingsTest::plusOne));
+    Function<Optional<Integer>, Integer> change =
+        old -> {
+          if (hangs) {
+            fleet.disks.stall(sick, ofMinutes(3));
+          } else {
+            fleet.disks.makeReadOnly(sick);
+          }
+          return plusOne(old);
+        };
+    assertEquals(2, fleet.map(DurableFleet.B).update("n", change));
+    assertEquals(3, fleet.map(DurableFleet.C).update("n", MapUpdateSettingsTest::plusOne));
+    Duration taken = fleet.swarm.elapsed().minus(before);
+    assertTrue(taken.toSeconds() < (sick.equals(DurableFleet.A) ? 15 : 1), taken.toString());
+    fleet.disks.heal(sick);
+    fleet.swarm.advance(ofMinutes(4));
+    assertEquals(4, fleet.map(sick).update("n", MapUpdateSettingsTest::plusOne));
+  }
+
+  @Test
+  void theFailingDiskOfALoneNodeRefusesTheWrite() {
+    VirtualSwarm swarm = new VirtualSwarm(1, true, Quorum.ONE);
+    swarm.add("a");
+    swarm.configure("a", it -> it.dataDirectory(Path.of("data")));
+    swarm.start("a");
+    SharedMap<String, Integer> map = map(swarm, "a");
+    assertEquals(1, map.update("n", MapUpdateSettingsTest::plusOne));
+    worldOf(swarm).disks().makeReadOnly("a");
+    for (int i = 0; i < 2; i++) {
+      OverlayException e = assertThrows(OverlayException.class, () -> map.update("n", old -> 100));
+      assertEquals(OverlayException.Reason.NOT_KEPT, e.reason());
+    }
+    worldOf(swarm).disks().heal("a");
+    swarm.advance(ofSeconds(20));
+    assertEquals(2, map.update("n", MapUpdateSettingsTest::plusOne));
   }
 }

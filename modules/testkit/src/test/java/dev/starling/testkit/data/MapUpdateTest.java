@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.starling.core.api.Ack;
-import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.OverlayException;
@@ -30,6 +29,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
@@ -84,13 +84,12 @@ class MapUpdateTest extends ThreeVoters {
   }
 
   @Test
-  void theListOfLocksNamesTheKeyAndOthersWaitOnlyForThatKey() {
+  void aKeyHasNoLockAndOthersWaitOnlyForThatKey() {
     map("b")
         .update(
             "n",
             old -> {
-              HeldLock held = await(swarm.node("a").locks()).get(0);
-              assertEquals("maps/m/n", held.owner());
+              assertEquals(List.of(), await(swarm.node("a").locks()));
               Duration before = swarm.elapsed();
               LockException e =
                   assertThrows(
@@ -113,7 +112,7 @@ class MapUpdateTest extends ThreeVoters {
   }
 
   @Test
-  void aFailureOfTheFunctionPassesThroughAndFreesTheLock() {
+  void aFailureOfTheFunctionPassesThroughAndFreesTheKey() {
     RuntimeException own = new ArithmeticException("sold out");
     for (int i = 0; i < 2; i++) {
       assertSame(
@@ -244,24 +243,46 @@ class MapUpdateTest extends ThreeVoters {
     assertNothingWritten();
   }
 
+  private Integer updateWithAPause(Runnable meanwhile) {
+    return map("b")
+        .update(
+            "n",
+            old -> {
+              swarm.stop("b");
+              swarm.advance(ofSeconds(20));
+              meanwhile.run();
+              swarm.resume("b");
+              return 100;
+            });
+  }
+
   @Test
-  void aLockThatIsLostDuringTheFunctionWritesNothing() {
-    for (int i = 0; i < 2; i++) {
-      assertThrows(
-          LockException.class,
-          () ->
-              map("b")
-                  .update(
-                      "n",
-                      old -> {
-                        swarm.stop("b");
-                        swarm.advance(ofSeconds(20));
-                        swarm.resume("b");
-                        return 100;
-                      }));
-      heal();
-    }
-    assertNothingWritten();
+  void aTurnThatIsLostDuringTheFunctionWritesOnlyIfTheKeyIsUnchanged() {
+    LockException e =
+        assertThrows(
+            LockException.class,
+            () -> updateWithAPause(() -> map("c").update("n", MapUpdateTest::plusOne)));
+    assertEquals(LockException.Reason.UNAVAILABLE, e.reason());
+    heal();
+    swarm.nodes().forEach(node -> assertEquals(1, read(node)));
+    assertEquals(100, updateWithAPause(() -> {}));
+    assertEquals(Optional.of(100), map("c").getLatest("n"));
+  }
+
+  @Test
+  void aFunctionThatIsOnlySlowKeepsItsTurnAlsoThroughAnElection() {
+    List<CompletionStage<Integer>> later = new ArrayList<>();
+    map("b")
+        .update(
+            "n",
+            old -> {
+              later.add(map("c").async(ofMinutes(2)).update("n", MapUpdateTest::plusOne));
+              swarm.advance(ofSeconds(20));
+              swarm.kill("a");
+              swarm.advance(ofSeconds(20));
+              return 100;
+            });
+    assertEquals(101, await(later.get(0)));
   }
 
   @Test
@@ -293,18 +314,10 @@ class MapUpdateTest extends ThreeVoters {
   }
 
   @Test
-  void anUnknownUpdateCanAppearAfterAReadUnderTheLock() {
-    updateAndGetCutOff("b", 100);
-    assertThrows(
-        ArithmeticException.class,
-        () ->
-            map("c")
-                .update(
-                    "n",
-                    old -> {
-                      assertEquals(Optional.empty(), old);
-                      throw new ArithmeticException();
-                    }));
+  void anUnknownCreationCanAppearAfterARead() {
+    map("a").update("other", MapUpdateTest::plusOne);
+    updateAndGetCutOff("a", 100);
+    assertEquals(Optional.empty(), map("c").getLatest("n"));
     heal();
     assertEquals(100, read("c"));
   }
@@ -321,7 +334,7 @@ class MapUpdateTest extends ThreeVoters {
   }
 
   @Test
-  void aViewWaitsForItsAcknowledgementWithoutKeepingTheLock() {
+  void aViewWaitsForItsAcknowledgementWithoutKeepingTheKey() {
     swarm.link("c").roundTrip(ofMillis(600));
     assertEquals(1, map("b").withAck(Ack.ALL).update("n", MapUpdateTest::plusOne));
     assertEquals(1, read("c"));
@@ -375,14 +388,15 @@ class MapUpdateTest extends ThreeVoters {
 
   @Test
   void aLeaseThatEndsWhileTheUpdateWaitsStopsIt() throws InterruptedException {
-    List<String> names = new ArrayList<>();
-    map("a").update("n", old -> names.add(await(swarm.node("a").locks()).get(0).name()) ? 0 : 1);
-    var unused = swarm.node("c").lock(names.get(0)).atMost(ofSeconds(6)).acquire(WAIT);
-
-    assertLate(
-        map("b").guardedBy(lock("b").atMost(ofSeconds(3)).acquire(WAIT)), MapUpdateTest::never);
-
-    assertEquals(1, map("c").update("n", ofSeconds(1), MapUpdateTest::plusOne));
+    Lease lease = lock("b").atMost(ofSeconds(3)).acquire(WAIT);
+    map("c")
+        .update(
+            "n",
+            old -> {
+              assertLate(map("b").guardedBy(lease), MapUpdateTest::never);
+              return 1;
+            });
+    assertEquals(2, map("b").update("n", ofSeconds(1), MapUpdateTest::plusOne));
   }
 
   @Test

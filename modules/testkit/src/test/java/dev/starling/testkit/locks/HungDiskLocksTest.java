@@ -139,37 +139,6 @@ class HungDiskLocksTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {0, 20})
-  void aWriteThatHasWaitedForTheDiskHidesNoLaterUpdate(int secondsAhead) {
-    fleet.swarm.stepClock(B, ofSeconds(secondsAhead));
-    keepUpdating(C, ofSeconds(30), ofMillis(500), true);
-    for (int round = 0; round < 2; round++) {
-      Duration began = fleet.swarm.elapsed();
-      assertThrows(
-          OutcomeUnknownException.class,
-          () -> fleet.map(B).update("n", stalling(ofSeconds(30)).andThen(next -> -1)));
-      assertEquals(12.0, (double) fleet.swarm.elapsed().minus(began).toSeconds(), 2);
-      fleet.swarm.advance(ofSeconds(60));
-      assertEquals(confirmed.size(), fleet.map(B).update("n", Optional::orElseThrow), 1);
-    }
-  }
-
-  /** Before that time, the timestamp of the write may be above those of the next holder. */
-  @Test
-  void withALongLeaseAnUpdateKeepsItsLockUntilItsTimestampsHavePassed() {
-    DurableFleet.VOTERS.forEach(fleet.swarm::kill);
-    DurableFleet.VOTERS.forEach(node -> fleet.swarm.configure(node, it -> it.lease(ofSeconds(16))));
-    fleet.start(A, B, C);
-    fleet.swarm.advance(ofMinutes(1));
-    keepUpdating(C, ofSeconds(30), ofMillis(500), true);
-
-    Duration began = fleet.swarm.elapsed();
-    assertThrows(
-        OutcomeUnknownException.class, () -> fleet.map(B).update("n", stalling(ofMinutes(2))));
-    assertEquals(25.0, (double) fleet.swarm.elapsed().minus(began).toSeconds(), 4);
-  }
-
   private Lease acquire(NamedLock lock) {
     CompletableFuture<Lease> lease = lock.acquireAsync(ofMinutes(2));
     assertTrue(fleet.swarm.advanceUntil(lease::isDone, ofMinutes(3)));

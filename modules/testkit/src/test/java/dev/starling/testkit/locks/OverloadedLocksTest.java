@@ -34,7 +34,6 @@ class OverloadedLocksTest extends ThreeVoters {
   private static final Duration BURST = ofSeconds(4);
 
   enum Way {
-    UPDATE,
     ACQUIRE,
     ACQUIRE_ASYNC,
     TRY_LOCK
@@ -47,7 +46,6 @@ class OverloadedLocksTest extends ThreeVoters {
   @ParameterizedTest
   @Tag("full")
   @CsvSource({
-    "UPDATE, 250, 300, 2",
     "ACQUIRE, 250, 300, 2",
     "TRY_LOCK, 250, 300, 2",
     "ACQUIRE_ASYNC, 1500, 400, 2",
@@ -118,9 +116,7 @@ class OverloadedLocksTest extends ThreeVoters {
   private void ask(Way way, String node, Duration wait) {
     Duration asked = swarm.elapsed();
     try {
-      if (way == Way.UPDATE) {
-        map(node).update("n", wait, old -> old.orElse(0) + 1);
-      } else if (way == Way.ACQUIRE) {
+      if (way == Way.ACQUIRE) {
         try (Lease lease = lock(node).acquire(wait)) {
           var unused = map(node).guardedBy(lease).put("n", read(node) + 1);
         }
@@ -181,7 +177,7 @@ class OverloadedLocksTest extends ThreeVoters {
   }
 
   @Test
-  void anUpdateWaitsForRoomInTheTableAndANamedLockDoesNot() {
+  void aFullTableRefusesANamedLockAndNoUpdate() {
     VirtualSwarm lone = new VirtualSwarm(1, true, Quorum.ONE);
     lone.add("a");
     lone.configure("a", it -> it.quorum(Quorum.ONE));
@@ -197,11 +193,7 @@ class OverloadedLocksTest extends ThreeVoters {
       lone.advance(ofMillis(100));
       assertTrue(burst.get(1_999).isCompletedExceptionally());
 
-      for (Duration wait : List.of(Duration.ZERO, ofMillis(200))) {
-        LockException e = assertThrows(LockException.class, () -> map.update("n", wait, old -> 0));
-        assertEquals(LockException.Reason.FULL, e.reason());
-      }
-      assertEquals(round, map.update("n", ofSeconds(2), old -> old.orElse(0) + 1));
+      assertEquals(round, map.update("n", Duration.ZERO, old -> old.orElse(0) + 1));
       lone.advance(ofSeconds(10));
     }
   }

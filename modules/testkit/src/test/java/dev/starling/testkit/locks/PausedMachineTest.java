@@ -85,6 +85,7 @@ class PausedMachineTest extends ThreeVoters {
                         "n",
                         old -> {
                           pauseApart("c", () -> map("b").update("n", none -> 20));
+                          swarm.healAll();
                           swarm.advanceUntil(() -> read("c") == 20, ofSeconds(5));
                           return 1;
                         }));

@@ -6,29 +6,32 @@ import dev.starling.core.message.AtomicMessage;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.crdt.Write;
-import java.nio.ByteBuffer;
-import java.util.BitSet;
+import java.math.BigInteger;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The open writes of one process that leaders have applied. They are a hidden entry, which changes
  * in the same delta as the keys. So a leader that has such a write also knows that it has.
  */
 final class Receipts {
-  private static final byte FORMAT = 1;
+  private static final int FORMAT = 1;
   private static final Value FIELD = Value.of("receipts");
-  private static final int HEAD_BYTES = 1 + 4 * Long.BYTES;
+
+  /** The format, the session, the epoch, and the three fields below. */
+  private static final int NUMBERS = 6;
 
   final OverlayKey key;
   private final long session;
 
-  /** Bit 0 stands for this write. */
+  /** Bit 0 of {@link #applied} stands for this write. */
   private long first;
-
-  private BitSet applied = new BitSet();
 
   /** Any other write before this one was perhaps applied, and perhaps overwritten unseen. */
   private long unsureBelow;
+
+  private BigInteger applied = BigInteger.ZERO;
 
   Receipts(String node, long session) {
     this.key = AtomicEntries.receiptsKey(node);
@@ -37,18 +40,13 @@ final class Receipts {
 
   void forgetBefore(long oldest) {
     if (oldest > first) {
-      int gone = (int) Math.min(oldest - first, applied.length());
-      applied = applied.get(gone, applied.length());
+      applied = applied.shiftRight((int) Math.min(oldest - first, applied.bitLength()));
       first = oldest;
     }
   }
 
-  boolean isEmpty() {
-    return applied.isEmpty() && unsureBelow <= first;
-  }
-
   boolean has(long id) {
-    return isInRange(id) && applied.get((int) (id - first));
+    return isInRange(id) && applied.testBit((int) (id - first));
   }
 
   boolean isUnsure(long id) {
@@ -57,7 +55,8 @@ final class Receipts {
 
   void set(long id, boolean isApplied) {
     if (isInRange(id)) {
-      applied.set((int) (id - first), isApplied);
+      int bit = (int) (id - first);
+      applied = isApplied ? applied.setBit(bit) : applied.clearBit(bit);
     }
   }
 
@@ -72,30 +71,44 @@ final class Receipts {
   void inherit(OwnTerm term, List<Write<OverlayKey, Value.Dictionary>> writes) {
     for (Write<OverlayKey, Value.Dictionary> write : writes) {
       boolean before = term.inherited.contains(write.dot());
-      if ((before || !write.dot().replica().equals(term.writer))
-          && write.value().entries().get(FIELD) instanceof Value.Bytes bytes
-          && bytes.length() >= HEAD_BYTES) {
-        ByteBuffer in = ByteBuffer.wrap(bytes.toByteArray());
-        if (in.get() == FORMAT && in.getLong() == session) {
-          boolean counts = in.getLong() == term.epoch - 1 && before;
-          long base = in.getLong();
-          unsureBelow = Math.max(unsureBelow, in.getLong());
-          BitSet theirs = BitSet.valueOf(in);
-          if (counts) {
-            theirs.stream().forEach(bit -> set(base + bit, true));
-          } else {
-            unsureBelow = Math.max(unsureBelow, base + theirs.length());
-          }
+      List<BigInteger> numbers =
+          before || !write.dot().replica().equals(term.writer) ? numbers(write.value()) : List.of();
+      if (numbers.size() == NUMBERS
+          && numbers.get(0).longValue() == FORMAT
+          && numbers.get(1).longValue() == session) {
+        long base = numbers.get(3).longValue();
+        BigInteger theirs = numbers.get(5);
+        unsureBelow = Math.max(unsureBelow, numbers.get(4).longValue());
+        if (before && numbers.get(2).longValue() == term.epoch - 1) {
+          IntStream.range(0, theirs.bitLength())
+              .filter(theirs::testBit)
+              .forEach(bit -> set(base + bit, true));
+        } else {
+          unsureBelow = Math.max(unsureBelow, base + theirs.bitLength());
         }
       }
     }
   }
 
+  private static List<BigInteger> numbers(Value.Dictionary stored) {
+    return stored.entries().get(FIELD) instanceof Value.Sequence list
+        ? list.elements().stream()
+            .flatMap(
+                each ->
+                    each instanceof Value.Int number ? Stream.of(number.value()) : Stream.empty())
+            .toList()
+        : List.of();
+  }
+
   Item toItem(OwnTerm term) {
-    byte[] bits = applied.toByteArray();
-    ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + bits.length).put(FORMAT);
-    out.putLong(session).putLong(term.epoch).putLong(first).putLong(unsureBelow).put(bits);
-    Value.Dictionary value = Value.map(List.of(FIELD), List.of(new Value.Bytes(out.array())));
-    return new Item(key, term.lastStamp(), value, 0, null);
+    Value numbers =
+        Value.list(
+            Value.of(FORMAT),
+            Value.of(session),
+            Value.of(term.epoch),
+            Value.of(first),
+            Value.of(unsureBelow),
+            new Value.Int(applied));
+    return new Item(key, term.lastStamp(), Value.map(List.of(FIELD), List.of(numbers)), 0, null);
   }
 }

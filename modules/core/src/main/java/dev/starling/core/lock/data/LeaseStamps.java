@@ -70,6 +70,15 @@ public final class LeaseStamps {
     return span(leaseNanos);
   }
 
+  public long leaseNanos() {
+    return leaseNanos;
+  }
+
+  /** Returns a timestamp above those of the next grant. */
+  public long bound(Now now) {
+    return Math.max(time(now) + leaseSpan(), nextFloor) + Stamps.ROOM;
+  }
+
   /** Returns the timestamps for a grant or a renewal. */
   public Stamps next(Now now, long validMillis) {
     long time = time(now);

@@ -48,7 +48,14 @@ public final class LockServer {
 
   private record Received(String from, LockMessage request) {}
 
-  private record Decided(String to, long version, LockMessage answer) {}
+  /**
+   * An answer that waits for a version.
+   *
+   * @param dueNanos until when it also waits for a reservation; null if it needs none
+   * @param renews whether its holder has a lease with earlier timestamps
+   */
+  private record Decided(
+      String to, long version, LockMessage answer, @Nullable Long dueNanos, boolean renews) {}
 
   public final Replication replication;
   private final LockTable table;
@@ -67,6 +74,7 @@ public final class LockServer {
   private final Queue<Long> forced = new ArrayDeque<>();
 
   private final Alarm expiry = new Alarm();
+  private final Alarm patience = new Alarm();
   private long rewrittenNanos;
   private boolean begun;
 
@@ -148,39 +156,74 @@ public final class LockServer {
       expire(now);
     }
     if (expired || !received.isEmpty()) {
+      replication.reserveLater(stamps.bound(now), stamps.leaseSpan());
       for (Received next = received.poll(); next != null; next = received.poll()) {
         LockMessage answer =
             next.request() instanceof LockMessage.Renew renew
                 ? renewals.decide(now, next.from(), renew)
                 : decide(now, next.from(), (Request) next.request());
         if (answer != null) {
-          queue(now, next.from(), answer);
+          boolean renews =
+              next.request() instanceof Request request && request.action() == Action.RENEW;
+          queue(now, next.from(), answer, renews);
         }
       }
       replication.update(now);
     }
-    while (!decided.isEmpty() && decided.element().version() <= replication.confirmed()) {
-      Decided next = decided.remove();
-      send.accept(next.to(), next.answer());
+    patience.take(now);
+    while (!decided.isEmpty()) {
+      LockMessage answer = whenDue(now, decided.element());
+      if (answer == null) {
+        break;
+      }
+      send.accept(decided.remove().to(), answer);
     }
     if (swept != 0 && replication.isEverywhere(swept)) {
       expiry.setWithin(now, 0);
     }
   }
 
-  private void queue(Now now, String to, LockMessage message) {
+  private void queue(Now now, String to, LockMessage message, boolean renews) {
     if (message instanceof Answer answer && answer.result() == Result.FREED) {
       send.accept(to, answer);
       Answer done = new Answer(answer.claim(), answer.number(), Result.DONE, 0, answer.locks());
-      decided.add(new Decided(to, replication.latest(), done));
+      decided.add(new Decided(to, replication.latest(), done, null, false));
     } else {
       replication.writeFreed(now);
-      Stamps given = stampsOfLease(message);
-      if (given != null && table.term() == replication.term) {
-        replication.reserveAbove(now, given.ceiling() + Stamps.ROOM, stamps.leaseSpan());
-      }
-      decided.add(new Decided(to, table.version(), message));
+      Stamps given = table.term() == replication.term ? stampsOfLease(message) : null;
+      boolean reserves =
+          given != null
+              && replication.reserve(now, given.ceiling() + Stamps.ROOM, stamps.leaseSpan());
+      long dueNanos = now.nanos() + stamps.leaseNanos() / 5;
+      decided.add(
+          new Decided(to, replication.decisive(), message, reserves ? dueNanos : null, renews));
     }
+  }
+
+  /**
+   * Returns an answer once it may leave; otherwise null. A renewal does not outwait the disks of
+   * the voters for its reservation, and gets the timestamps of the last one instead.
+   */
+  private @Nullable LockMessage whenDue(Now now, Decided next) {
+    if (next.version() > replication.confirmed()) {
+      return null;
+    }
+    Stamps given = stampsOfLease(next.answer());
+    Long dueNanos = next.dueNanos();
+    long most = replication.confirmedReserved() - Stamps.ROOM;
+    if (dueNanos == null || given == null || given.ceiling() < most) {
+      return next.answer();
+    }
+    if (dueNanos - now.nanos() > 0) {
+      patience.setWithin(now, dueNanos - now.nanos());
+      return null;
+    }
+    Stamps lower = new Stamps(Math.min(given.floor(), most), most);
+    if (next.answer() instanceof LockMessage.Renewed round) {
+      return new LockMessage.Renewed(round.round(), lower, round.refused(), round.changed());
+    }
+    Answer answer = (Answer) next.answer();
+    return next.renews() ? answer.with(lower, answer.wanted()) : null;
   }
 
   private static @Nullable Stamps stampsOfLease(LockMessage message) {
@@ -332,7 +375,10 @@ public final class LockServer {
 
   private void tellGone(Now now, LockEntry entry) {
     queue(
-        now, entry.token().node(), new Answer(entry.claim(), 0, Result.GONE, 0, LockChanges.NONE));
+        now,
+        entry.token().node(),
+        new Answer(entry.claim(), 0, Result.GONE, 0, LockChanges.NONE),
+        false);
   }
 
   private void write(Now now, LockEntry entry) {
@@ -395,7 +441,7 @@ public final class LockServer {
   }
 
   public long untilNextNanos(Now now) {
-    long until = replication.untilNextNanos(now);
+    long until = Math.min(replication.untilNextNanos(now), patience.untilNanos(now));
     return replication.isRecovered() ? Math.min(until, expiry.untilNanos(now)) : until;
   }
 }

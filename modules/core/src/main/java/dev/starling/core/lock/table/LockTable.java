@@ -306,7 +306,8 @@ public final class LockTable {
       setNanos = clocked ? changes.clockNanos() : FIRST_NANOS;
       offsetNanos = now.nanos() - setNanos;
     }
-    if (changes.whole() || changes.entries().isEmpty()) {
+    // An answer need not wait for a version that only reserves timestamps.
+    if (changes.whole() || (changes.entries().isEmpty() && changes.reserved() == 0)) {
       restatedNanos = setNanos;
     }
     term = changes.term();

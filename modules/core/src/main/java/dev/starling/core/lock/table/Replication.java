@@ -9,8 +9,10 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
 import dev.starling.core.topology.Mandate;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -71,6 +73,13 @@ public final class Replication {
   private final Alarm lateDue = new Alarm();
   private boolean recovered;
   private long confirmed;
+  private long decisive;
+
+  /** The reservations of the versions that do not count yet. */
+  private final Map<Long, Long> reservations = new HashMap<>();
+
+  private long toReserve;
+  private long confirmedReserved;
   private long retryNanos;
 
   /**
@@ -231,16 +240,38 @@ public final class Replication {
   /** Writes a version without entries, so that all copies count from the times that are left. */
   public void restate(Now now) {
     writeFreed(now);
+    toReserve = 0;
     write(now, List.of());
   }
 
-  /** Makes the latest version have a reservation above a timestamp, which lasts for some room. */
-  public void reserveAbove(Now now, long stamp, long room) {
+  /** Lets the next version reserve the timestamps up to this one, and some room. */
+  public void reserveLater(long stamp, long room) {
     // A lease store refuses the writes of holders.
-    if (stamp >= table.reserved() && !mandate.hasStore()) {
-      writeFreed(now);
-      spread(now, table.next(now, List.of()).reserving(stamp + room));
+    if (stamp >= Math.max(table.reserved(), toReserve) && !mandate.hasStore()) {
+      toReserve = stamp + room;
     }
+  }
+
+  /** The same at once. Returns whether a majority may still lack that reservation. */
+  public boolean reserve(Now now, long stamp, long room) {
+    reserveLater(stamp, room);
+    if (stamp >= table.reserved() && toReserve != 0) {
+      writeFreed(now);
+      long before = decisive;
+      write(now, List.of());
+      decisive = before;
+    }
+    return stamp >= confirmedReserved && !mandate.hasStore();
+  }
+
+  /** Returns the reservation that a majority has. */
+  public long confirmedReserved() {
+    return confirmedReserved;
+  }
+
+  /** Returns the last version that does more than to reserve timestamps. */
+  public long decisive() {
+    return table.term() == term ? decisive : table.version();
   }
 
   /** Writes a version that renews the leases of a node in its groups of shards. */
@@ -253,7 +284,13 @@ public final class Replication {
     spread(now, changes, null);
   }
 
-  private void spread(Now now, LockChanges changes, @Nullable Prolonged prolonged) {
+  private void spread(Now now, LockChanges next, @Nullable Prolonged prolonged) {
+    LockChanges changes = toReserve > next.reserved() ? next.reserving(toReserve) : next;
+    toReserve = 0;
+    decisive = changes.version();
+    if (changes.reserved() != 0 && !mandate.hasStore()) {
+      reservations.put(changes.version(), changes.reserved());
+    }
     table.apply(now, changes);
     if (mandate.hasStore()) {
       mandate.handleLocksChanged(now);
@@ -303,6 +340,8 @@ public final class Replication {
     if (!mandate.hasStore()) {
       while (table.term() == term && confirmed < table.version() && isStored(confirmed + 1)) {
         confirmed++;
+        confirmedReserved =
+            Objects.requireNonNullElse(reservations.remove(confirmed), confirmedReserved);
         // Without seats, a change may count before any member has it.
         boolean seats = mandate.usesSeats();
         copies.values().forEach(copy -> copy.spare = seats && copy.stored < confirmed);

@@ -60,6 +60,7 @@ class MessageTypesTest {
             "restricted-leaves",
             "topics",
             "outbox",
+            "atomic",
             "locks")) {
       for (byte[] example : MessageCodecTest.examples(page + ".md").values()) {
         TupleTerm message = (TupleTerm) MessageCodecTest.decode(example);
