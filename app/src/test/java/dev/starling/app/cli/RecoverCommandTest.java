@@ -3,7 +3,6 @@ package dev.starling.app.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.app.FakeNode;
 import dev.starling.core.api.Value;
 import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.Swarm;
@@ -30,13 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** Uses data directories written by real nodes. */
 @Tag("slow")
 class RecoverCommandTest {
-  private FakeNode api;
+  private ServedSwarm api;
   private int epmdPort;
   @TempDir private Path directory;
 
   @BeforeEach
   void start() throws Exception {
-    api = FakeNode.started();
+    api = new ServedSwarm();
     epmdPort = Ports.free();
   }
 
@@ -118,7 +117,7 @@ class RecoverCommandTest {
     String shown = recover().out();
     assertTrue(shown.contains("of bench") && shown.contains(": 1 message, complete"), shown);
     assertTrue(recover("--json").out().contains("\"hq@127.0.0.1\",\"value\":\"" + body + "\""));
-    Run restored = recover("--restore", "--url", api.url().toString());
+    Run restored = recover("--restore", "--url", api.server.url().toString());
     assertEquals("restored 1 values; 0 were there already\n", restored.out());
     assertTrue(restored.err().contains("messages are not sent again"), restored.err());
   }
@@ -173,8 +172,8 @@ class RecoverCommandTest {
     assertTrue(shown.out().contains("entity    x   {\"text\":\"of x\"}"), shown.out());
     assertTrue(shown.out().contains(": 3 values, complete"), shown.out());
     assertTrue(recover("--json").out().contains("\"id\":\"y\",\"value\":{\"text\":\"of y\"}}"));
-    api.swarm.overlay().updateEntity("x", value("newer"));
-    String url = api.url().toString();
+    ServedSwarm.done(api.swarm.overlay().updateEntity("x", value("newer")));
+    String url = api.server.url().toString();
     Run restored = recover("--restore", "--url", url);
     assertEquals(new Run(0, "restored 2 values; 1 were there already\n", restored.err()), restored);
     assertTrue(restored.err().contains("entity x has another value"), restored.err());
@@ -192,7 +191,7 @@ class RecoverCommandTest {
     node().close();
 
     for (int round = 0; round < 2; round++) {
-      Run restored = recover("--restore", "--url", api.url().toString());
+      Run restored = recover("--restore", "--url", api.server.url().toString());
 
       assertTrue(restored.err().contains("stands for a missing file"), restored.err());
       assertEquals(List.of(), files("log-1.damaged-1.restored"));
@@ -210,10 +209,10 @@ class RecoverCommandTest {
     for (Path file : files("log-")) {
       Files.move(file, Path.of(file + ".superseded-1"));
     }
-    api.swarm.map("prices", String.class, Integer.class).put("ACME", 1);
+    api.put("prices", "ACME", 1);
 
     assertTrue(recover().out().contains("prices, ACME"), recover().out());
-    Run restored = recover("--restore", "--url", api.url().toString());
+    Run restored = recover("--restore", "--url", api.server.url().toString());
 
     assertEquals("restored 2 values; 1 were there already\n", restored.out());
     assertTrue(restored.err().contains("counters are not restored"), restored.err());
@@ -243,9 +242,9 @@ class RecoverCommandTest {
       assertTrue(text.contains("If none is missing") && text.contains("removed since"), text);
       assertTrue(recover().err().matches(".* only if .* removed .*\\R"), recover().err());
 
-      String warned = recover("--restore", "--url", api.url().toString()).err();
+      String warned = recover("--restore", "--url", api.server.url().toString()).err();
       assertTrue(warned.matches(".* removed .* have returned.*\\R"), warned);
-      assertEquals("", recover("--restore", "--url", api.url().toString()).err());
+      assertEquals("", recover("--restore", "--url", api.server.url().toString()).err());
 
       Await.until("the command ends", () -> a.problems().isEmpty());
     }
@@ -282,7 +281,7 @@ class RecoverCommandTest {
     Path log = files("log-").get(0);
     Files.copy(log, Path.of(log + ".superseded-1"));
 
-    Run restored = recover("--restore", "--url", api.url().toString());
+    Run restored = recover("--restore", "--url", api.server.url().toString());
 
     assertEquals(value("of b"), api.swarm.overlay().snapshot().entity("b"));
     assertEquals(1, restored.exitCode(), restored.toString());

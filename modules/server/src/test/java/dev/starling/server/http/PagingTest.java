@@ -106,7 +106,9 @@ class PagingTest {
     List<String> all = entries("");
 
     assertEquals(6 * KEYS.size(), all.size());
-    assertEquals("{\"kind\":\"entity\",\"id\":\"e\",\"value\":{\"text\":\"Of \"}}", all.get(0));
+    assertEquals(
+        "{\"kind\":\"entity\",\"id\":\"e\",\"value\":{\"text\":\"Of \"},\"writtenAt\":0}",
+        all.get(0));
     assertTrue(all.contains("{\"kind\":\"map\",\"name\":\"m2\",\"key\":\"k\",\"value\":null}"));
     assertTrue(all.contains("{\"kind\":\"counter\",\"name\":\"c\",\"value\":7}"));
     for (int limit : new int[] {1, 4, 5}) {
