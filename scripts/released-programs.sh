@@ -39,8 +39,8 @@ make_tree() {
   mkdir -p "$tree"
   git -C "$root" archive "$commit" | tar -x -C "$tree"
   rm -rf "$tree/starling" "$tree"/{app,modules/*}/src/main/java "$tree"/modules/elixir/{lib,mix.exs}
-  find "$tree" -name '*.java' -exec sed -i.orig -f "$root/tests/compat/upgrade-steps.sed" {} +
-  find "$tree" -name '*.java.orig' -delete
+  find "$tree" \( -name '*.java' -o -name '*.md' \) -exec sed -i.orig -f "$root/tests/compat/upgrade-steps.sed" {} +
+  find "$tree" -name '*.orig' -delete
   cp -R "$root"/modules/elixir/{lib,mix.exs} "$tree/modules/elixir"
   ln -s "$root/starling" "$tree/starling"
   ln -s "$root/app/target" "$tree/app/target"
@@ -66,7 +66,8 @@ run_classes() {
     sed -e '/\/org\/junit\//d' -e "\|^$root/.*-tests\.jar$|d" | paste -sd : -)
   class_path=$tests:$tree/$1/src/test/resources:$root/$1/target/classes:$libraries:$console
   helpers=$(printf '%s:' "$tree"/{app,modules/*,tests/*}/src/test/java)
-  while read -r file; do files+=("$file"); done < <(find "$tree/$1/src/test/java" -name '*.java' | grep -E "/($2)\.java$")
+  # Only resources name the providers of services.
+  while read -r file; do files+=("$file"); done < <(find "$tree/$1/src/test/java" -name '*.java' | grep -E "/($2|[A-Za-z]*Provider)\.java$")
   {
     "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -nowarn -proc:none -parameters -cp "$class_path" -sourcepath "${helpers%:}" \
       -d "$tests" "${files[@]}" &&

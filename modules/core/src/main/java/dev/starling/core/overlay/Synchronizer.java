@@ -84,11 +84,11 @@ final class Synchronizer {
     this.output = output;
     this.members = members;
     this.syncNanos = config.syncInterval().toNanos();
-    this.snapshots = new SnapshotSenders(replica, random);
+    this.snapshots = new SnapshotSenders(replica);
     this.fanout = new Fanout(replica.node());
     this.feed = new Feed(replica, peers, fanout, snapshots, output);
     this.deltas = feed.deltas();
-    this.exchange = new VectorExchange(replica, output, members);
+    this.exchange = new VectorExchange(replica, output);
     this.vectors =
         new VectorSender(config, replica, peers, deltas, fanout, exchange, output, members);
     this.transfer =

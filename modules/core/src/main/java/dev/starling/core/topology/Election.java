@@ -26,7 +26,7 @@ interface Election {
       RandomGenerator random,
       ProtocolEffects effects) {
     if (electorate.isLeaf) {
-      return new LeafElection(electorate, sessions, effects);
+      return new LeafElection(electorate, sessions);
     }
     return switch (electorate.mode) {
       case SENIORITY -> new SeniorityElection(electorate, founding, effects);

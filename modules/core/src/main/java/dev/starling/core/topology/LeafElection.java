@@ -11,7 +11,6 @@ import dev.starling.core.message.VoteMessage;
 import dev.starling.core.message.VoterSet;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
-import dev.starling.core.port.ProtocolEffects;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,16 +30,14 @@ final class LeafElection implements Election {
   private final Electorate electorate;
   private final PeerStates peers;
   private final PeerView sessions;
-  private final ProtocolEffects effects;
 
   /** From when on the lack of a base is reported; null while none is missed. */
   private @Nullable Long reportNanos;
 
-  LeafElection(Electorate electorate, PeerView sessions, ProtocolEffects effects) {
+  LeafElection(Electorate electorate, PeerView sessions) {
     this.sessions = sessions;
     this.electorate = electorate;
     this.peers = electorate.peers;
-    this.effects = effects;
   }
 
   @Override

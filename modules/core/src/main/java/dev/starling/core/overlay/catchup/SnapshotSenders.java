@@ -6,7 +6,6 @@ import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,14 +23,12 @@ public final class SnapshotSenders {
   static final long MAX_IDLE_NANOS = 60_000_000_000L;
 
   private final OverlayReplica replica;
-  private final RandomGenerator random;
   private final Map<String, SnapshotSender> senders = new LinkedHashMap<>();
   private final WaitingRequests waitingLeaves = new WaitingRequests();
   private final WaitingRequests waitingOthers = new WaitingRequests();
 
-  public SnapshotSenders(OverlayReplica replica, RandomGenerator random) {
+  public SnapshotSenders(OverlayReplica replica) {
     this.replica = replica;
-    this.random = random;
   }
 
   /** Returns whether a member is taking a snapshot. */

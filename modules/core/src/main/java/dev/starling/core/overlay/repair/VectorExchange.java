@@ -1,7 +1,6 @@
 package dev.starling.core.overlay.repair;
 
 import dev.starling.core.message.OverlayMessage;
-import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.overlay.peer.OverlayOutput;
 import dev.starling.core.overlay.peer.SyncPeer;
 import dev.starling.core.overlay.store.OverlayReplica;
@@ -34,14 +33,12 @@ public final class VectorExchange {
 
   private final OverlayReplica replica;
   private final OverlayOutput output;
-  private final OverlayMembers members;
   private final Map<String, AbridgedVectors> connections = new HashMap<>();
   private final Map<String, Opening> openings = new HashMap<>();
 
-  public VectorExchange(OverlayReplica replica, OverlayOutput output, OverlayMembers members) {
+  public VectorExchange(OverlayReplica replica, OverlayOutput output) {
     this.replica = replica;
     this.output = output;
-    this.members = members;
   }
 
   void handleConnected(SyncPeer peer) {

@@ -22,7 +22,6 @@ public final class Incarnations {
   private final VectorSender vectors;
   private final OverlayOutput output;
   private final IncarnationRetirement retirement;
-  private final OverlayMembers members;
   private final UnretiredStarts unretired;
   private final Gaps gaps;
   private final long retentionNanos;
@@ -41,7 +40,6 @@ public final class Incarnations {
     this.peers = peers;
     this.vectors = vectors;
     this.output = output;
-    this.members = members;
     this.unretired = new UnretiredStarts(members);
     // A node that is present says itself which changes it has.
     this.retirement =

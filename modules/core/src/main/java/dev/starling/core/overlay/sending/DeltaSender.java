@@ -276,7 +276,7 @@ public final class DeltaSender {
           sendTo(now, to);
         }
       } else if (!to.sent.willConfirm(written) || mayBeUnsynced(to, written)) {
-        prompt(now, to);
+        prompt(to);
       }
     }
   }
@@ -288,7 +288,7 @@ public final class DeltaSender {
           && peer.hasConfirmed(changes)
           && Vectors.containsAll(peer.expectedVector(), changes)
           && mayBeUnsynced(recipient(peer), changes)) {
-        prompt(now, recipient(peer));
+        prompt(recipient(peer));
       }
     }
   }
@@ -330,7 +330,7 @@ public final class DeltaSender {
         sendTo(now, to);
       }
     } else if (!isAskedToKeep(to, wanted)) {
-      prompt(now, to);
+      prompt(to);
     }
   }
 
@@ -341,7 +341,7 @@ public final class DeltaSender {
         && ((syncs && to.peer.isDurable()) || to.sent.confirmedOrPrompted().covers(wanted));
   }
 
-  private void prompt(Now now, Recipient to) {
+  private void prompt(Recipient to) {
     if (to.requestPrompt()) {
       output.wake(to.peer.node(), false);
     }
