@@ -22,9 +22,9 @@ enum PlantedBug implements LongFunction<@Nullable String> {
   REUSED_DOT(
       new Patch(
           "overlay/store/OverlayReplica",
-          "this.snapshot = notes.snapshotOf(store);",
+          "this.snapshot = snapshotOf(store);",
           """
-          this.snapshot = notes.snapshotOf(store);
+          this.snapshot = snapshotOf(store);
           store.vector().toMap().keySet().stream()
               .filter(earlier -> earlier.node().equals(self.node()))
               .forEach(this::rename);

@@ -156,7 +156,15 @@ public final class AtomicManager implements Protocol, LockManager.Atomics {
               forgetAfter.toNanos(), 2 * PendingReleases.RELEASE_LEASES * mandate.leaseNanos());
       server =
           new AtomicServer(
-              now, term, memoryNanos, mandate, locks.data(now), copies, store, this::send);
+              now,
+              term,
+              memoryNanos,
+              mandate,
+              locks::floor,
+              locks.data(now),
+              copies,
+              store,
+              this::send);
       gate = new KeyLockGate(now, server, locks, peers, mandate.leaseNanos());
     }
     if (former != null && former.close(now)) {

@@ -101,7 +101,11 @@ final class KeyLockGate {
       alarm.setWithin(now, patienceNanos);
       return;
     }
-    server.turnAway(now, step -> Reply.to(step, Result.LOCK));
+    // Callers are sent to the locks only by the first protocol, or they would never drain.
+    if (locksUntilNanos - now.nanos() > 0) {
+      server.turnAway(now, step -> Reply.to(step, Result.LOCK));
+    }
+    server.stop(now);
     if (!server.hasUnconfirmed()) {
       ordered = false;
       locks.handleHeldBack(heldBack);

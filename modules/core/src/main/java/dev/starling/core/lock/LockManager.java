@@ -226,6 +226,11 @@ public final class LockManager implements Protocol, LockKeeper {
     return false;
   }
 
+  /** Returns a timestamp above the floors that this node has given as the commander; else 0. */
+  public long floor() {
+    return server == null ? 0 : server.floor();
+  }
+
   /** Returns whether further writes would not be safe when the command passes on. */
   public boolean isPassingCommand(Now now) {
     return resigning || jobData(now).isPassing();

@@ -9,6 +9,8 @@ import dev.starling.crdt.VersionVector;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 public sealed interface AtomicMessage extends Message {
   /** The most steps or replies in a message. */
   int MAX_STEPS = 64;
+
+  /** A message ends with the step or reply that reaches this size. */
+  int MESSAGE_BYTES = 256 << 10;
 
   /** A write has an id below {@link Requests#oldest} plus this. */
   int MAX_OPEN_WRITES = 1_024;
@@ -79,8 +84,27 @@ public sealed interface AtomicMessage extends Message {
       this(ask, id, key, turn, 0, null, null);
     }
 
+    /** Returns whether an earlier leader may have changed the key for this step. */
+    public boolean mayHaveTwin() {
+      return ask == Ask.REPEAT && value != null;
+    }
+
     public long heapBytes() {
       return key.heapBytes() + bytesOf(read) + bytesOf(value);
+    }
+  }
+
+  /** Gives steps or replies to an action in parts that fit into a message. */
+  static <T> void inParts(List<T> all, ToLongFunction<T> bytes, Consumer<List<T>> action) {
+    int from = 0;
+    long sum = 0;
+    for (int to = 1; to <= all.size(); to++) {
+      sum += bytes.applyAsLong(all.get(to - 1));
+      if (to == all.size() || to - from == MAX_STEPS || sum >= MESSAGE_BYTES) {
+        action.accept(List.copyOf(all.subList(from, to)));
+        from = to;
+        sum = 0;
+      }
     }
   }
 
@@ -159,7 +183,7 @@ public sealed interface AtomicMessage extends Message {
   /**
    * Steps of one process. Without any, it says that it has become idle.
    *
-   * @param session a random number of the process
+   * @param session the first incarnation of the process
    * @param oldest the sender has the answers to all writes before this one
    * @param needs changes of the sender that the leader must have first
    * @param has null unless the sender is a voter with a whole copy. Then this is its answer to a

@@ -41,8 +41,7 @@ import java.util.function.Function;
 /**
  * Threads on voters, a spare and a leaf call {@link SharedMap#update} during random faults. Most
  * faults hit a node during a call, or at the moment at which one is confirmed. Further threads
- * claim keys that expire. The wall clocks of the leaf and of one other node are wrong; the guard of
- * writes needs right ones on most nodes.
+ * claim keys that expire. The wall clocks of all nodes are wrong.
  */
 final class MapUpdateScenario {
   private static final Codec<List<Integer>> NUMBERS = new TypeRef<>() {};
@@ -53,6 +52,8 @@ final class MapUpdateScenario {
   enum Trouble {
     PARTITION,
     PAUSE,
+    /** The clocks of the machine stand still, too. */
+    STOPPED_CLOCKS,
     CRASH,
     DISK,
     /** It outlasts its round, in which the other nodes must go on. */
@@ -71,7 +72,6 @@ final class MapUpdateScenario {
   final ExpiryChecker expiry;
   private final SplittableRandom random;
   private final VirtualSwarm swarm;
-  private final List<String> wrongClocks;
   private final Map<String, Set<Thread>> threads = new TreeMap<>();
   private final List<String> errors = new ArrayList<>();
 
@@ -89,8 +89,7 @@ final class MapUpdateScenario {
     swarm = new VirtualSwarm(seed, true, quorum);
     swarm.add("a", "b", "c", "d", LEAF);
     expiry = new ExpiryChecker(swarm::elapsed);
-    wrongClocks = List.of(LEAF, any(List.of("a", "b", "c", "d")));
-    wrongClocks.forEach(this::stepClock);
+    swarm.nodes().forEach(this::stepClock);
     for (String node : swarm.nodes()) {
       swarm.configure(
           node,
@@ -212,10 +211,16 @@ final class MapUpdateScenario {
         }
       }
       case PAUSE -> swarm.stop(node);
+      case STOPPED_CLOCKS -> {
+        expiry.noteStop();
+        worldOf(swarm)
+            .requireProcess(node)
+            .pauseMachine(() -> swarm.advance(ofSeconds(random.nextInt(1, 15))));
+      }
       case CRASH -> end(node, swarm::kill);
       case DISK -> worldOf(swarm).disks().makeReadOnly(node);
       case HUNG_DISK -> hangDisk(node);
-      case CLOCK_STEP -> stepClock(any(wrongClocks));
+      case CLOCK_STEP -> stepClock(any(List.copyOf(swarm.nodes())));
       case POWER_CUT -> {
         expiry.noteStop();
         swarm.nodes().forEach(each -> end(each, swarm::cutPower));

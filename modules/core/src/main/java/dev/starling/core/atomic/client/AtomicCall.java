@@ -59,11 +59,14 @@ public abstract class AtomicCall {
     return decision != null && decision.value() != null;
   }
 
-  /** Returns why the call may not go on; null if it may. Asked until its write is sent. */
+  /** Returns why the call may not go on; null if it may. */
   protected abstract @Nullable RuntimeException refusal(Now now);
 
   /** It has the turn. {@link AtomicClient#commit} or {@link AtomicClient#cancel} must follow. */
   protected abstract void granted(Value.@Nullable Dictionary present);
+
+  /** Returns false if it has begun to use its turn. Otherwise it must not use it any more. */
+  protected abstract boolean takeTurnBack();
 
   /** A majority and this node have these changes, which include the result. */
   protected abstract void done(Now now, VersionVector written);

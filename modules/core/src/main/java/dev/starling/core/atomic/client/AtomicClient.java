@@ -60,7 +60,9 @@ public final class AtomicClient {
 
   private final Set<AtomicCall> confirmed = new LinkedHashSet<>();
 
-  /** All calls but those that run. Compares differences, since the clock may wrap around. */
+  /**
+   * All calls but those that run for long. Compares differences, since the clock may wrap around.
+   */
   private final NavigableSet<AtomicCall> byDeadline =
       new TreeSet<>(
           (a, b) ->
@@ -78,7 +80,7 @@ public final class AtomicClient {
   private long busyNanos;
   private boolean leaving;
 
-  /** Creates the client of a process, whose session is a random number. */
+  /** Creates the client of a process, whose session no other one of its name has. */
   public AtomicClient(
       long session,
       CommanderLink link,
@@ -122,12 +124,10 @@ public final class AtomicClient {
       return;
     }
     Line line = lineOf(call);
-    // Under overload, each call gets its turn just before the end of its wait.
-    long graceNanos = Math.min(call.waitNanos, MOMENT_NANOS);
-    long leftNanos = Math.max(call.waitEndNanos - now.nanos(), graceNanos);
-    setDeadline(call, now.nanos() + (call.repeatable ? leftNanos : answerNanos()));
+    setDeadline(call, now.nanos() + (call.repeatable ? leftNanos(now, call) : answerNanos()));
     queueWrite(call, decision, decision.strict() ? Ask.SWAP : Ask.WRITE);
     line.writes++;
+    line.writtenBytes += decision.heapBytes();
     line.value = decision.after();
     passOn(now, line);
   }
@@ -145,6 +145,12 @@ public final class AtomicClient {
     if (call.repeatable || call.phase == Phase.WAITING) {
       cancel(now, call, why);
     }
+  }
+
+  /** Under overload, each call gets its turn just before the end of its wait. */
+  private static long leftNanos(Now now, AtomicCall call) {
+    long graceNanos = call.waitNanos == 0 ? MOMENT_NANOS : Math.min(call.waitNanos, MOMENT_NANOS);
+    return Math.max(call.waitEndNanos - now.nanos(), graceNanos);
   }
 
   private long answerNanos() {
@@ -191,12 +197,18 @@ public final class AtomicClient {
     return why != null;
   }
 
-  /** A write is repeated only for as long as leaders keep its receipt. */
+  /** A write is repeated only while its leases last, and leaders keep its receipt. */
   private boolean refusesWrite(Now now, AtomicCall call) {
     if (call.deadlineNanos - now.nanos() > answerNanos()) {
       setDeadline(call, now.nanos() + answerNanos());
     }
-    return refuses(now, call);
+    RuntimeException why = call.refusal(now);
+    if (why != null && call.phase == Phase.SENT && call.changesKey()) {
+      giveUp(now, call, String.valueOf(why.getMessage()));
+    } else if (why != null) {
+      fail(now, call, why);
+    }
+    return why != null;
   }
 
   private Line lineOf(AtomicCall call) {
@@ -232,6 +244,7 @@ public final class AtomicClient {
     Line line = lineOf(call);
     call.phase = Phase.WAITING;
     call.decision = null;
+    setBytes(call, CALL_BYTES);
     if (first) {
       line.waiting.addFirst(call);
     } else {
@@ -271,12 +284,13 @@ public final class AtomicClient {
   /** Lets the next call run in this turn, or gives the turn back. */
   private void passOn(Now now, Line line) {
     line.running = null;
-    while (line.servesNext(now) && (line.writes == 0 || bytes < MAX_BYTES)) {
+    while (line.servesNext(now)
+        && (line.writes == 0 || (bytes < MAX_BYTES / 2 && line.writtenBytes < MAX_KEY_BYTES / 4))) {
       AtomicCall next = line.waiting.remove();
       RuntimeException refusal = next.refusal(now);
       if (refusal == null) {
         next.phase = Phase.RUNNING;
-        byDeadline.remove(next);
+        setDeadline(next, now.nanos() + leftNanos(now, next));
         line.running = next;
         next.granted(line.value);
         return;
@@ -311,6 +325,8 @@ public final class AtomicClient {
         handleFailure(now, call, reply);
       } else if (key != null && current) {
         handlePlace(now, key, reply);
+      } else if (key != null && reply.result() == Result.TURN) {
+        sender.add(new Step(Ask.FREE, 0, key, reply.turn()), null);
       }
     }
   }
@@ -354,7 +370,7 @@ public final class AtomicClient {
           fail(
               now,
               call,
-              unavailable("its turn was lost before the write, and the key has changed"));
+              unavailable("its turn was lost before the write, and another call has got the key"));
       default -> giveUp(now, call, "the leader has changed, and cannot tell");
     }
   }
@@ -440,11 +456,16 @@ public final class AtomicClient {
 
   private void expire(Now now, AtomicCall call) {
     Line line = lineOf(call);
-    if (call.phase == Phase.CONFIRMED) {
+    if (call.phase == Phase.RUNNING) {
+      byDeadline.remove(call);
+      if (call.takeTurnBack()) {
+        fail(now, call, unavailable("no thread of the listeners was free for its function"));
+      }
+    } else if (call.phase == Phase.CONFIRMED) {
       giveUp(now, call, "a majority has its result, but this node has not got that in time");
     } else if (call.phase == Phase.WAITING
         && mandate.commander() != null
-        && (line.taken || line.running != null || unplaced.contains(line))) {
+        && (line.taken || line.calls > line.waiting.size() || unplaced.contains(line))) {
       fail(
           now,
           call,
@@ -507,7 +528,7 @@ public final class AtomicClient {
     for (AtomicCall call : List.copyOf(byDeadline)) {
       if (call.phase == Phase.SENT && call.changesKey()) {
         giveUp(now, call, "the leader has changed to an earlier release");
-      } else if (call.phase != Phase.CONFIRMED && call.phase != Phase.ENDED) {
+      } else if (call.phase != Phase.RUNNING && call.phase.compareTo(Phase.CONFIRMED) < 0) {
         useLock(now, call);
       }
     }

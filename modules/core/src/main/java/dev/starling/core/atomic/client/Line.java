@@ -30,6 +30,8 @@ final class Line {
   /** The number of writes in this turn. */
   int writes;
 
+  long writtenBytes;
+
   /** The value that the next call of this turn gets. */
   Value.@Nullable Dictionary value;
 
@@ -48,6 +50,7 @@ final class Line {
     value = grant.value();
     covered = grant.id();
     writes = 0;
+    writtenBytes = 0;
     taken = false;
     endNanos = now.nanos() + lengthNanos;
   }

@@ -36,8 +36,6 @@ final class RequestSender {
   /** Further writes wait until the leader has answered some. */
   private static final long MAX_OPEN_BYTES = 4 << 20;
 
-  private static final long MESSAGE_BYTES = 256 << 10;
-
   /**
    * A step that waits.
    *
@@ -82,7 +80,12 @@ final class RequestSender {
   /** Queues a step. A write brings its call. */
   void add(Step step, @Nullable AtomicCall call) {
     boolean follows = (call != null || step.ask() == Ask.WAIT) && store.isPending(step.key());
-    queue.add(new Queued(step, call, follows ? copies.ownChanges() : VersionVector.EMPTY));
+    Queued next = new Queued(step, call, follows ? copies.ownChanges() : VersionVector.EMPTY);
+    if (step.ask() == Ask.HOLD) {
+      queue.addFirst(next); // A sign of life waits for nothing.
+    } else {
+      queue.addLast(next);
+    }
   }
 
   /** Forgets the steps that the client repeats anyway, and the writes of calls that have ended. */
@@ -96,8 +99,12 @@ final class RequestSender {
 
   /** The leader may have missed steps, or be another one, so no turn counts any more. */
   void startOver() {
-    queue.removeIf(each -> each.call() == null);
-    queue.forEach(each -> Objects.requireNonNull(each.call()).hasTurn = false);
+    for (Queued each : queue) {
+      AtomicCall call = each.call();
+      if (call != null) {
+        call.hasTurn = false;
+      }
+    }
     again.addAll(open.keySet());
   }
 
@@ -134,8 +141,8 @@ final class RequestSender {
   /**
    * Sends what can be sent.
    *
-   * @param refuses sees each write before it leaves first. It ends a call that may not write any
-   *     more, and then returns true
+   * @param refuses sees each write before it leaves. It ends a call that may not write any more,
+   *     and then returns true
    */
   void flush(Now now, Commander leader, Predicate<AtomicCall> refuses) {
     boolean own = link.mandate.isSelf(leader.node());
@@ -146,7 +153,10 @@ final class RequestSender {
     long term = leader.token().term();
     List<Step> steps = new ArrayList<>();
     for (Long id = again.pollFirst(); id != null; id = again.pollFirst()) {
-      steps.add(repetition(now, Objects.requireNonNull(open.get(id)), term));
+      AtomicCall call = Objects.requireNonNull(open.get(id));
+      if (!refuses.test(call)) {
+        steps.add(repetition(now, call, term));
+      }
     }
     Map<OverlayKey, Step> waits = new LinkedHashMap<>();
     while (!queue.isEmpty() && mayLeave(queue.element(), own)) {
@@ -161,16 +171,7 @@ final class RequestSender {
       }
     }
     steps.addAll(waits.values());
-    int from = 0;
-    long bytes = 0;
-    for (int to = 1; to <= steps.size(); to++) {
-      bytes += steps.get(to - 1).heapBytes();
-      if (to == steps.size() || to - from == AtomicMessage.MAX_STEPS || bytes >= MESSAGE_BYTES) {
-        send(now, leader, steps.subList(from, to), unconfirmed);
-        from = to;
-        bytes = 0;
-      }
-    }
+    AtomicMessage.inParts(steps, Step::heapBytes, part -> send(now, leader, part, unconfirmed));
   }
 
   /** The leader reads its own writes before they are stored. */
@@ -236,12 +237,7 @@ final class RequestSender {
     send.accept(
         leader.node(),
         new AtomicMessage.Requests(
-            leader.token().term(),
-            session,
-            oldest(),
-            List.copyOf(steps),
-            needs,
-            answers ? unconfirmed : null));
+            leader.token().term(), session, oldest(), steps, needs, answers ? unconfirmed : null));
   }
 
   /**

@@ -34,6 +34,7 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,7 @@ public final class AtomicServer {
 
   public final long term;
   private final Mandate mandate;
+  private final LongSupplier lockFloor;
   private final Copies copies;
   private final StampedWrites store;
   private final QuickSurveys surveys;
@@ -83,18 +85,21 @@ public final class AtomicServer {
    * Begins a term of the election.
    *
    * @param memoryNanos for how long a node may return with a write or a call of long ago
+   * @param lockFloor gives a timestamp above the floors of all leases
    */
   public AtomicServer(
       Now now,
       long term,
       long memoryNanos,
       Mandate mandate,
+      LongSupplier lockFloor,
       GrantData data,
       Copies copies,
       StampedWrites store,
       BiConsumer<String, AtomicMessage> send) {
     this.term = term;
     this.mandate = mandate;
+    this.lockFloor = lockFloor;
     this.copies = copies;
     this.store = store;
     this.memoryNanos = memoryNanos;
@@ -116,14 +121,16 @@ public final class AtomicServer {
       callers.put(from, caller);
     }
     caller.heardNanos = now.nanos();
+    caller.messages++;
     caller.forgetBefore(message.oldest());
     caller.idle = message.steps().isEmpty() && own != null;
     List<Step> inTurns = new ArrayList<>();
     List<Step> beginning = new ArrayList<>();
     boolean repeats = false;
     for (Step step : message.steps()) {
-      (step.ask() == Ask.WAIT || step.ask() == Ask.TRY ? beginning : inTurns).add(step);
+      (begins(step) ? beginning : inTurns).add(step);
       repeats |= step.ask() == Ask.REPEAT;
+      turns.handleHeard(now, caller, step);
     }
     boolean proven = (beginning.isEmpty() && !repeats) || carriesAnswer(now, caller, message);
     long survey = proven ? 0 : surveys.next();
@@ -132,6 +139,10 @@ public final class AtomicServer {
     if (caller.idle) {
       pending.add(caller);
     }
+  }
+
+  private static boolean begins(Step step) {
+    return step.ask() == Ask.WAIT || step.ask() == Ask.TRY;
   }
 
   /** Among three voters, the leader and the sender are a majority. */
@@ -154,7 +165,7 @@ public final class AtomicServer {
         || waitingBytes + bytes > MAX_WAITING_BYTES) {
       steps.forEach(step -> replies.turnAway(caller, step, Reply.to(step, Result.CROWDED)));
     } else if (!steps.isEmpty()) {
-      to.add(new Waiting(steps, bytes, survey, message));
+      to.add(new Waiting(caller.messages, steps, bytes, survey, message));
       caller.waitingBytes += bytes;
       waitingBytes += bytes;
       pending.add(caller);
@@ -188,7 +199,7 @@ public final class AtomicServer {
 
   /** Returns whether there is any reason to {@link #order}. */
   public boolean hasWork() {
-    return own != null || !pending.isEmpty() || earlier.needsCare();
+    return own != null || opening != 0 || !pending.isEmpty() || earlier.needsCare();
   }
 
   public boolean hasUnconfirmed() {
@@ -270,8 +281,13 @@ public final class AtomicServer {
     }
   }
 
+  /** The holder of a lock must win against the one before, also with its atomic calls. */
+  private long time(Now now) {
+    return Math.max(copies.swarmStamp(now), lockFloor.getAsLong());
+  }
+
   private void reserve(Now now, OwnTerm current) {
-    Item entry = current.reserve(copies.swarmStamp(now));
+    Item entry = current.reserve(time(now));
     if (entry != null) {
       store.stage(now, List.of(entry), false);
       batches.commit(
@@ -280,6 +296,8 @@ public final class AtomicServer {
           (then, outcome, written) -> {
             if (outcome == Batches.Outcome.CONFIRMED) {
               current.allow(entry.stamp());
+            } else {
+              current.reserveAgain();
             }
           });
     }
@@ -289,7 +307,7 @@ public final class AtomicServer {
     if (mayWrite()) {
       reserve(now, current);
     }
-    long time = copies.swarmStamp(now);
+    long time = time(now);
     int left = SLICE;
     for (Caller caller : List.copyOf(pending)) {
       left = decide(now, current, time, caller, caller.inTurns, left);
@@ -314,7 +332,7 @@ public final class AtomicServer {
     for (Caller caller : pending) {
       for (Deque<Waiting> queue : List.of(caller.inTurns, caller.beginning)) {
         for (Step step : queue.isEmpty() ? List.<Step>of() : queue.element().steps()) {
-          if (step.ask() == Ask.WAIT || needsStamp(step)) {
+          if (step.ask() == Ask.WAIT || step.value() != null) {
             return true;
           }
         }
@@ -323,16 +341,13 @@ public final class AtomicServer {
     return false;
   }
 
-  private boolean needsStamp(Step step) {
-    return step.value() != null || (step.ask().isWrite() && earlier.isInDoubt());
-  }
-
   /** Returns how many more steps this input may decide. */
   private int decide(
       Now now, OwnTerm current, long time, Caller caller, Deque<Waiting> queue, int most) {
     int left = most;
-    while (left > 0 && !queue.isEmpty() && isReady(now, caller, queue.element())) {
-      if (!current.mayStamp(time) && queue.element().steps().stream().anyMatch(this::needsStamp)) {
+    while (left > 0 && !queue.isEmpty() && isReady(now, caller, queue)) {
+      if (!current.mayStamp(time)
+          && queue.element().steps().stream().anyMatch(step -> step.value() != null)) {
         alarm.setWithin(now, mandate.leaseNanos() / 25);
         break;
       }
@@ -348,8 +363,13 @@ public final class AtomicServer {
     return left;
   }
 
-  private boolean isReady(Now now, Caller caller, Waiting next) {
-    return copies.has(next.message().needs())
+  private boolean isReady(Now now, Caller caller, Deque<Waiting> queue) {
+    Waiting next = queue.element();
+    // A request for a turn must not overtake the end of the last one.
+    return (caller.inTurns.isEmpty()
+            || !begins(next.steps().get(0))
+            || caller.inTurns.element().number() > next.number())
+        && copies.has(next.message().needs())
         && (surveys.isComplete(next.survey()) || carriesAnswer(now, caller, next.message()));
   }
 

@@ -17,9 +17,11 @@ final class Caller {
   /**
    * Steps of one message that wait.
    *
+   * @param number that of the message among those of its sender
    * @param survey the one that they need, unless the message carries its answer; 0 for none
    */
-  record Waiting(List<Step> steps, long bytes, long survey, AtomicMessage.Requests message) {}
+  record Waiting(
+      long number, List<Step> steps, long bytes, long survey, AtomicMessage.Requests message) {}
 
   final String node;
   final long session;
@@ -39,6 +41,7 @@ final class Caller {
   VersionVector written = VersionVector.EMPTY;
 
   long oldest;
+  long messages;
   long heardNanos;
   long waitingBytes;
   int places;

@@ -15,17 +15,20 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the late writes of earlier leaders from reviving a key.
  *
  * <p>While an earlier term is open, a write of it can still arrive. A removal then leaves a
- * <i>marker</i>, whose timestamp is the epoch. It voids the writes of its key from earlier terms.
- * It compares writers, since a plain write after the removal can have a lower timestamp than they.
+ * <i>marker</i>, whose timestamp is the epoch. It voids the atomic writes of its key from earlier
+ * terms. It compares writers, since a plain write after the removal can have a lower timestamp than
+ * they.
  */
 final class EarlierTerms {
   private static final Value.Dictionary MARK = new Value.Dictionary(Map.of());
@@ -39,6 +42,10 @@ final class EarlierTerms {
   private final Batches batches;
   private final long doubtNanos;
   private final Deque<OverlayKey> sweep = new ArrayDeque<>();
+
+  /** The markers since the last sweep, which the store lists only once they are on the disk. */
+  private final Set<OverlayKey> fresh = new LinkedHashSet<>();
+
   private List<TermEntry> terms = List.of();
   private long termChanges = -1;
   private @Nullable OverlayKey own;
@@ -101,6 +108,7 @@ final class EarlierTerms {
     own = null;
     termChanges = -1;
     sweep.clear();
+    fresh.clear();
     swept = null;
     ending = null;
     confirming = false;
@@ -161,6 +169,7 @@ final class EarlierTerms {
   private boolean isVoid(Write<OverlayKey, Value.Dictionary> write) {
     long epoch = epochOf(AtomicEntries.markerOf(write.key()));
     return epoch > 0
+        && write.stamp() == OwnTerm.marked(write.stamp())
         && terms().stream().anyMatch(term -> term.epoch() < epoch && term.mayInclude(write.dot()));
   }
 
@@ -186,7 +195,13 @@ final class EarlierTerms {
               + " removed keys back take a quarter of the store. They go when it runs again under"
               + " its name, or after forget-after. Until then, give the nodes more store-memory");
     }
+    fresh.add(marker);
     return new Item(marker, term.epoch, MARK, 0, null);
+  }
+
+  /** Returns whether there is room for markers that calls can do without. */
+  boolean hasSpareMarkers() {
+    return entries.markerBytes() < store.limitBytes() / 8;
   }
 
   /** Removes void writes, and all hidden entries of these terms once none can arrive. */
@@ -196,12 +211,15 @@ final class EarlierTerms {
     }
     if (sweep.isEmpty()) {
       VersionVector arrived = changes();
-      if (isInDoubt() && arrived.equals(swept)) {
+      if (isInDoubt() && Objects.equals(arrived, swept)) {
         return;
       }
       swept = arrived;
       ending = isInDoubt() ? null : terms();
+      fresh.removeIf(entries.markers()::contains);
       sweep.addAll(entries.markers());
+      sweep.addAll(fresh);
+      fresh.clear();
     }
     List<Item> items = new ArrayList<>();
     for (int i = 0; i < SLICE && !sweep.isEmpty(); i++) {
@@ -224,7 +242,10 @@ final class EarlierTerms {
     OverlayKey key = AtomicEntries.markedBy(marker);
     if (store.staged().writes(key).stream().anyMatch(this::isVoid)) {
       Write<OverlayKey, Value.Dictionary> valid = valid(key);
-      items.add(valid == null ? Item.removal(key, 0) : store.toItem(now, valid));
+      items.add(
+          valid == null
+              ? Item.removal(key, 0)
+              : store.toItem(now, valid, OwnTerm.marked(valid.stamp())));
     }
     if (ending != null) {
       items.add(Item.removal(marker, 0));

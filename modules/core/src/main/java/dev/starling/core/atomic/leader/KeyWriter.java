@@ -96,7 +96,7 @@ final class KeyWriter {
     if (group.containsKey(step.key()) || groupBytes >= GROUP_BYTES) {
       stage(now, term);
     }
-    boolean hasTwin = step.ask() == Ask.REPEAT && step.value() != null;
+    boolean hasTwin = step.mayHaveTwin();
     if (hasTwin) {
       caller.receipts.inherit(term, store.staged().writes(caller.receipts.key));
     }
@@ -110,15 +110,15 @@ final class KeyWriter {
         Value.Dictionary value = step.value();
         List<Item> items =
             value == null
-                ? keep(now, term, time, step.key(), present, false)
-                : change(now, term, time, step.key(), present, value);
+                ? keep(now, term, step.key(), present, false)
+                : change(now, term, time, step, present, value);
         accept(new Accepted(caller, step, Result.DONE, value != null, items));
         turns.handleWritten(now, caller, step);
       } else if (step.ask() == Ask.WRITE) {
         replies.add(caller, Reply.to(step, Result.AGAIN));
       } else if (hasTwin) {
         // It has failed only when its twin at the earlier leader cannot count any more.
-        List<Item> items = keep(now, term, time, step.key(), present, true);
+        List<Item> items = keep(now, term, step.key(), present, true);
         accept(new Accepted(caller, step, Result.CONFLICT, false, items));
       } else {
         replies.end(caller, Reply.to(step, Result.CONFLICT));
@@ -133,18 +133,27 @@ final class KeyWriter {
    */
   private boolean matches(
       Caller caller, Step step, @Nullable Write<OverlayKey, Value.Dictionary> present) {
-    return step.ask() == Ask.WRITE
-        ? turns.continues(caller, step)
-        : turns.admits(caller, step) && Objects.equals(step.read(), valueOf(present));
+    if (step.ask() == Ask.WRITE) {
+      return turns.continues(caller, step);
+    }
+    Value.Dictionary read = step.read();
+    // A write under a lease yields only to what the next holder may have done.
+    boolean harmless =
+        present == null
+            ? read != null && SharedEntry.ttlMillis(read) > 0
+            : present.dot().replica().node().equals(caller.node);
+    return (turns.admits(caller, step) && Objects.equals(read, valueOf(present)))
+        || (harmless && turns.continues(caller, step));
   }
 
   private List<Item> change(
       Now now,
       OwnTerm term,
       long time,
-      OverlayKey key,
+      Step step,
       @Nullable Write<OverlayKey, Value.Dictionary> present,
       Value.Dictionary value) {
+    OverlayKey key = step.key();
     if (value.equals(AtomicMessage.REMOVAL)) {
       return with(Item.removal(key, 0), earlier.marker(term, key));
     }
@@ -154,8 +163,14 @@ final class KeyWriter {
             && present != null
             && earlier.isInDoubt()
             && ttlMillis < lifeMillis(now, present);
-    Item marker = shortens ? earlier.marker(term, key) : null;
+    boolean marks = shortens || step.mayHaveTwin() || (ttlMillis > 0 && mayOutlive(term, present));
+    Item marker = marks ? earlier.marker(term, key) : null;
     return with(new Item(key, term.nextStamp(time), value, 0, null), marker);
+  }
+
+  /** A late write of an inherited value can have any life, and so outlive its successor. */
+  private boolean mayOutlive(OwnTerm term, @Nullable Write<OverlayKey, Value.Dictionary> present) {
+    return present != null && present.stamp() <= term.first && earlier.hasSpareMarkers();
   }
 
   private long lifeMillis(Now now, Write<OverlayKey, Value.Dictionary> write) {
@@ -167,17 +182,18 @@ final class KeyWriter {
   /**
    * Returns the changes after which no late write replaces the present value.
    *
-   * @param evenIfAbsent false if a late creation may count, as an unknown outcome that takes effect
+   * @param voids false if a late creation may count, as an unknown outcome that takes effect
    */
   private List<Item> keep(
       Now now,
       OwnTerm term,
-      long time,
       OverlayKey key,
       @Nullable Write<OverlayKey, Value.Dictionary> present,
-      boolean evenIfAbsent) {
+      boolean voids) {
+    boolean expires = present != null && SharedEntry.ttlMillis(present.value()) > 0;
+    Item marker =
+        voids || (expires && mayOutlive(term, present)) ? earlier.marker(term, key) : null;
     if (present == null) {
-      Item marker = evenIfAbsent ? earlier.marker(term, key) : null;
       // A void write, or one that has expired by a clock which could still be corrected.
       boolean hides = marker != null || store.staged().get(key) != null;
       return hides ? with(Item.removal(key, 0), marker) : List.of();
@@ -185,14 +201,14 @@ final class KeyWriter {
     if (earlier.isInDoubt() && present.stamp() <= term.first) {
       long lifeMillis = lifeMillis(now, present);
       long left = lifeMillis == Long.MAX_VALUE ? 0 : lifeMillis;
-      return List.of(new Item(key, term.nextStamp(time), present.value(), left, null));
+      return with(new Item(key, term.repeatStamp(), present.value(), left, null), marker);
     }
     // To write it again would undo a plain remove that is on its way.
     Dot dot = present.dot();
     if (!dot.replica().equals(term.writer) && read.get(dot.replica()) < dot.counter()) {
       read = read.with(dot.replica(), dot.counter());
     }
-    return List.of();
+    return marker == null ? List.of() : List.of(marker);
   }
 
   private static List<Item> with(Item change, @Nullable Item marker) {
@@ -211,7 +227,7 @@ final class KeyWriter {
 
   private void refuse(Caller caller, Step step, OverlayException why) {
     turns.spoil(step.key());
-    boolean mayCount = step.ask() == Ask.REPEAT && step.value() != null && earlier.isInDoubt();
+    boolean mayCount = step.mayHaveTwin() && earlier.isInDoubt();
     replies.end(caller, mayCount ? Reply.to(step, Result.UNKNOWN) : Reply.refusing(step, why));
   }
 

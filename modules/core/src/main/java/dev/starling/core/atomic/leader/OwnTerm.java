@@ -16,6 +16,11 @@ final class OwnTerm {
   /** More timestamps than one input can use. */
   private static final long ROOM = HybridClock.stamp(100, 0);
 
+  /**
+   * The timestamps of atomic writes have these bits, which those of plain ones hardly ever have.
+   */
+  private static final long MARK = 0x800f;
+
   final long epoch;
   final Replica writer;
   final OverlayKey key;
@@ -38,7 +43,12 @@ final class OwnTerm {
     this.inherited = inherited;
     this.key = AtomicEntries.termKey(epoch, writer);
     this.ahead = Math.max(HybridClock.stamp(leaseNanos / 1_000_000, 0), 4 * ROOM);
-    this.last = first;
+    this.last = repeatStamp();
+  }
+
+  /** Returns the next timestamp that an atomic write can have, in the same millisecond. */
+  static long marked(long stamp) {
+    return stamp | MARK;
   }
 
   /** Returns whether a majority has the entry of this term. */
@@ -52,8 +62,16 @@ final class OwnTerm {
   }
 
   long nextStamp(long time) {
-    last = Math.max(time, last + 1);
+    last = marked(Math.max(time, last + 1));
     return last;
+  }
+
+  /**
+   * Returns the timestamp of a value that is written again. It is the lowest one that hides the
+   * earlier terms, so that a concurrent plain write usually still wins.
+   */
+  long repeatStamp() {
+    return marked(first + 1);
   }
 
   long lastStamp() {
@@ -72,6 +90,11 @@ final class OwnTerm {
   /** A majority has a reservation. */
   void allow(long reservation) {
     allowed = Math.max(allowed, reservation);
+  }
+
+  /** A reservation has not reached a majority, and is due again. */
+  void reserveAgain() {
+    reserved = allowed;
   }
 
   /** Returns the last entry. It gives up the rest of the reservation. */

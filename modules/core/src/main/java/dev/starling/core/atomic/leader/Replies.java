@@ -12,8 +12,6 @@ import java.util.function.BiConsumer;
 
 /** Collects the answers of one input, and remembers those to writes. */
 final class Replies {
-  private static final long MESSAGE_BYTES = 256 << 10;
-
   private final long term;
   private final BiConsumer<String, AtomicMessage> send;
   private final Set<Caller> due = new LinkedHashSet<>();
@@ -50,25 +48,14 @@ final class Replies {
     if (step.ask() == AtomicMessage.Ask.WAIT) {
       add(caller, why);
     } else if (step.ask().isWrite() && !isRepeated(caller, step)) {
-      boolean mayCount = step.ask() == AtomicMessage.Ask.REPEAT && step.value() != null;
-      end(caller, mayCount ? Reply.to(step, Result.UNKNOWN) : why);
+      end(caller, step.mayHaveTwin() ? Reply.to(step, Result.UNKNOWN) : why);
     }
   }
 
   void send() {
     for (Caller to : due) {
-      int from = 0;
-      long bytes = 0;
-      for (int end = 1; end <= to.replies.size(); end++) {
-        bytes += AtomicMessage.bytesOf(to.replies.get(end - 1).value());
-        if (end == to.replies.size()
-            || end - from == AtomicMessage.MAX_STEPS
-            || bytes >= MESSAGE_BYTES) {
-          send(to, List.copyOf(to.replies.subList(from, end)));
-          from = end;
-          bytes = 0;
-        }
-      }
+      AtomicMessage.inParts(
+          to.replies, reply -> AtomicMessage.bytesOf(reply.value()), part -> send(to, part));
       to.replies.clear();
     }
     due.clear();

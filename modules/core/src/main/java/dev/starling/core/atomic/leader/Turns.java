@@ -114,6 +114,14 @@ final class Turns {
     holder.endNanos = now.nanos() + 2 * leaseNanos / 5;
   }
 
+  /** A node runs, although the step that shows it may have to wait. */
+  void handleHeard(Now now, Caller caller, Step step) {
+    Place own = step.ask() == AtomicMessage.Ask.HOLD ? held(caller, step.key()) : null;
+    if (own != null) {
+      prolong(now, own);
+    }
+  }
+
   /** Takes a step that is no write. */
   void handle(Now now, Caller caller, Step step) {
     Place own = held(caller, step.key());
@@ -226,7 +234,7 @@ final class Turns {
       return;
     }
     for (OverlayKey key : changed) {
-      Line line = lines.get(key);
+      Line line = Objects.requireNonNull(lines.get(key));
       Place holder = line.holder;
       long patienceNanos = line.waiting.isEmpty() ? 3 * leaseNanos : 0;
       if (holder != null && now.nanos() - holder.endNanos >= patienceNanos) {

@@ -70,6 +70,10 @@ public final class LeaseStamps {
     return span(leaseNanos);
   }
 
+  public long nextFloor() {
+    return nextFloor;
+  }
+
   public long leaseNanos() {
     return leaseNanos;
   }

@@ -111,6 +111,10 @@ public final class LockServer {
     receive(from, request.term(), request);
   }
 
+  public long floor() {
+    return stamps.nextFloor();
+  }
+
   /** Keys have changed without their locks. */
   public void forgetReleasedWrites() {
     releasedWrites.forgetAll();
@@ -213,6 +217,9 @@ public final class LockServer {
     long most = replication.confirmedReserved() - Stamps.ROOM;
     if (dueNanos == null || given == null || given.ceiling() < most) {
       return next.answer();
+    }
+    if (most <= 0) {
+      return null;
     }
     if (dueNanos - now.nanos() > 0) {
       patience.setWithin(now, dueNanos - now.nanos());

@@ -59,7 +59,7 @@ final class AtomicAsMap<K, V> extends JavaViews.AsMap<K, V> implements Concurren
   @Override
   public @Nullable V computeIfAbsent(K key, Function<? super K, ? extends @Nullable V> create) {
     Objects.requireNonNull(create, "function");
-    // A read takes no turn, and so keeps no other reader waiting.
+    // A read saves the round trip for a turn.
     Optional<V> present = containsKey(key) ? calls.block(key, calls.getLatest()) : Optional.empty();
     return present.isPresent()
         ? present.get()

@@ -34,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,9 @@ abstract class KeyCall extends AtomicCall {
 
   /** Its stages run on the thread that completes it. Also fails if the node ends. */
   final CompletableFuture<Boolean> ended;
+
+  /** Whether a turn waits for the executor. */
+  private final AtomicBoolean offered = new AtomicBoolean();
 
   private volatile boolean hadTurn;
   private volatile boolean mayCount;
@@ -233,7 +237,14 @@ abstract class KeyCall extends AtomicCall {
     data.loop().afterInput(() -> offerTurn(present));
   }
 
+  /** A thread that waits for its call needs no other one. */
+  @Override
+  protected final boolean takeTurnBack() {
+    return !(executor instanceof WaitingThread) && offered.getAndSet(false);
+  }
+
   private void offerTurn(Value.@Nullable Dictionary present) {
+    offered.set(true);
     try {
       executor.execute(() -> begin(present));
     } catch (RejectedExecutionException closed) {
@@ -243,7 +254,7 @@ abstract class KeyCall extends AtomicCall {
 
   private void begin(Value.@Nullable Dictionary present) {
     Decision earlier = decided;
-    if (ended.isDone()) {
+    if (!offered.getAndSet(false) || ended.isDone()) {
       return;
     }
     hadTurn = true;

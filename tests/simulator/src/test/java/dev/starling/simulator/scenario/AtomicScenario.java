@@ -1,0 +1,301 @@
+package dev.starling.simulator.scenario;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.core.api.Commander;
+import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Voters;
+import dev.starling.core.overlay.store.AtomicEntries;
+import dev.starling.testkit.Starts;
+import dev.starling.testkit.VirtualSwarm;
+import dev.starling.testkit.world.World;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Voters, spares and a leaf make atomic calls during random faults. Most faults hit the leader
+ * within a burst of calls. Few calls follow, so that a late write meets keys that were only read,
+ * or only taken.
+ */
+public final class AtomicScenario {
+  private static final List<String> BASES = List.of("a", "b", "c", "d", "e");
+  private static final String LEAF = "leaf";
+  private static final int ROUNDS = 5;
+
+  /** What can go wrong. */
+  public enum Trouble {
+    CUT,
+    /** The writes of the leader arrive, and it hears no confirmation. */
+    DEAF,
+    /** Two leaders in a row are cut off, and return one after the other. */
+    TWO_CUTS,
+    CRASH,
+    /** The leader crashes while another voter, which may succeed it, lags behind. */
+    BACKLOG,
+    /** All clocks of the machine stand still. */
+    PAUSE,
+    HUNG_DISK,
+    FULL_DISK,
+    /** Of all nodes. The leader returns after the others. */
+    POWER_CUT,
+    VOTERS
+  }
+
+  private final SplittableRandom random;
+  private final VirtualSwarm swarm;
+  private final World world;
+  private final AtomicCallers callers;
+  private final boolean rightClocks;
+
+  /** Nobody makes calls there. */
+  private final Set<String> paused = new HashSet<>();
+
+  /** In one seed of two, the wall clocks of all nodes are wrong, and jump. */
+  public AtomicScenario(long seed) {
+    random = new SplittableRandom(seed);
+    rightClocks = seed % 2 == 0;
+    swarm = new VirtualSwarm(seed, true, Quorum.majorityOf(3));
+    world = Starts.worldOf(swarm);
+    callers = new AtomicCallers(swarm, random, rightClocks);
+    BASES.forEach(swarm::add);
+    swarm.add(LEAF);
+    swarm.configure(LEAF, it -> it.leaf(true));
+    for (String node : BASES) {
+      swarm.configure(node, it -> it.dataDirectory(Path.of("data")).lease(ofSeconds(2)));
+      for (String other : BASES.subList(0, BASES.indexOf(node))) {
+        swarm.link(node, other).roundTrip(ofMillis(random.nextBoolean() ? 2 : random.nextInt(60)));
+      }
+    }
+  }
+
+  /** Returns how often calls have had each outcome. */
+  public Map<String, Integer> counts() {
+    return callers.counts;
+  }
+
+  /** Throws an {@link AssertionError} at a violation. */
+  public void run(List<Trouble> troubles) {
+    try {
+      for (int round = 0; round < ROUNDS; round++) {
+        recover();
+        stepClocks();
+        strike(any(troubles));
+      }
+      recover();
+      assertEquals("", String.join("\n", callers.violations()));
+      assertSettles();
+    } finally {
+      swarm.nodes().forEach(swarm::kill);
+    }
+  }
+
+  private void assertSettles() {
+    assertTrue(swarm.advanceUntil(callers::isIdle, ofMinutes(2)), "calls hang");
+    swarm.advance(ofSeconds(20));
+    Map<Integer, Integer> last = callers.map("a").entries();
+    swarm.nodes().forEach(node -> assertEquals(last, callers.map(node).entries(), node));
+    AtomicEntries hidden = world.requireProcess("a").core().overlay().stamped().atomicEntries();
+    assertEquals(Set.of(), hidden.markers());
+    assertEquals(1, hidden.terms().size(), hidden.terms().toString());
+  }
+
+  private void recover() {
+    swarm.healAll();
+    for (String node : BASES) {
+      BASES
+          .subList(0, BASES.indexOf(node))
+          .forEach(other -> swarm.link(node, other).rate(1_000_000_000));
+    }
+    for (String node : swarm.nodes()) {
+      world.disks().heal(node);
+      world.disks().slowDown(node, ofMillis(random.nextInt(1, 20)));
+      start(node);
+    }
+    swarm.advance(ofSeconds(random.nextInt(1, 6)));
+    int wanted = callers.confirmed() + 2 * AtomicCallers.KEYS;
+    for (int tries = 0; callers.confirmed() < wanted; tries++) {
+      assertTrue(tries < 100, "the calls do not go on");
+      IntStream.range(0, AtomicCallers.KEYS).forEach(key -> callers.read(anyRunning(), key));
+      work(8);
+    }
+  }
+
+  private void start(String node) {
+    if (!swarm.node(node).isAlive()) {
+      Starts.begin(swarm, node);
+    }
+  }
+
+  private void stepClocks() {
+    if (!rightClocks) {
+      // A step of most clocks moves the time of the swarm.
+      Duration common = ofSeconds(random.nextInt(-600, 600));
+      for (String node : swarm.nodes()) {
+        swarm.stepClock(
+            node, random.nextInt(4) == 0 ? ofSeconds(random.nextInt(-600, 600)) : common);
+      }
+    }
+  }
+
+  private void work(int calls) {
+    for (int i = 0; i < calls; i++) {
+      callers.callAny(anyRunning(), random.nextInt(AtomicCallers.KEYS));
+      if (random.nextInt(4) == 0) {
+        callers.putAndRead(anyRunning(), anyRunning());
+      }
+      swarm.advance(ofMillis(random.nextInt(random.nextBoolean() ? 20 : 400)));
+    }
+  }
+
+  /** Begins calls, and returns the leader while it has some of them in each phase. */
+  private String burst() {
+    String leader = awaitLeader();
+    callers.update(leader, random.nextInt(AtomicCallers.KEYS));
+    swarm.advance(ofMillis(400));
+    if (random.nextBoolean()) {
+      world.disks().stall(leader, ofMillis(500)); // So that more of the writes are late.
+    }
+    for (int i = random.nextInt(10, 25); i > 0; i--) {
+      callers.callAny(
+          random.nextBoolean() ? leader : anyRunning(), random.nextInt(AtomicCallers.KEYS));
+      swarm.advance(Duration.ofNanos(random.nextInt(4_000_000)));
+    }
+    swarm.advance(ofMillis(random.nextInt(100)));
+    return leader;
+  }
+
+  /** Returns the node with the highest term of those that think that they command. */
+  private @Nullable String leader() {
+    return running().stream()
+        .flatMap(
+            node ->
+                swarm
+                    .node(node)
+                    .topology()
+                    .commander()
+                    .filter(it -> it.node().equals(node))
+                    .stream())
+        .max(Comparator.comparing(Commander::token))
+        .map(Commander::node)
+        .orElse(null);
+  }
+
+  /** Lets the others elect a leader, and make a few calls. */
+  private void goOn() {
+    stepClocks();
+    swarm.advance(ofSeconds(random.nextInt(2, 7)));
+    work(random.nextInt(5, 25));
+  }
+
+  private void strike(Trouble trouble) {
+    if (trouble == Trouble.BACKLOG) {
+      overload();
+    }
+    String leader = burst();
+    String node = random.nextInt(5) == 0 ? any(BASES) : leader;
+    switch (trouble) {
+      case CUT -> others(node).forEach(other -> swarm.cut(node, other));
+      case DEAF -> others(node).forEach(other -> swarm.cutOneWay(other, node));
+      case TWO_CUTS -> cutTwice(leader);
+      case CRASH ->
+          (random.nextBoolean()
+                  ? (Consumer<String>) swarm::kill
+                  : (Consumer<String>) swarm::cutPower)
+              .accept(node);
+      case BACKLOG -> {
+        swarm.advance(ofMillis(700));
+        swarm.kill(leader);
+      }
+      case PAUSE -> pause(node);
+      case HUNG_DISK -> world.disks().stall(node, ofSeconds(random.nextInt(3, 20)));
+      case FULL_DISK -> world.disks().fill(node);
+      case POWER_CUT -> {
+        swarm.nodes().forEach(swarm::cutPower);
+        others(leader).forEach(this::start);
+      }
+      case VOTERS -> changeVoters(node);
+    }
+    goOn();
+  }
+
+  private void overload() {
+    String leader = awaitLeader();
+    String slow =
+        any(
+            swarm.node(leader).topology().voters().seats().stream()
+                .map(Voters.Voter::node)
+                .filter(voter -> !voter.equals(leader))
+                .toList());
+    BASES.stream().filter(it -> !it.equals(slow)).forEach(it -> swarm.link(slow, it).rate(200_000));
+    for (int i = 0; i < 30; i++) {
+      byte[] bytes = new byte[8_000];
+      random.nextBytes(bytes);
+      var unused = swarm.node(leader).map("bulk", Integer.class, byte[].class).put(i, bytes);
+    }
+  }
+
+  private String awaitLeader() {
+    assertTrue(swarm.advanceUntil(() -> leader() != null, ofMinutes(1)), "nobody leads");
+    return Objects.requireNonNull(leader());
+  }
+
+  private void cutTwice(String first) {
+    others(first).forEach(other -> swarm.cut(first, other));
+    goOn();
+    String second = burst();
+    others(second).forEach(other -> swarm.cut(second, other));
+    others(first).stream().filter(it -> !it.equals(second)).forEach(it -> swarm.heal(first, it));
+  }
+
+  private void pause(String node) {
+    paused.add(node);
+    world.requireProcess(node).pauseMachine(this::goOn);
+    paused.remove(node);
+    IntStream.range(0, AtomicCallers.KEYS).forEach(key -> callers.callAny(node, key));
+  }
+
+  private void changeVoters(String node) {
+    if (random.nextBoolean()) {
+      swarm.leave(node);
+    } else {
+      var unused =
+          swarm
+              .node(node)
+              .topology()
+              .setVoters(random.nextBoolean() ? 3 : 5)
+              .exceptionally(why -> null);
+    }
+  }
+
+  private List<String> others(String node) {
+    return swarm.nodes().stream().filter(other -> !other.equals(node)).toList();
+  }
+
+  private List<String> running() {
+    return swarm.nodes().stream()
+        .filter(node -> swarm.node(node).isAlive() && !paused.contains(node))
+        .toList();
+  }
+
+  private String anyRunning() {
+    return any(running());
+  }
+
+  private <T> T any(List<T> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+}
