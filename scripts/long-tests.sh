@@ -67,7 +67,7 @@ part_upgrades() {
 part_browser() { if need_browser; then run_module tests/browser "${browser[@]}"; fi; }
 
 part_model() {
-  docs/protocols/model/check.sh --long
+  docs/internals/protocols/model/check.sh --long
   model_ended $?
 }
 

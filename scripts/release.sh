@@ -2,7 +2,7 @@
 # Builds a release from the last commit, signs it, and stages it in a local repository and in a bundle for Maven Central.
 #   scripts/release.sh 1.0.0           signs with the default key of gpg, and tags the release as v1.0.0
 #   scripts/release.sh --trial 1.0.0   signs with a temporary key, and sets no tag
-# The result is in target/release/VERSION. docs/reference/releasing.md describes what to do before and afterwards.
+# The result is in target/release/VERSION. docs/internals/releasing.md describes what to do before and afterwards.
 set -euo pipefail
 # Sort order and messages of other programs must not depend on the machine.
 export LC_ALL=C.UTF-8 LANGUAGE=

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An empty file is set aside in place of a missing one. Otherwise the next generation would
  * leave no trace of the loss, and only a single start could tell of it.
  *
- * <p>See the table of cases in {@code docs/protocols/journal.md}.
+ * <p>See the table of cases in {@code docs/internals/protocols/journal.md}.
  */
 final class Recovery {
   static final String DAMAGED = "damaged";

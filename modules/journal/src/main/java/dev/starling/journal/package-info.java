@@ -1,6 +1,7 @@
 /**
  * Stores byte records on disk. Records that were synced survive {@code kill -9} and a loss of
- * power. The file format and the recovery rules are described in {@code docs/protocols/journal.md}.
+ * power. The file format and the recovery rules are described in {@code
+ * docs/internals/protocols/journal.md}.
  *
  * <pre>{@code
  * OpenedJournal opened = Journal.open(DirectoryStorage.at(directory), Options.DEFAULT);

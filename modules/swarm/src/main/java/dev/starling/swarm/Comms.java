@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends messages to other nodes and receives theirs. Low priorities are dropped on slow links, see
- * {@link Priority}; {@code docs/protocols/comms.md} has the details.
+ * {@link Priority}; {@code docs/internals/protocols/comms.md} has the details.
  *
  * <pre>{@code
  * swarm.comms().onMessage(message ->

@@ -7,8 +7,8 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Each switches off one rule of {@code docs/protocols/atomic.md}. As a function, it runs the
- * scenario of a seed, and returns what the callers' own record shows to be wrong, or null.
+ * Each switches off one rule of {@code docs/internals/protocols/atomic.md}. As a function, it runs
+ * the scenario of a seed, and returns what the callers' own record shows to be wrong, or null.
  */
 public enum AtomicBug implements LongFunction<@Nullable String> {
   /** A call misses the plain writes of a majority. */

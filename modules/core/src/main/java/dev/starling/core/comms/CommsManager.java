@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends and receives the messages of users. Priority and link quality decide which messages are
- * sent, delayed or dropped. See {@code docs/protocols/comms.md} and {@code relays.md}.
+ * sent, delayed or dropped. See {@code docs/internals/protocols/comms.md} and {@code relays.md}.
  *
  * <p>Not thread-safe.
  */

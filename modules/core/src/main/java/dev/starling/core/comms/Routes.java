@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The links that neighbors report, and the routes that follow from them. See {@code
- * docs/protocols/relays.md}.
+ * docs/internals/protocols/relays.md}.
  */
 final class Routes {
   static final int MAX_LINKS = 1_024;

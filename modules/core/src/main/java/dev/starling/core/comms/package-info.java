@@ -1,2 +1,2 @@
-/** Messages between nodes, as state machines. See {@code docs/protocols/comms.md}. */
+/** Messages between nodes, as state machines. See {@code docs/internals/protocols/comms.md}. */
 package dev.starling.core.comms;

@@ -27,7 +27,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the labels of each process known to all members. See {@code docs/protocols/labels.md}.
+ * Makes the labels of each process known to all members. See {@code
+ * docs/internals/protocols/labels.md}.
  *
  * <p>A process sends its record on each of its connections. A node that knows a member only through
  * others <i>follows</i> the peers on the paths to it, and these forward every record that is new to

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the connected bases of a leaf of its problems, when they differ from what a base was told
- * on its connection. See {@code docs/protocols/leaves.md}.
+ * on its connection. See {@code docs/internals/protocols/leaves.md}.
  */
 public final class ProblemReporter implements PeerListener, Timed {
   private static final long MIN_GAP_NANOS = Duration.ofSeconds(1).toNanos();

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The start and the end of a process as an orchestrator sees them: when it is ready, and when it
- * has handed over what it had. See {@code docs/protocols/lifecycle.md}.
+ * has handed over what it had. See {@code docs/internals/protocols/lifecycle.md}.
  *
  * <p>A node leaves in this order: {@link #handleLeaving}; once {@link #mayEndTasks}, it ends its
  * tasks and calls {@link #handleTasksEnded}; after its last write, {@link #handleLastWrite}; once

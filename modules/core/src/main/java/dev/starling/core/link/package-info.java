@@ -1,5 +1,5 @@
 /**
- * Decides what each connection carries next. See {@code docs/protocols/links.md}.
+ * Decides what each connection carries next. See {@code docs/internals/protocols/links.md}.
  *
  * <p>Bytes that are under way cannot be overtaken, and TCP fills any buffer on its path. So a link
  * keeps the queue at home: it writes only as much as the path holds, plus a short time, and asks

@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * This node's three parts in the named locks: it holds leases ({@link LockClient}, {@link
  * ShardClient}), keeps a copy of the table ({@link LockTable}), and grants locks while it commands
- * ({@link LockServer}). See {@code docs/protocols/locks.md}.
+ * ({@link LockServer}). See {@code docs/internals/protocols/locks.md}.
  *
  * <p>{@link #settle} is due after the election has decided on each input, and after {@link
  * #untilNextNanos}. Not thread-safe.

@@ -14,7 +14,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A message about the atomic calls of maps. See {@code docs/protocols/atomic.md}. */
+/** A message about the atomic calls of maps. See {@code docs/internals/protocols/atomic.md}. */
 public sealed interface AtomicMessage extends Message {
   /** The most steps or replies in a message. */
   int MAX_STEPS = 64;

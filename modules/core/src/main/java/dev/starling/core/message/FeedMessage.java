@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The grants and shared data between a restricted leaf and its base. See {@code
- * docs/protocols/restricted-leaves.md}.
+ * docs/internals/protocols/restricted-leaves.md}.
  */
 public sealed interface FeedMessage extends Message {
   int MAX_ITEMS = 256;

@@ -3,7 +3,7 @@ package dev.starling.core.message;
 import dev.starling.core.api.Right;
 import org.jspecify.annotations.Nullable;
 
-/** Messages that measure a link. See {@code docs/protocols/links.md}. */
+/** Messages that measure a link. See {@code docs/internals/protocols/links.md}. */
 public sealed interface LinkMessage extends Message {
   @Override
   default @Nullable Right right() {

@@ -4,7 +4,7 @@ import dev.starling.core.api.Right;
 import dev.starling.crdt.VersionVector;
 import org.jspecify.annotations.Nullable;
 
-/** A message about named locks. See {@code docs/protocols/locks.md}. */
+/** A message about named locks. See {@code docs/internals/protocols/locks.md}. */
 public sealed interface LockMessage extends Message {
   /** Calls the method for the type of this message. */
   void passTo(Handler handler);

@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * The number by which a hello says which messages its sender speaks. A release works with the one
- * before it. See {@code docs/protocols/starling.md}.
+ * before it. See {@code docs/internals/protocols/starling.md}.
  */
 public final class ProtocolNumber {
   /** Of a hello without a number. */

@@ -6,7 +6,8 @@ import java.util.List;
 /**
  * A version vector, as its difference from one that the receiver has.
  *
- * @param selection which parts of the basis it contains; see {@code docs/protocols/vectors.md}
+ * @param selection which parts of the basis it contains; see {@code
+ *     docs/internals/protocols/vectors.md}
  * @param news its other entries
  * @param digest of the whole vector
  */

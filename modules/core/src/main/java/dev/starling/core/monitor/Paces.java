@@ -19,7 +19,7 @@ import java.util.Map;
  * Agrees on the pace of pings with the other end of each link. A leaf chooses that of its own
  * links. On a crowded {@link Channel}, both ends say how many links they have there, and stretch
  * their pings, and aim at a quarter of it for those of all pairs. See {@code
- * docs/protocols/health.md}.
+ * docs/internals/protocols/health.md}.
  *
  * <p>The ends may disagree for a moment. That is safe, since each pings by itself when its own
  * interval has passed. Not thread-safe.

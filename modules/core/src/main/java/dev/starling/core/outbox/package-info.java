@@ -1,5 +1,6 @@
 /**
- * The outbox: messages that wait on the sender's disk. See {@code docs/protocols/outbox.md}.
+ * The outbox: messages that wait on the sender's disk. See {@code
+ * docs/internals/protocols/outbox.md}.
  *
  * <p><b>Invariant.</b> An accepted message stays in the store until its outcome is stored, and it
  * leaves only after the store has noted that it may. So a restarted sender knows which messages to

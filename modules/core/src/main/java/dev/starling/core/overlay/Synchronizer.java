@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes each input to the parts of the protocol. Its sections follow {@code
- * docs/protocols/overlay.md}.
+ * docs/internals/protocols/overlay.md}.
  */
 final class Synchronizer {
   private final OverlayReplica replica;

@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The shared state: this node's replica, and its synchronization with the other members. See {@code
- * docs/protocols/overlay.md}.
+ * docs/internals/protocols/overlay.md}.
  *
  * <p>Not thread-safe.
  */

@@ -1,7 +1,7 @@
 /**
- * Replication of the shared data; see {@code docs/protocols/overlay.md}. Every node except a
- * restricted leaf has all entries, and a version vector that says which changes it has applied.
- * Nodes compare vectors and send each other the difference.
+ * Replication of the shared data; see {@code docs/internals/protocols/overlay.md}. Every node
+ * except a restricted leaf has all entries, and a version vector that says which changes it has
+ * applied. Nodes compare vectors and send each other the difference.
  *
  * <p>Other protocols use {@link dev.starling.core.overlay.TacticalOverlay}, and wait for other
  * nodes with {@link dev.starling.core.overlay.Copies}. {@code Synchronizer} passes each input to

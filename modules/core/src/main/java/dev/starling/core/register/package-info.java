@@ -1,6 +1,7 @@
 /**
  * The register: an entry for each leaf in an ordinary shared map, which outlasts its membership. It
- * only records, and no other protocol depends on it. See {@code docs/protocols/leaves.md}.
+ * only records, and no other protocol depends on it. See {@code
+ * docs/internals/protocols/leaves.md}.
  */
 @NullMarked
 package dev.starling.core.register;

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The allow-list for one connection between a restricted leaf and its base. Each method returns
- * what passes of a message, or null. See {@code docs/protocols/door.md}.
+ * what passes of a message, or null. See {@code docs/internals/protocols/door.md}.
  *
  * <p>The base applies it in both directions. The leaf applies it to what it sends, so that its
  * protocols need not know what their base would drop.

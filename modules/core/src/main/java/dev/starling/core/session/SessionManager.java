@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connected nodes: greets them, makes them members, tells the protocols of them, and passes their
- * messages on. See {@code docs/protocols/starling.md}.
+ * messages on. See {@code docs/internals/protocols/starling.md}.
  */
 public final class SessionManager implements Timed, HealthListener {
   private static final int MAX_NAME_BYTES = 255;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets a data directory remember its swarm, and decides whether a leaf with another swarm name has
  * moved or was only renamed. Other nodes do not start under another name. See {@code
- * docs/protocols/leaves.md}.
+ * docs/internals/protocols/leaves.md}.
  *
  * <p><b>Invariant.</b> While {@link #isHolding}, the overlay has no members, and the outbox no path
  * to another node.

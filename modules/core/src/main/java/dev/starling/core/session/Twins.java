@@ -18,7 +18,7 @@ import java.util.Set;
 
 /**
  * Keeps out the younger of two processes that run under one name. See {@code
- * docs/protocols/health.md}.
+ * docs/internals/protocols/health.md}.
  *
  * <p>A new process under a known name is usually a restart, so it takes the place of the earlier
  * one. Only a process that connects again after it has lost its place proves that both have run at

@@ -10,8 +10,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what time it is in the swarm, and how certain that is. {@code docs/protocols/time.md} has
- * the rules. Not thread-safe.
+ * Says what time it is in the swarm, and how certain that is. {@code
+ * docs/internals/protocols/time.md} has the rules. Not thread-safe.
  *
  * <p>All times in fields and private methods are those at the first call, so they change only when
  * a clock is set.

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes to the subscribers of topics, and receives for those of this node. See {@code
- * docs/protocols/topics.md}.
+ * docs/internals/protocols/topics.md}.
  *
  * <p>Not thread-safe.
  */

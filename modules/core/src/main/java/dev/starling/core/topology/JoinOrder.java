@@ -7,7 +7,7 @@ import java.time.Duration;
 
 /**
  * This node's place in the order in which members joined. See "Order of age" in {@code
- * docs/protocols/topology.md}.
+ * docs/internals/protocols/topology.md}.
  */
 final class JoinOrder {
 

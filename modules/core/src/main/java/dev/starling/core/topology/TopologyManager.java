@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The members with their roles, and the commander that this node follows. An {@link Election}
- * chooses the commander. See {@code docs/protocols/topology.md}.
+ * chooses the commander. See {@code docs/internals/protocols/topology.md}.
  *
  * <p>{@link #decide} is due after each input, and after {@link #untilNextNanos}. Not thread-safe.
  */

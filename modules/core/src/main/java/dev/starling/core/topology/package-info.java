@@ -1,7 +1,7 @@
 /**
  * Leader election by seniority, by vote or through a lease store, and roles. The rules and their
- * reasons are in {@code docs/protocols/topology.md}. Begin with {@code TopologyManager}, which gets
- * all inputs, and asks one {@code Election} to decide.
+ * reasons are in {@code docs/internals/protocols/topology.md}. Begin with {@code TopologyManager},
+ * which gets all inputs, and asks one {@code Election} to decide.
  *
  * <h2>Towards the rest of the node</h2>
  *

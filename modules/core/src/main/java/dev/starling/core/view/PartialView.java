@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps the number of connections of a node constant in a large swarm. The node connects to a few
  * neighbors, publishes these links, and learns of all other members from their links. It connects
  * to such a member when it has messages for it, or when no path leads to it any more. See {@code
- * docs/protocols/views.md}.
+ * docs/internals/protocols/views.md}.
  *
  * <p>In a small swarm this protocol sends nothing. It starts when this node knows too many nodes
  * for a full mesh, or when a member uses it. Not thread-safe.

@@ -23,7 +23,7 @@ class ReasonsTest {
   @Test
   void theManualHasTheTable() throws IOException {
     List<String> rows =
-        Files.readAllLines(Path.of("../../docs/protocols/health.md")).stream()
+        Files.readAllLines(Path.of("../../docs/internals/protocols/health.md")).stream()
             .dropWhile(line -> !line.startsWith("| reason |"))
             .skip(2)
             .takeWhile(line -> !line.isEmpty())

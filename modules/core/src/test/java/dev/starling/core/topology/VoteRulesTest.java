@@ -20,8 +20,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * The rules that {@code docs/protocols/model/voters.pml} names, in its order. The name of each test
- * begins with its rule. Without any one of them, the model has two commanders.
+ * The rules that {@code docs/internals/protocols/model/voters.pml} names, in its order. The name of
+ * each test begins with its rule. Without any one of them, the model has two commanders.
  */
 class VoteRulesTest {
   private static final VoterSet SET = voters("mab");

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Swarm.builder().discovery(Gossip.defaults()).start();
  * }</pre>
  *
- * <p>{@code docs/protocols/gossip.md} describes the protocol.
+ * <p>{@code docs/internals/protocols/gossip.md} describes the protocol.
  */
 public final class Gossip implements DiscoveryStrategy {
   public static final int DEFAULT_PORT = 45892;

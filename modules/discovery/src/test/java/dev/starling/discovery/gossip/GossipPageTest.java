@@ -13,9 +13,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Checks the examples and limits in {@code docs/protocols/gossip.md}. */
+/** Checks the examples and limits in {@code docs/internals/protocols/gossip.md}. */
 class GossipPageTest {
-  private static final Path PAGE = Path.of("../../docs/protocols/gossip.md");
+  private static final Path PAGE = Path.of("../../docs/internals/protocols/gossip.md");
   private static final Pattern EXAMPLE =
       Pattern.compile("```hex (heartbeat|sealed) (\\S+)\n([0-9a-f \n]+)```");
 

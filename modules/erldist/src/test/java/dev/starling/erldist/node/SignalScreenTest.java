@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Sends each signal of Erlang from a peer that is screened. */
 class SignalScreenTest {
-  // A new operation belongs in one of these lists, and in docs/protocols/door.md.
+  // A new operation belongs in one of these lists, and in docs/internals/protocols/door.md.
   private static final Set<String> ANSWERS =
       Set.of("ALIAS_SEND", "SPAWN_REPLY", "MONITOR_P_EXIT", "PAYLOAD_MONITOR_P_EXIT");
   private static final Set<String> REFUSED =

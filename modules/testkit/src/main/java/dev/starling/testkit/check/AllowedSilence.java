@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How long one process may let each node be silent, by the settings of both and the rules of {@code
- * docs/protocols/health.md}. It asks the monitor nothing. Times are in nanoseconds.
+ * docs/internals/protocols/health.md}. It asks the monitor nothing. Times are in nanoseconds.
  */
 final class AllowedSilence {
   private static final long LONGEST_INTERVAL_NANOS = 30_000_000_000L;

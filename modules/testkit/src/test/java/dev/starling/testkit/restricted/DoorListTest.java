@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 
 /** Offers each type of message to the door of a base, in both directions. */
 class DoorListTest {
-  // A new type belongs in one of these lists, in Door, and in docs/protocols/door.md.
+  // A new type belongs in one of these lists, in Door, and in docs/internals/protocols/door.md.
   private static final String BOTH =
       """
       SessionMessage: Hello Ping Pong Crowd Leave Started Refused

@@ -37,7 +37,7 @@ class PortableScriptsTest {
           "deploy/launch.sh",
           "deploy/prepare.sh",
           "deploy/starling.sh",
-          "docs/protocols/model/check.sh",
+          "docs/internals/protocols/model/check.sh",
           "lint/run",
           "scripts/class-archive.sh",
           "scripts/long-tests.sh",
@@ -104,7 +104,9 @@ class PortableScriptsTest {
     }
     copy("scripts/class-times.awk", clone.resolve("scripts/class-times.awk"));
     copy("scripts/skipped-tests.awk", clone.resolve("scripts/skipped-tests.awk"));
-    copy("docs/protocols/model/voters.pml", clone.resolve("docs/protocols/model/voters.pml"));
+    copy(
+        "docs/internals/protocols/model/voters.pml",
+        clone.resolve("docs/internals/protocols/model/voters.pml"));
     for (String module :
         "crdt journal erldist core discovery swarm testkit server".split(" ", -1)) {
       module(clone.resolve("modules").resolve(module));

@@ -26,7 +26,9 @@ class CriticalProcessesTest {
   private static final Duration BOUND = Duration.ofSeconds(150);
   private static final int BUFFER_BYTES = 64 * 1024;
 
-  /** The enlarged window of unacknowledged messages; see {@code docs/protocols/comms.md}. */
+  /**
+   * The enlarged window of unacknowledged messages; see {@code docs/internals/protocols/comms.md}.
+   */
   private static final int MAX_IN_FLIGHT = 8_192;
 
   @Test

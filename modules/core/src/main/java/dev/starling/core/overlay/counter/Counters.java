@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Changes counters, and folds the shares of processes that have ended. See {@code
- * docs/protocols/overlay.md}.
+ * docs/internals/protocols/overlay.md}.
  *
  * <p>A counter is the sum of its shares. Each process adds to a share of its own ({@link Tally})
  * and copies no other, so processes with one name or with copies of one disk count independently.

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Shortens the long version vectors that leave on one connection, and restores those that arrive.
- * See {@code docs/protocols/vectors.md}.
+ * See {@code docs/internals/protocols/vectors.md}.
  *
  * <p><b>Invariant.</b> A restored vector has the digest that its sender has computed.
  */

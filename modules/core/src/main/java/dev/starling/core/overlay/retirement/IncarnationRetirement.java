@@ -21,7 +21,8 @@ import java.util.function.Predicate;
 /**
  * Decides which incarnations to retire, so that the version vector no longer needs a change counter
  * for each of them. An incarnation is retired if it has ended, and all members have had the same
- * changes of it as this node for the retention time. See {@code docs/protocols/overlay.md}.
+ * changes of it as this node for the retention time. See {@code
+ * docs/internals/protocols/overlay.md}.
  *
  * <p>All members must confirm the counter twice, each time with a state sent after the check began:
  * once when the incarnation has ended, and once when the retention time is over, in case a member

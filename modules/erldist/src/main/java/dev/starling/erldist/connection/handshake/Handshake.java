@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * One side of handshake version 6, as a state machine: bytes in, effects out. It uses no clock, no
  * random source and no socket; decisions about the peer come from functions passed to the
- * constructor. The messages are described in docs/protocols/distribution.md.
+ * constructor. The messages are described in docs/internals/protocols/distribution.md.
  *
  * <p>Call {@link #start} first, then {@link #receive} whenever bytes arrive, with the bytes that
  * the previous call left unread in front. Call {@link #peerClosed} or {@link #timedOut} at most

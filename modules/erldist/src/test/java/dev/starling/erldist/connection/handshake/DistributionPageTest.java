@@ -32,9 +32,9 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Verifies that the examples in docs/protocols/distribution.md match the code. */
+/** Verifies that the examples in docs/internals/protocols/distribution.md match the code. */
 class DistributionPageTest {
-  private static final Path PAGE = Path.of("../../docs/protocols/distribution.md");
+  private static final Path PAGE = Path.of("../../docs/internals/protocols/distribution.md");
 
   /** A row of the last table: a description and bytes. */
   private static final Pattern ROW = Pattern.compile("\\| (.+) \\| `([0-9a-f ]+)` \\|");

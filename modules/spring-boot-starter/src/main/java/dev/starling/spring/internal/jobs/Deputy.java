@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the jobs that the commander lacks, each under its lock. See {@code
- * docs/protocols/topology.md}.
+ * docs/internals/protocols/topology.md}.
  *
  * <p>Instances with the same jobs first compete for one further lock, and only its holder asks for
  * those of the jobs. So the jobs of a service stay together, as they do on a commander.

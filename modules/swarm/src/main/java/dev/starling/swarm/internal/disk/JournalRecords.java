@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes the records of the journal, which {@code docs/protocols/journal.md}
+ * Encodes and decodes the records of the journal, which {@code docs/internals/protocols/journal.md}
  * describes. Each record is one of these terms:
  *
  * <ul>

@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of a record, which {@code docs/protocols/outbox.md} describes. */
+/** The bytes of a record, which {@code docs/internals/protocols/outbox.md} describes. */
 final class ChangeFormat {
   private static final int VERSION = 1;
 

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A few ended messages, each as its difference from the one before, without their deadlines. The
- * heap and a snapshot hold the same bytes, which {@code docs/protocols/outbox.md} describes.
+ * heap and a snapshot hold the same bytes, which {@code docs/internals/protocols/outbox.md}
+ * describes.
  */
 final class OutcomeBlock {
   /** With keys, about one sector. */

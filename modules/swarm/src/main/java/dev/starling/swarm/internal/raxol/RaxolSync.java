@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the shared state and the overlays of Raxol nodes equal. For each overlay, one Starling node
- * does this for the whole swarm. {@code docs/protocols/raxol.md} describes the rules, which follow
- * from the behavior of Raxol 2.4.
+ * does this for the whole swarm. {@code docs/internals/protocols/raxol.md} describes the rules,
+ * which follow from the behavior of Raxol 2.4.
  *
  * <p>Runs outside of the event loop; one thread at a time has the lock.
  */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the rights to the Erlang signals of restricted and unlisted names. See {@code
- * docs/protocols/door.md}.
+ * docs/internals/protocols/door.md}.
  */
 public final class ErlangDoor implements Doorkeeper, NodeListener, Callers {
   private static final long YOUNG_NANOS = TimeUnit.MINUTES.toNanos(2);

@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The format of the messages of atomic calls, which {@code docs/protocols/atomic.md} describes. */
+/**
+ * The format of the messages of atomic calls, which {@code docs/internals/protocols/atomic.md}
+ * describes.
+ */
 final class AtomicCodec {
   private static final List<Ask> ASKS = List.of(Ask.values());
   private static final List<Result> RESULTS = List.of(Result.values());

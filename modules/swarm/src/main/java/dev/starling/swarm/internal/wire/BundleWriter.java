@@ -12,9 +12,9 @@ import java.util.zip.Deflater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs the encoded messages for one connection into bundles, which {@code docs/protocols/links.md}
- * describes. A bundle is a sequence of pieces, so that small messages share the headers of Erlang
- * and TCP, and a large one can be overtaken. Not thread-safe.
+ * Packs the encoded messages for one connection into bundles, which {@code
+ * docs/internals/protocols/links.md} describes. A bundle is a sequence of pieces, so that small
+ * messages share the headers of Erlang and TCP, and a large one can be overtaken. Not thread-safe.
  */
 public final class BundleWriter {
   /** In the first byte of a piece: the number of its lane. */

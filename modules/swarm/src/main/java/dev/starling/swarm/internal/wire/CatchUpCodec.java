@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The format of the messages with which a node gets the shared data that it lacks. See {@code
- * docs/protocols/overlay.md}.
+ * docs/internals/protocols/overlay.md}.
  */
 final class CatchUpCodec {
   static final List<MessageType<?>> TYPES =

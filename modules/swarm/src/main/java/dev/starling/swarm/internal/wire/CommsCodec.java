@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The format of user messages, acknowledgements and link states, which {@code
- * docs/protocols/comms.md} and {@code relays.md} describe.
+ * docs/internals/protocols/comms.md} and {@code relays.md} describe.
  */
 final class CommsCodec {
   static final int MAX_LINKS = 1_024;

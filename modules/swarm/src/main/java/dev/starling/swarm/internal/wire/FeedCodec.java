@@ -22,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The format of the messages that {@code docs/protocols/restricted-leaves.md} describes. */
+/**
+ * The format of the messages that {@code docs/internals/protocols/restricted-leaves.md} describes.
+ */
 final class FeedCodec {
   private static final Atom REMOVED = Atom.of("removed");
 

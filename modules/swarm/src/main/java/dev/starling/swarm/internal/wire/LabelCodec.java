@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The format of the messages that {@code docs/protocols/labels.md} describes. */
+/** The format of the messages that {@code docs/internals/protocols/labels.md} describes. */
 final class LabelCodec {
   private static final String RECORDS = "records";
   private static final String LABELS = "labels";

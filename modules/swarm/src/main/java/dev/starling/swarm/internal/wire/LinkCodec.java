@@ -5,7 +5,7 @@ import dev.starling.core.message.LinkMessage.Mark;
 import dev.starling.core.message.LinkMessage.Receipt;
 import java.util.List;
 
-/** The format of marks and receipts, which {@code docs/protocols/links.md} describes. */
+/** The format of marks and receipts, which {@code docs/internals/protocols/links.md} describes. */
 final class LinkCodec {
   private static final List<Load> LEVELS = List.of(Load.NONE, Load.NEARBY, Load.HERE);
 

@@ -11,7 +11,10 @@ import dev.starling.swarm.internal.wire.FieldReader.FieldException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The format of the messages of named locks, which {@code docs/protocols/locks.md} describes. */
+/**
+ * The format of the messages of named locks, which {@code docs/internals/protocols/locks.md}
+ * describes.
+ */
 final class LockCodec {
   private static final String TERM = "term";
   private static final String LOCKS = "locks";

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes and decodes the messages between Starling nodes: terms of the form {@code {starling,
  * Version, Kind, Map}}, sent to the registered name {@code starling}. {@code
- * docs/protocols/starling.md} describes them.
+ * docs/internals/protocols/starling.md} describes them.
  *
  * <p>Unknown keys are ignored. A hello lists the protocol versions of its sender. It keeps the
  * format of version 1 in all later versions.

@@ -26,7 +26,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.ToLongFunction;
 
-/** The format of the outbox's messages, which {@code docs/protocols/outbox.md} describes. */
+/**
+ * The format of the outbox's messages, which {@code docs/internals/protocols/outbox.md} describes.
+ */
 public final class OutboxCodec {
   private static final Value TAG = Value.atom("$outbox");
   private static final TermLimits LIMITS =

@@ -29,8 +29,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The format of the messages of the overlay, which {@code docs/protocols/overlay.md} describes. A
- * message lists each replica once and refers to it by its index in that list.
+ * The format of the messages of the overlay, which {@code docs/internals/protocols/overlay.md}
+ * describes. A message lists each replica once and refers to it by its index in that list.
  */
 final class OverlayCodec {
   private static final Map<OverlayKind, byte[]> KINDS = new HashMap<>();

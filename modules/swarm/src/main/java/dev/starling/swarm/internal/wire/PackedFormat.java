@@ -6,8 +6,9 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The constants of packed deltas, which {@code docs/protocols/packed-deltas.md} describes. A packed
- * delta is one binary, so a node encodes it once for all receivers and builds no terms for it.
+ * The constants of packed deltas, which {@code docs/internals/protocols/packed-deltas.md}
+ * describes. A packed delta is one binary, so a node encodes it once for all receivers and builds
+ * no terms for it.
  */
 final class PackedFormat {
   /** Limits the memory for decoding. A larger delta is sent as terms. */

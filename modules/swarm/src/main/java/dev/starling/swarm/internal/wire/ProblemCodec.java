@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The format of a leaf's problems, which {@code docs/protocols/leaves.md} describes. */
+/** The format of a leaf's problems, which {@code docs/internals/protocols/leaves.md} describes. */
 final class ProblemCodec {
   private static final String ENTRIES = "entries";
   private static final String MORE = "more";

@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** The format of the messages that {@code docs/protocols/leaves.md} describes. */
+/** The format of the messages that {@code docs/internals/protocols/leaves.md} describes. */
 final class RosterCodec {
   private static final String ENTRIES = "entries";
 

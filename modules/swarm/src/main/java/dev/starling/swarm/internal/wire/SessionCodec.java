@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** The format of session messages, which {@code docs/protocols/starling.md} describes. */
+/** The format of session messages, which {@code docs/internals/protocols/starling.md} describes. */
 final class SessionCodec {
   static final int MAX_FEATURES = 64;
 

@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The format of election messages, which {@code docs/protocols/topology.md} describes. */
+/**
+ * The format of election messages, which {@code docs/internals/protocols/topology.md} describes.
+ */
 final class TopologyCodec {
   private static final long MAX_NUMBER = 1L << 62;
   private static final int MAX_PATH = 16;

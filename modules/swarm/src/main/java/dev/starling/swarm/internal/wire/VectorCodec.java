@@ -21,7 +21,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The format of the short forms of version vectors. See {@code docs/protocols/vectors.md}. */
+/**
+ * The format of the short forms of version vectors. See {@code
+ * docs/internals/protocols/vectors.md}.
+ */
 final class VectorCodec {
   /** An entry may take two bytes in a message, and far more in memory. */
   private static final long MAX_ENTRIES = Runtime.getRuntime().maxMemory() / 256;

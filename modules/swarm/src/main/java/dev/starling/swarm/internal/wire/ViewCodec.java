@@ -17,7 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The format of the messages of partial views, which {@code docs/protocols/views.md} describes. */
+/**
+ * The format of the messages of partial views, which {@code docs/internals/protocols/views.md}
+ * describes.
+ */
 final class ViewCodec {
   private static final String RECORDS = "records";
   private static final Atom NONE = Atom.of("none");

@@ -27,7 +27,7 @@ class LockedUpdateTest {
         "update:8f389499cf12f086c841c91b73155344",
         LockedUpdate.nameOf(key("gr\u00f6\u00dfe", "17")));
     assertTrue(
-        Files.readString(Path.of("../../docs/protocols/locks.md"))
+        Files.readString(Path.of("../../docs/internals/protocols/atomic.md"))
             .contains(LockedUpdate.nameOf(key("stock", "bolts"))));
   }
 

@@ -174,7 +174,8 @@ class MessageCodecTest {
 
   static Map<String, byte[]> examples(String page) throws Exception {
     Map<String, byte[]> examples = new HashMap<>();
-    Matcher matcher = EXAMPLE.matcher(Files.readString(Path.of("../../docs/protocols/" + page)));
+    Matcher matcher =
+        EXAMPLE.matcher(Files.readString(Path.of("../../docs/internals/protocols/" + page)));
     while (matcher.find()) {
       examples.put(matcher.group(1), HexFormat.of().parseHex(matcher.group(2).replace("\n", "")));
     }

@@ -46,7 +46,7 @@ public final class MessageTarget implements Target {
   @Override
   public List<byte[]> seeds() throws IOException {
     List<byte[]> seeds = new ArrayList<>();
-    try (Stream<Path> pages = Files.list(Path.of("../../docs/protocols"))) {
+    try (Stream<Path> pages = Files.list(Path.of("../../docs/internals/protocols"))) {
       for (Path page : pages.filter(Files::isRegularFile).sorted().toList()) {
         Matcher example = EXAMPLE.matcher(Files.readString(page));
         while (example.find()) {

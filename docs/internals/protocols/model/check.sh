@@ -4,9 +4,9 @@ set -euo pipefail
 
 here=$(CDPATH='' cd -P "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=scripts/toolchain.sh
-. "$here/../../../scripts/toolchain.sh"
+. "$here/../../../../scripts/toolchain.sh"
 
-usage="usage: docs/protocols/model/check.sh [--long | --without RULE]
+usage="usage: docs/internals/protocols/model/check.sh [--long | --without RULE]
   --long          also searches within larger bounds
   --without RULE  prints a shortest counterexample of the model without that rule"
 
@@ -42,7 +42,7 @@ command -v spin >/dev/null || missing+=(spin)
 command -v gcc >/dev/null || missing+=(gcc libc6-dev)
 [ ${#missing[@]} -eq 0 ] || install_packages "${missing[@]}" || exit 77
 
-work=$here/../../../target/model-$$
+work=$here/../../../../target/model-$$
 mkdir -p "$work"
 trap 'rm -rf "$work"' EXIT
 cd "$work"
