@@ -3,8 +3,8 @@ package com.example.bookings;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.StarlingException;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,7 +75,7 @@ class Api {
   }
 
   @GetMapping("/flags")
-  Set<String> flags() {
+  List<String> flags() {
     return flags.enabled();
   }
 

@@ -1,19 +1,21 @@
 package com.example.bookings;
 
+import dev.starling.core.api.StarlingException;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
 import java.util.Optional;
+import java.util.UUID;
 import org.springframework.stereotype.Service;
 
 /**
  * Books once for each idempotency key. The first request claims the key, does the work, and
- * replaces its claim by the answer. If it fails midway, the claim expires, and a repeat does the
- * work again.
+ * replaces its claim by the answer. If it fails midway, it frees its claim, and a repeat does the
+ * work again. The claim of an instance that has died expires.
  */
 @Service
 class Bookings {
-  /** What is stored for a key: first a claim, and then the answer. */
-  record Progress(String show, boolean done, int seat) {}
+  /** What is stored for a key: first the claim of one attempt, and then the answer. */
+  record Progress(String show, UUID attempt, boolean done, int seat) {}
 
   /** The seat is {@link Show#NO_SEAT} if none was for sale. */
   record Answer(int seat, boolean replayed) {}
@@ -47,18 +49,32 @@ class Bookings {
     }
     limit.admit(tenant);
     String request = tenant + "/" + key;
-    // Unlike an update, this does not renew a claim, however often a client repeats.
-    Optional<Progress> earlier =
-        claims.putIfAbsent(request, new Progress(show, false, Show.NO_SEAT));
+    Progress claim = new Progress(show, UUID.randomUUID(), false, Show.NO_SEAT);
+    Optional<Progress> earlier = claims.putIfAbsent(request, claim);
     if (earlier.isPresent()) {
       return replay(earlier.get(), show);
     }
-    int seat = shows.sell(show, request);
-    if (seat != Show.NO_SEAT) {
-      payments.charge(request);
+    int seat;
+    try {
+      seat = shows.sell(show, request);
+      if (seat != Show.NO_SEAT) {
+        payments.charge(request);
+      }
+    } catch (RuntimeException failure) {
+      free(request, claim, failure);
+      throw failure;
     }
-    answers.update(request, claim -> new Progress(show, true, seat));
+    answers.update(request, old -> new Progress(show, claim.attempt(), true, seat));
     return new Answer(seat, false);
+  }
+
+  /** Leaves the claim of a later attempt alone. */
+  private void free(String request, Progress claim, RuntimeException failure) {
+    try {
+      claims.remove(request, claim);
+    } catch (StarlingException leftToExpire) {
+      failure.addSuppressed(leftToExpire);
+    }
   }
 
   private static Answer replay(Progress earlier, String show) {

@@ -3,7 +3,6 @@ package com.example.bookings;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
 import java.time.InstantSource;
-import java.util.Optional;
 import org.springframework.stereotype.Component;
 
 /** One limit for each tenant on all instances together. Each window has a key of its own. */
@@ -14,7 +13,7 @@ class RateLimit {
   private final InstantSource clock;
 
   RateLimit(Swarm swarm, Settings settings, InstantSource clock) {
-    // A count outlasts its window, for requests that wait for its lock, and clocks that are behind.
+    // A count outlasts its window, for requests that wait for a leader, and clocks that are behind.
     counts =
         swarm
             .map("limits", String.class, Integer.class)
@@ -26,16 +25,8 @@ class RateLimit {
   /** Counts a request, or throws. */
   void admit(String tenant) {
     String key = tenant + "/" + clock.millis() / settings.window().toMillis();
-    // Counts only rise, so the local copy can refuse a flood without asking for the lock.
-    checkRoom(counts.get(key));
-    counts.update(key, count -> checkRoom(count) + 1);
-  }
-
-  private int checkRoom(Optional<Integer> count) {
-    int used = count.orElse(0);
-    if (used >= settings.limit()) {
+    if (counts.update(key, count -> count.orElse(0) + 1) > settings.limit()) {
       throw new Refusal(429, "the tenant has used its " + settings.limit() + " requests");
     }
-    return used;
   }
 }

@@ -34,18 +34,17 @@ class Shows {
     }
   }
 
-  /** Reads this instance's copy, which may lack the latest sales. */
+  /** Sees each confirmed sale, whichever instance has made it. */
   Show get(String name) {
-    return existing(name, shows.get(name));
+    return existing(name, shows.getLatest(name));
   }
 
   /** Returns the seat of a request, or {@link Show#NO_SEAT}. */
   int sell(String name, String request) {
-    // Also writes an unchanged show, so that a majority has what the answer rests on.
     return shows.update(name, old -> existing(name, old).sell(request)).seatOf(request);
   }
 
-  /** The nightly job. An update cannot remove an entry, so it lets the entry expire. */
+  /** The nightly job. A closed show stays for as long as repeats can come. */
   @Scheduled(cron = "${bookings.cron}")
   @CommanderOnly
   void closePastShows() {

@@ -99,6 +99,18 @@ class BookingsTest {
   }
 
   @Test
+  void aFailedPaymentCanBeRepeatedAtOnce() throws Exception {
+    duringPayment =
+        request -> {
+          throw new Refusal(502, "the provider is away");
+        };
+    assertRefused(502, () -> book("a", "k1"));
+    duringPayment = request -> {};
+    assertThat(book("b", "k1")).isEqualTo(new Answer(1, false));
+    assertThat(on("c").shows().get("opera").holders()).containsExactly("acme/k1");
+  }
+
+  @Test
   void theLastSeatIsSoldOnceInAPartition() throws Exception {
     book("a", "k1");
     book("b", "k2");
