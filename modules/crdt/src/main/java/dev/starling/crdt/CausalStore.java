@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -392,6 +393,21 @@ public final class CausalStore<K, V> {
       range.add(write(leaf));
     }
     return range;
+  }
+
+  /**
+   * Passes the keys of at most twice {@code samples} live writes to {@code action}, each with the
+   * part of the store that it stands for. The sum for any group of keys estimates its size, and is
+   * exact in a store of at most that many writes. The time does not grow with the store.
+   *
+   * @param inBytes whether sizes are {@link #heapBytes}, or numbers of writes
+   */
+  @SuppressWarnings("unchecked") // Leaves are made of keys of this type only.
+  public void sample(int samples, boolean inBytes, ObjLongConsumer<K> action) {
+    live.sample(
+        samples,
+        inBytes ? TrieNode::bytes : TrieNode::dots,
+        (leaf, share) -> action.accept((K) leaf.key, share));
   }
 
   /** Returns the position of a key in {@link #range}. It is the same on every machine. */

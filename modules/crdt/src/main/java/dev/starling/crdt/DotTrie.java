@@ -3,6 +3,8 @@ package dev.starling.crdt;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +84,38 @@ final class DotTrie {
       }
     } else {
       action.accept(node);
+    }
+  }
+
+  /**
+   * Lines up all leaves by their weight, and visits those at evenly spaced points. Each comes with
+   * the weight that it stands for, which is its own if there are at most {@code points} leaves.
+   */
+  void sample(int points, ToLongFunction<TrieNode> weight, ObjLongConsumer<Leaf> action) {
+    if (root != null) {
+      long step = root.dots() <= points ? 1 : Math.max(1, weight.applyAsLong(root) / points);
+      sample(root, 0, step, weight, action);
+    }
+  }
+
+  private static void sample(
+      TrieNode node,
+      long start,
+      long step,
+      ToLongFunction<TrieNode> weight,
+      ObjLongConsumer<Leaf> action) {
+    long points = (start + weight.applyAsLong(node)) / step - start / step;
+    if (points == 0) {
+      return;
+    }
+    if (node instanceof Leaf leaf) {
+      action.accept(leaf, points * step);
+      return;
+    }
+    long next = start;
+    for (TrieNode below : node instanceof Branch branch ? branch.children : leaves(node)) {
+      sample(below, next, step, weight, action);
+      next += weight.applyAsLong(below);
     }
   }
 

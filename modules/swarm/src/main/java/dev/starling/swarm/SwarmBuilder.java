@@ -730,9 +730,10 @@ public final class SwarmBuilder {
 
   /**
    * The memory for shared data, in bytes; at least 1 MiB. At the limit, writes that need more fail
-   * with an {@link OverlayException}. Changes of other nodes may use as much again, so all nodes
-   * should have the same limit. {@code docs/reference/limits.md} says what an entry takes. Default:
-   * a quarter of the maximum heap size.
+   * with an {@link OverlayException}; new keys of the largest collection fail from 90 % on. Changes
+   * of other nodes may use as much again, so all nodes should have the same limit. {@code
+   * docs/reference/limits.md} says what an entry takes. Default: a quarter of the maximum heap
+   * size.
    */
   public SwarmBuilder storeMemory(long bytes) {
     if (bytes < MIN_STORE_BYTES) {

@@ -77,7 +77,8 @@ public final class MemoryWarning {
     String effect =
         next == Level.EXHAUSTED
             ? "; changes of other nodes do not fit any more, so this node shows old data;"
-            : "; writes that need more than that are refused;";
+            : "; the largest collection gets no new keys from 90 % on, and writes that need more than"
+                + " the limit are refused;";
     problems.report(
         now.epochMillis(),
         Problem.Kind.STATE,

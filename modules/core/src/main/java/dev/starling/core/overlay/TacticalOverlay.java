@@ -181,6 +181,13 @@ public final class TacticalOverlay implements Protocol {
    */
   public void putAll(Now now, Map<OverlayKey, Value.Dictionary> values, WriteCallback outcome) {
     checkAdmitted();
+    limits.checkOrdinary(now, values, replica.staged());
+    accept(now, values, false, outcome);
+  }
+
+  /** Same as {@link #putAll} for the values of a restore, which may fill the whole store. */
+  public void restoreAll(Now now, Map<OverlayKey, Value.Dictionary> values, WriteCallback outcome) {
+    checkAdmitted();
     limits.check(values, replica.staged());
     accept(now, values, false, outcome);
   }

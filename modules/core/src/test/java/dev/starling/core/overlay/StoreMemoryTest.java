@@ -32,39 +32,43 @@ class StoreMemoryTest {
                 new Random(1));
     Now now = new Now(0, 1_800_000_000_000L);
     overlay.count(now, "hits", 1, WriteCallback.IGNORED);
-    OverlayException refused = fill(overlay, now, "e", KILOBYTE);
+    fill(overlay, now, OverlayKind.ENTITY, "e", KILOBYTE);
+    OverlayException refused = fill(overlay, now, OverlayKind.WAYPOINT, "e", KILOBYTE);
 
     assertEquals(OverlayException.Reason.FULL, refused.reason());
     assertEquals(
         "the shared data takes 0.1 MiB, and the limit of this node (store-memory) is 0.1 MiB, but"
-            + " this write needs 1359 bytes more; remove entries, or start the nodes with more"
+            + " this write needs 1358 bytes more; remove entries, or start the nodes with more"
             + " store-memory",
         refused.getMessage());
     assertTrue(overlay.memory().usedBytes() <= LIMIT);
     assertTrue(overlay.memory().usedBytes() > LIMIT - 2 * KILOBYTE.length());
-    fill(overlay, now, "small", "");
+    fill(overlay, now, OverlayKind.WAYPOINT, "small", "");
     assertThrows(
         OverlayException.class, () -> overlay.count(now, "others", 1, WriteCallback.IGNORED));
 
     overlay.count(now, "hits", Long.MAX_VALUE - 1, WriteCallback.IGNORED);
     overlay.put(now, OverlayKind.ENTITY, "e0", OverlayBench.value("y" + KILOBYTE.substring(1)));
     overlay.put(now, OverlayKind.ENTITY, "e1", OverlayBench.value("short"));
-    overlay.put(now, OverlayKind.ENTITY, "new", OverlayBench.value("short"));
+    overlay.put(now, OverlayKind.WAYPOINT, "new", OverlayBench.value("short"));
     long counterBytes = overlay.memory().usedBytes();
     for (String id : overlay.snapshot().entities().keySet()) {
       assertTrue(overlay.remove(now, OverlayKind.ENTITY, id));
+    }
+    for (String id : overlay.snapshot().waypoints().keySet()) {
+      assertTrue(overlay.remove(now, OverlayKind.WAYPOINT, id));
     }
     assertTrue(overlay.memory().usedBytes() < 2_000, "removed entries give their memory back");
     assertTrue(counterBytes > LIMIT / 2);
   }
 
-  /** Writes entities until one is refused, and returns why. */
+  /** Writes entries until one is refused, and returns why. */
   private static OverlayException fill(
-      TacticalOverlay overlay, Now now, String prefix, String text) {
+      TacticalOverlay overlay, Now now, OverlayKind kind, String prefix, String text) {
     int before = overlay.snapshot().size();
     for (int written = 0; ; written++) {
       try {
-        overlay.put(now, OverlayKind.ENTITY, prefix + written, OverlayBench.value(text));
+        overlay.put(now, kind, prefix + written, OverlayBench.value(text));
       } catch (OverlayException e) {
         assertEquals(before + written, overlay.snapshot().size());
         return e;

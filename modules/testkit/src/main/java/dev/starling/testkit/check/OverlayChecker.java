@@ -170,7 +170,7 @@ public final class OverlayChecker implements Observer {
   private boolean isNearlyFull(Map<OverlayKey, Value.Dictionary> values) {
     TacticalOverlay overlay = self.core().overlay();
     long bytes = values.values().stream().mapToLong(v -> v.heapBytes() + MAX_ENTRY_BYTES).sum();
-    return overlay.staged().heapBytes() + bytes > overlay.memory().limits().limitBytes();
+    return overlay.staged().heapBytes() + bytes > 0.9 * overlay.memory().limits().limitBytes();
   }
 
   /** An operation that has not completed, and the timestamp of the write that it replaces. */

@@ -5,6 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OutcomeUnknownException;
@@ -161,6 +162,27 @@ class LateWritesTest extends ThreeVoters {
     swarm.start(leader);
     swarm.advance(ofSeconds(15));
     assertEquals(Optional.of(2), map(other).take("n"));
+  }
+
+  @Test
+  void claimsLeaveTheLastTenthOfTheStoreToOtherMaps() {
+    swarm.nodes().forEach(swarm::kill);
+    swarm.nodes().forEach(node -> swarm.configure(node, it -> it.storeMemory(1 << 20)));
+    swarm.start("a", "b", "c");
+    swarm.advance(ofSeconds(15));
+    var requests = swarm.node("b").map("requests", String.class, String.class);
+    OverlayException e =
+        assertThrows(
+            OverlayException.class,
+            () -> {
+              for (int i = 0; i < 200; i++) {
+                requests.putIfAbsent("k" + i, "x".repeat(10_000));
+              }
+            });
+    assertTrue(e.getMessage().contains("the map \"requests\" is the largest"), e.getMessage());
+    assertEquals(Optional.empty(), map("c").putIfAbsent("switch", 1));
+    assertEquals(20_000, requests.update("k0", old -> old.orElseThrow().repeat(2)).length());
+    assertTrue(requests.take("k1").isPresent());
   }
 
   @ParameterizedTest

@@ -396,7 +396,7 @@ public final class OverlayReplica {
         values.put(item.key(), item.value());
       }
     }
-    limits.check(values, staged);
+    limits.checkOrdinary(now, values, staged);
     clock.read(now, store);
     try {
       return stage(together(items.stream()), false);

@@ -6,6 +6,7 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.config.OverlayConfig;
 import dev.starling.core.config.OverlayMemory;
+import dev.starling.core.port.Now;
 import dev.starling.core.value.OverlayLimits;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
@@ -23,6 +24,7 @@ import java.util.Objects;
 public final class StoreLimits {
   private final OverlayLimits limits;
   private final OverlayMemory memory;
+  private final LastTenth lastTenth;
   private long crowdedWrites;
 
   /** Received changes need more memory than this node has. None of them was applied. */
@@ -37,6 +39,7 @@ public final class StoreLimits {
   public StoreLimits(OverlayConfig config) {
     this.limits = config.limits();
     this.memory = config.memory();
+    this.lastTenth = new LastTenth(memory, limits.maxKeys());
   }
 
   public OverlayMemory memory() {
@@ -62,6 +65,18 @@ public final class StoreLimits {
         || !CollisionLimit.surelyAllows(keys, store)) {
       checkNewKeys(keys, store);
     }
+  }
+
+  /**
+   * The same for a write of a program, which cannot grow the largest collection in the {@linkplain
+   * LastTenth last tenth}.
+   */
+  public void checkOrdinary(
+      Now now,
+      Map<OverlayKey, Value.Dictionary> values,
+      CausalStore<OverlayKey, Value.Dictionary> store) {
+    check(values, store);
+    lastTenth.check(now, values, store);
   }
 
   private void checkNewKeys(

@@ -71,7 +71,7 @@ record RawStoreView(OverlayWrites writes, CoreAccess loop) implements RestoredSt
               values.put(put.key(), put.value());
             }
           }
-          overlay.putAll(now, values, outcome);
+          overlay.restoreAll(now, values, outcome);
           return values.size();
         });
   }
