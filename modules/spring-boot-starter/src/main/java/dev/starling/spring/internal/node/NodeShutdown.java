@@ -91,8 +91,8 @@ public final class NodeShutdown implements ApplicationListener<ContextClosedEven
       return;
     }
     var order = new ShutdownOrder(context.getBeanFactory());
-    HostedNode node = HostedNode.of(swarm);
-    if (moment != Shutdown.BEFORE_TASKS && node.isReal() && stays(order)) {
+    HostedNode node = swarm == null ? null : HostedNode.of(swarm);
+    if (moment != Shutdown.BEFORE_TASKS && node != null && node.isReal() && stays(order)) {
       node.endCallbacks(topic -> topic.startsWith(EvictionTopic.PREFIX));
     } else {
       leave(caches(), order.mayStillEvict(List.of()));
