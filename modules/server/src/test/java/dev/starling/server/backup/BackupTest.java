@@ -529,13 +529,17 @@ class BackupTest {
   @Test
   void aFullNodeRestoresItsOwnBackupAndASmallOneRefusesIt() throws Exception {
     Swarm a = node("a", builder -> builder.storeMemory(4 << 20));
-    for (int i = 0; i < 65; i++) {
-      done(map(a).put("k" + i, Value.of("x".repeat(60_000))));
+    for (int length : List.of(1, 60_000)) { // Only overwrites reach the last tenth.
+      for (int i = 0; i < 65; i++) {
+        done(map(a).put("k" + i, Value.of("x".repeat(length))));
+      }
     }
     String backup = backup(a);
     map(a).entries().keySet().forEach(key -> done(map(a).put(key, Value.of("y".repeat(60_000)))));
     Swarm small = node("b", builder -> builder.storeMemory(1 << 20));
 
+    assertEquals(new Counts(65, 0, 0, 0), restore(a, backup, Mode.OVERWRITE).values());
+    map(a).entries().keySet().forEach(key -> done(map(a).remove(key)));
     assertEquals(new Counts(65, 0, 0, 0), restore(a, backup, Mode.OVERWRITE).values());
     assertEquals(
         OverlayException.Reason.FULL,

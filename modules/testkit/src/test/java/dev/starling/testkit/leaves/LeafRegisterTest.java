@@ -228,10 +228,13 @@ class LeafRegisterTest {
     fleet.swarm.start(A);
     pass(10);
     var filler = fleet.clocks.map(A);
+    var lastTenth = fleet.swarm.node(A).map("last-tenth", String.class, String.class);
     for (int round = 0; round < 2; round++) {
       for (int bytes = 32_768; bytes > 0; bytes /= 2) {
         for (int i = 0; i < 40; i++) {
-          var unused = filler.put(bytes + " " + i, "x".repeat(bytes)).exceptionally(full -> null);
+          for (var map : List.of(filler, lastTenth)) {
+            var unused = map.put(bytes + " " + i, "x".repeat(bytes)).exceptionally(full -> null);
+          }
           fleet.swarm.advance(ofSeconds(1).dividedBy(50));
         }
       }
@@ -241,7 +244,9 @@ class LeafRegisterTest {
       assertTrue(fleet.problems(A).contains("register-unwritten"), fleet.problems(A)::toString);
       fleet.swarm.kill(TRUCK);
       pass(100);
-      filler.entries().keySet().forEach(key -> fleet.clocks.await(filler.remove(key)));
+      for (var map : List.of(filler, lastTenth)) {
+        map.entries().keySet().forEach(key -> fleet.clocks.await(map.remove(key)));
+      }
       pass(200);
       assertEquals(List.of(), fleet.problems(A));
       assertEquals(1, fleet.entries(A).size());
