@@ -1,6 +1,7 @@
 package dev.starling.testkit.data;
 
 import static dev.starling.testkit.Internals.worldOf;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,6 +15,7 @@ import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.SharedMap;
 import dev.starling.testkit.support.ThreeVoters;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -94,6 +96,46 @@ class LateWritesTest extends ThreeVoters {
     assertEndsWith(null);
   }
 
+  /** The second leader changes a value that the first one has removed, and both are cut off. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLateRemovalThatWasSeenStays(boolean claims) {
+    swarm.nodes().forEach(swarm::kill);
+    for (String node : swarm.nodes()) {
+      swarm.configure(node, it -> it.dataDirectory(Path.of("data")));
+      swarm.start(node);
+      swarm.advance(ofSeconds(1));
+    }
+    swarm.advance(ofSeconds(15));
+    map("b").putIfAbsent("n", 1);
+    swarm.advance(ofSeconds(1));
+    worldOf(swarm).disks().stall("a", ofMillis(500));
+    var unused = map("a").async().take("n");
+    swarm.advance(ofMillis(200));
+    isolate("a");
+    swarm.advance(ofMinutes(2));
+    String second = swarm.node("b").topology().commander().orElseThrow().node();
+    String third = second.equals("b") ? "c" : "b";
+    assertThrows(
+        OutcomeUnknownException.class,
+        () ->
+            map(second)
+                .update(
+                    "n",
+                    old -> {
+                      isolate(second);
+                      return old.orElseThrow() + 1;
+                    }));
+    swarm.heal("a", third);
+    swarm.advance(ofSeconds(30));
+
+    SharedMap<String, Integer> brief = map(third).expireAfterWrite(ofSeconds(5));
+    assertEquals(Optional.empty(), claims ? brief.putIfAbsent("n", 3) : brief.getLatest("n"));
+    swarm.advance(ofMinutes(2));
+
+    assertEndsWith(null);
+  }
+
   @Test
   void callsForAbsentKeysLeaveNoMarkers() {
     writeWhileCut(map("a"), 2);
@@ -101,6 +143,23 @@ class LateWritesTest extends ThreeVoters {
       assertEquals(Optional.empty(), map("b").take("unknown" + i));
     }
     assertEquals(Set.of(), hidden().markers());
+  }
+
+  @Test
+  void norDoTheyAfterTwoLeadersHaveCrashed() {
+    map("b").putIfAbsent("n", 1);
+    swarm.advance(ofSeconds(1));
+    swarm.kill("a");
+    swarm.add("d", "e");
+    swarm.start("d", "e");
+    swarm.advance(ofMinutes(10));
+    map("d").update("n", old -> 2);
+    swarm.kill(swarm.node("d").topology().commander().orElseThrow().node());
+
+    assertEquals(Optional.empty(), map("e").take("unknown"));
+    AtomicEntries hidden =
+        worldOf(swarm).requireProcess("e").core().overlay().stamped().atomicEntries();
+    assertEquals(List.of(3, 0), List.of(hidden.terms().size(), hidden.markers().size()));
   }
 
   @Test

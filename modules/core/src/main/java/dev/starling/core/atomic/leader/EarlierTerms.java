@@ -97,7 +97,8 @@ final class EarlierTerms {
     long waitedMillis = latest == null || latest.open() ? 0 : latest.waitedMillis();
     sinceNanos = now.nanos() - Math.min(waitedMillis, doubtNanos / 1_000_000) * 1_000_000;
     long epoch = latest == null ? 1 : latest.epoch() + 1;
-    OwnTerm term = new OwnTerm(epoch, first, store.self(), copies.vector(), leaseNanos);
+    OwnTerm term =
+        new OwnTerm(epoch, first, store.self(), copies.vector(), seenBefore(epoch), leaseNanos);
     own = term.key;
     return term;
   }
@@ -130,6 +131,29 @@ final class EarlierTerms {
   /** Returns whether a write of an earlier term can still arrive. */
   boolean isInDoubt() {
     return !terms().isEmpty() && anyOpen && !settled;
+  }
+
+  /**
+   * Returns whether an open term has begun without some of what this node has of earlier ones. Its
+   * late write of an absent key need not be a creation then: it may have changed a removed value.
+   */
+  boolean mayHaveMissedARemoval() {
+    return isInDoubt() && terms.stream().anyMatch(term -> term.open() && hasMissed(term));
+  }
+
+  private boolean hasMissed(TermEntry term) {
+    Value.Sequence seen = seenBefore(term.epoch());
+    return !seen.elements().isEmpty() && !seen.equals(term.seen());
+  }
+
+  /** Returns the last change that this node has of each earlier term. */
+  private Value.Sequence seenBefore(long epoch) {
+    return new Value.Sequence(
+        terms.stream()
+            .filter(term -> term.epoch() < epoch)
+            .map(term -> term.open() ? copies.vector().get(term.writer()) : term.dot().counter())
+            .<Value>map(Value::of)
+            .toList());
   }
 
   /** Returns whether there is work for a leader that gets no calls. */

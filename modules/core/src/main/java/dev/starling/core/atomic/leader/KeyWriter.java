@@ -170,7 +170,9 @@ final class KeyWriter {
 
   /** A late write of an inherited value can have any life, and so outlive its successor. */
   private boolean mayOutlive(OwnTerm term, @Nullable Write<OverlayKey, Value.Dictionary> present) {
-    return present != null && present.stamp() <= term.first && earlier.hasSpareMarkers();
+    return present == null
+        ? earlier.mayHaveMissedARemoval()
+        : present.stamp() <= term.first && earlier.hasSpareMarkers();
   }
 
   private long lifeMillis(Now now, Write<OverlayKey, Value.Dictionary> write) {
@@ -190,9 +192,8 @@ final class KeyWriter {
       OverlayKey key,
       @Nullable Write<OverlayKey, Value.Dictionary> present,
       boolean voids) {
-    boolean expires = present != null && SharedEntry.ttlMillis(present.value()) > 0;
-    Item marker =
-        voids || (expires && mayOutlive(term, present)) ? earlier.marker(term, key) : null;
+    boolean goes = present == null || SharedEntry.ttlMillis(present.value()) > 0;
+    Item marker = voids || (goes && mayOutlive(term, present)) ? earlier.marker(term, key) : null;
     if (present == null) {
       // A void write, or one that has expired by a clock which could still be corrected.
       boolean hides = marker != null || store.staged().get(key) != null;

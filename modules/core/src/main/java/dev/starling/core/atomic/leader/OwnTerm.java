@@ -1,6 +1,7 @@
 package dev.starling.core.atomic.leader;
 
 import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.crdt.HybridClock;
@@ -31,16 +32,24 @@ final class OwnTerm {
   /** What this node had after the survey. */
   final VersionVector inherited;
 
+  private final Value seen;
   private final long ahead;
   private long last;
   private long reserved;
   private long allowed;
 
-  OwnTerm(long epoch, long first, Replica writer, VersionVector inherited, long leaseNanos) {
+  OwnTerm(
+      long epoch,
+      long first,
+      Replica writer,
+      VersionVector inherited,
+      Value seen,
+      long leaseNanos) {
     this.epoch = epoch;
     this.first = first;
     this.writer = writer;
     this.inherited = inherited;
+    this.seen = seen;
     this.key = AtomicEntries.termKey(epoch, writer);
     this.ahead = Math.max(HybridClock.stamp(leaseNanos / 1_000_000, 0), 4 * ROOM);
     this.last = repeatStamp();
@@ -84,7 +93,7 @@ final class OwnTerm {
       return null;
     }
     reserved = Math.max(reserved + 1, Math.max(time + ahead, last + 4 * ROOM));
-    return new Item(key, reserved, TermEntry.encode(epoch, true, 0), 0, null);
+    return new Item(key, reserved, TermEntry.encode(epoch, true, 0, seen), 0, null);
   }
 
   /** A majority has a reservation. */
@@ -99,6 +108,6 @@ final class OwnTerm {
 
   /** Returns the last entry. It gives up the rest of the reservation. */
   Item close(long waitedMillis) {
-    return new Item(key, last + 1, TermEntry.encode(epoch, false, waitedMillis), 0, null);
+    return new Item(key, last + 1, TermEntry.encode(epoch, false, waitedMillis, seen), 0, null);
   }
 }

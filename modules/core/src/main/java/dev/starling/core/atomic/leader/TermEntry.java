@@ -7,6 +7,7 @@ import dev.starling.crdt.Dot;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.Write;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The hidden entry of one term. Its timestamp is the <i>reservation</i>, which is above those of
@@ -15,18 +16,31 @@ import java.util.Map;
  *
  * @param epoch rises with each term that writes
  * @param waitedMillis for how long leaders had waited for an open term when this one closed
+ * @param seen what its leader had of the earlier terms when it began
  */
 record TermEntry(
-    OverlayKey key, Dot dot, long reservation, long epoch, boolean open, long waitedMillis) {
+    OverlayKey key,
+    Dot dot,
+    long reservation,
+    long epoch,
+    boolean open,
+    long waitedMillis,
+    @Nullable Value seen) {
   private static final int FORMAT = 1;
 
-  static Value.Dictionary encode(long epoch, boolean open, long waitedMillis) {
+  static Value.Dictionary encode(long epoch, boolean open, long waitedMillis, Value seen) {
     return Value.map(
         Map.of(
-            "format", Value.of(FORMAT),
-            "epoch", Value.of(epoch),
-            "open", Value.of(open),
-            "waited", Value.of(waitedMillis)));
+            "format",
+            Value.of(FORMAT),
+            "epoch",
+            Value.of(epoch),
+            "open",
+            Value.of(open),
+            "waited",
+            Value.of(waitedMillis),
+            "seen",
+            seen));
   }
 
   /** An entry that cannot be read counts as open, which is safe. */
@@ -38,7 +52,8 @@ record TermEntry(
         write.stamp(),
         number(fields, "epoch"),
         !Value.of(false).equals(fields.get(Value.of("open"))),
-        number(fields, "waited"));
+        number(fields, "waited"),
+        fields.get(Value.of("seen")));
   }
 
   private static long number(Map<Value, Value> fields, String name) {
