@@ -126,9 +126,13 @@ public final class ApiServer implements AutoCloseable {
   }
 
   private ChannelFuture handle(Exchange exchange) {
+    return perform(exchange, () -> route(exchange));
+  }
+
+  private ChannelFuture perform(Exchange exchange, Exchange.Step step) {
     try {
-      route(exchange);
-      return exchange.end();
+      step.run();
+      return exchange.end(rest -> perform(exchange, rest));
     } catch (ApiError e) {
       return exchange.fail(e);
     } catch (InterruptedException e) {
@@ -167,7 +171,7 @@ public final class ApiServer implements AutoCloseable {
       }
     }
     List<String> methods = there.stream().map(endpoint -> endpoint.method().name()).toList();
-    exchange.header("Allow", String.join(", ", methods));
+    exchange.header("Allow", String.join(", ", methods).replace("GET", "GET, HEAD"));
     if (!method.equals("OPTIONS")) {
       throw new ApiError(
           HttpStatus.METHOD_NOT_ALLOWED,

@@ -215,7 +215,7 @@ class ApiTest {
     HttpResponse<String> response = api.send("POST", "/api/v1/nodes");
 
     assertProblem(405, response);
-    assertEquals("GET", response.headers().firstValue("Allow").orElse("none"));
+    assertEquals("GET, HEAD", response.headers().firstValue("Allow").orElse("none"));
   }
 
   @Test

@@ -44,6 +44,7 @@ class ConditionalPutTest {
   private final List<AutoCloseable> started = new ArrayList<>();
   private Swarm node;
   private Api api;
+  private int refused;
 
   @AfterEach
   void stop() throws Exception {
@@ -115,12 +116,74 @@ class ConditionalPutTest {
     put(204, "k", "2", MATCH, ", \"a,b\" ,W/\"c\",, " + tag("k") + ",");
     put(204, "k", "3", MATCH, first, MATCH, tag("k"));
     put(204, "k", "4", MATCH, "*");
-    assertTrue(
-        put(412, "k", "5", MATCH, "W/" + tag("k")).headers().map().containsKey("Starling-Warning"));
-    for (String header : List.of(MATCH, NONE_MATCH)) {
-      HttpResponse<String> read =
-          api.get(MAP + "k", header, header.equals(MATCH) ? first : tag("k"));
-      assertEquals("200 4", read.statusCode() + " " + read.body());
+    put(412, "k", "5", NONE_MATCH, "W/" + tag("k"));
+    put(412, "k", "5", MATCH, tag("k"), NONE_MATCH, "*");
+    put(204, "k", "5", NONE_MATCH, first);
+    put(204, "k", "6", MATCH, tag("k"), "If-Unmodified-Since", "Sat, 01 Jan 2000 00:00:00 GMT");
+  }
+
+  private String answer(String method, String key, String... headers) throws Exception {
+    HttpResponse<String> answer = api.send(method, MAP + key, "", headers);
+    return (answer.statusCode() + (answer.statusCode() < 400 ? " " + answer.body() : "")).strip();
+  }
+
+  @Test
+  void aReadFollowsItsConditions() throws Exception {
+    start();
+    put(204, "k", "1");
+    String tag = tag("k");
+    for (String key : List.of("k", "k?latest=true")) {
+      assertEquals("200 1", answer("GET", key, MATCH, tag, NONE_MATCH, "\"other\""));
+      assertEquals("304", answer("GET", key, NONE_MATCH, "\"other\", " + tag));
+      assertEquals("304", answer("HEAD", key, NONE_MATCH, "W/" + tag));
+      assertEquals("412", answer("GET", key, MATCH, "\"other\"", NONE_MATCH, tag));
+      assertEquals("404", answer("GET", "no" + key, MATCH, tag));
+      assertEquals(List.of(tag), api.get(MAP + key, NONE_MATCH, "*").headers().allValues("ETag"));
+    }
+  }
+
+  @Test
+  void aTagThatAProxyHasChangedEndsTheLoop() throws Exception {
+    start();
+    put(204, "k", "1");
+    for (String changed : List.of("W/" + tag("k"), tag("k").replaceAll("\"$", "-gzip\""))) {
+      assertTrue(put(422, "k", "2", MATCH, changed).body().contains("A proxy has"));
+      assertEquals("422", answer("DELETE", "k", MATCH, changed));
+    }
+  }
+
+  @Test
+  void aRemovalFollowsItsCondition() throws Exception {
+    start();
+    put(204, "k", "1");
+    String tag = tag("k");
+    assertEquals("412", answer("DELETE", "k", MATCH, "\"other\""));
+    assertEquals("412", answer("DELETE", "k", NONE_MATCH, "*"));
+    assertEquals("204", answer("DELETE", "k", MATCH, tag));
+    assertEquals("404", answer("DELETE", "k", MATCH, tag));
+    assertEquals("404", answer("GET", "k"));
+  }
+
+  @Test
+  void oneClientTakesAValue() throws Exception {
+    start();
+    List<Api> servers = List.of(api, serve(startPeer()));
+    for (int round = 0; round < 10; round++) {
+      put(204, "k", String.valueOf(round), NONE_MATCH, "*");
+      assertEquals(String.valueOf(round), servers.get(1).get(MAP + "k?latest=true").body());
+      List<FutureTask<HttpResponse<String>>> takers = new ArrayList<>();
+      for (int i = 0; i < 6; i++) {
+        Api server = servers.get(i % 2);
+        takers.add(new FutureTask<>(() -> server.send("DELETE", MAP + "k", "", MATCH, "*")));
+        new Thread(takers.get(i)).start();
+      }
+      List<String> winners = new ArrayList<>();
+      for (var taker : takers) {
+        if (taker.get().statusCode() != 404) {
+          winners.add(taker.get().statusCode() + " " + taker.get().body());
+        }
+      }
+      assertEquals(List.of("200 " + round), winners);
     }
   }
 
@@ -132,10 +195,9 @@ class ConditionalPutTest {
     for (String list : List.of("", ",", tag.replace("\"", ""), tag + tag, tag + ", *", "x" + tag)) {
       put(422, "k", "2", MATCH, list);
     }
-    put(422, "k", "2", NONE_MATCH, "\"other\"");
-    put(422, "k", "2", MATCH, tag, NONE_MATCH, "*");
+    put(422, "k", "2", NONE_MATCH, "other");
+    put(400, "k", "2", "Content-Range", "bytes 0-0/5");
     put(422, "k", "2", "If-Unmodified-Since", "Sun, 03 Jan 2027 00:00:00 GMT");
-    put(422, "k", "2", MATCH, tag, "If-Unmodified-Since", "Sun, 03 Jan 2027 00:00:00 GMT");
     put(422, "k?ttl=0", "2", MATCH, tag);
     put(422, "x".repeat(189), "2", NONE_MATCH, "*");
     put(413, "k", '"' + "x".repeat(70_000) + '"', MATCH, tag);
@@ -147,7 +209,9 @@ class ConditionalPutTest {
   void noCacheMayKeepATag() throws Exception {
     start();
     stock(node).put("bolts", 1).toCompletableFuture().join();
-    assertEquals(List.of("no-store"), api.get(MAP + "bolts").headers().allValues("Cache-Control"));
+    assertEquals(
+        List.of("no-store, no-transform"),
+        api.get(MAP + "bolts").headers().allValues("Cache-Control"));
   }
 
   @Test
@@ -155,6 +219,8 @@ class ConditionalPutTest {
     api = serve(node("a", it -> it));
     String refusal = put(403, "k", "1", NONE_MATCH, "*").body();
     assertTrue(refusal.contains("voters") && refusal.contains("Nothing was written"), refusal);
+    assertEquals("403", answer("GET", "k?latest=true"));
+    assertEquals("403", answer("DELETE", "k", MATCH, "*"));
   }
 
   @Test
@@ -180,6 +246,7 @@ class ConditionalPutTest {
       String text = put(504, "k?ack=one&ackTimeout=50ms", "1", header, "*").body();
       assertTrue(text.contains("Outcome unknown") && text.contains("twice"), text);
       assertFalse(text.contains("harmless") || text.contains("Nothing was"), text);
+      assertFalse(text.contains("outcome unknown"), text);
     }
     Swarm peer = startPeer();
     HttpResponse<String> answer = put(204, "k?ack=all&ttl=1h", "2", MATCH, "*");
@@ -202,7 +269,7 @@ class ConditionalPutTest {
     }
   }
 
-  /** Holds the lock of a key until the result is completed. */
+  /** Holds the turn of a key until the result is completed. */
   private CompletableFuture<Integer> block(String key) {
     CompletableFuture<Boolean> held = new CompletableFuture<>();
     CompletableFuture<Integer> next = new CompletableFuture<>();
@@ -221,14 +288,30 @@ class ConditionalPutTest {
     return next;
   }
 
-  private void awaitWaiters(int count) throws Exception {
-    Await.until(
-        count + " requests wait",
-        () ->
-            api.get("/metrics")
-                .body()
-                .lines()
-                .anyMatch(it -> it.matches("starling_locks_waiting " + count + "(\\.0)?")));
+  /** Sends a request on a connection of its own. A PUT writes 9 if the entry exists. */
+  private Socket begin(String call) throws Exception {
+    Socket client = api.connect();
+    started.add(0, client);
+    String rest = call.startsWith("PUT") ? "If-Match: *\r\nContent-Length: 1\r\n\r\n9" : "\r\n";
+    String request = call + " HTTP/1.1\r\nHost: localhost\r\n" + rest;
+    client.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+    return client;
+  }
+
+  private static String status(Socket client) throws Exception {
+    return new String(client.getInputStream().readNBytes(12), StandardCharsets.US_ASCII)
+        .substring(9);
+  }
+
+  /** Fills the share of one key or lock, and returns the connections that wait. */
+  private List<Socket> flood(String call) throws Exception {
+    List<Socket> waiters = new ArrayList<>();
+    for (int i = 0; i <= 512; i++) {
+      waiters.add(begin(call));
+    }
+    Await.until("one is refused", () -> api.timesExceeded("requests") > refused);
+    refused++;
+    return waiters;
   }
 
   @Test
@@ -241,49 +324,43 @@ class ConditionalPutTest {
             .asString();
     put(204, "k?lease=" + lease, "1", NONE_MATCH, "*");
     CompletableFuture<Integer> holder = block("k");
-    FutureTask<?> late = new FutureTask<>(() -> put(409, "k?lease=" + lease, "2", MATCH, "*"));
-    new Thread(late).start();
-    awaitWaiters(1);
+    Socket late = begin("PUT " + MAP + "k?lease=" + lease);
+    put(204, "later", "1", NONE_MATCH, "*");
+    assertEquals(0, late.getInputStream().available());
     assertEquals(204, api.send("DELETE", "/api/v1/locks/job/" + lease).statusCode());
     holder.complete(7);
-    late.get();
+    assertEquals("409", status(late));
     put(409, "k?lease=" + lease, "2", MATCH, "*");
     assertEquals("7", api.get(MAP + "k").body());
   }
 
   @Test
   @Tag("full")
-  void waitersUseThePlacesOfLocksAndAreWithdrawnWhenTheyDisconnect() throws Exception {
+  void aFloodLeavesRoomForOthersAndEndsWithItsClients() throws Exception {
     start();
-    String request =
-        "PUT " + MAP + "k HTTP/1.1\r\nHost: localhost\r\nIf-Match: *\r\nContent-Length: 1\r\n\r\n9";
+    put(204, "k", "1");
     CompletableFuture<Integer> holder = block("k");
-    for (int round = 0; round < 2; round++) {
-      List<Socket> waiters = new ArrayList<>();
-      // The place of the last round's probe may not be free yet, so a waiter can be refused.
-      Await.until(
-          "further conditional writes are refused",
-          () -> {
-            for (int i = waiters.isEmpty() ? 100 : 1; i > 0; i--) {
-              Socket waiter = api.connect();
-              waiters.add(waiter);
-              started.add(0, waiter);
-              waiter.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-            }
-            return api.get("/metrics").body().contains("starling_locks_waiting 64");
-          });
-      put(503, "free", "1", NONE_MATCH, "*");
-      assertEquals(503, api.send("POST", "/api/v1/locks/free").statusCode());
-      assertEquals(200, api.get("/health/live").statusCode());
-      put(204, "plain", "1");
-      for (Socket waiter : waiters) {
-        waiter.close();
-      }
-      awaitWaiters(0);
+    assertEquals(201, api.send("POST", "/api/v1/locks/job?wait=1m&ttl=1h").statusCode());
+    List<Socket> writers = flood("PUT " + MAP + "k");
+    flood("GET " + MAP + "k?latest=true");
+    flood("POST /api/v1/locks/job?wait=1m");
+    put(204, "free", "1", NONE_MATCH, "*");
+    assertEquals("200 1", answer("GET", "free?latest=true"));
+    assertEquals(201, api.send("POST", "/api/v1/locks/free").statusCode());
+    put(204, "plain", "1");
+    assertEquals(0, api.timesExceeded("connections"));
+    for (Socket writer : writers) {
+      writer.shutdownOutput();
+      String answer = new String(writer.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      assertTrue(answer.isEmpty() || answer.startsWith("HTTP/1.1 503"), answer);
     }
+    put(204, "free", "2", MATCH, "*");
     holder.complete(7);
     assertEquals(8, stock(node).update("k", old -> old.orElseThrow() + 1));
+    put(204, "k", "9", MATCH, "*");
   }
+
+  private record Bolts(int count, List<String> ids) {}
 
   @Test
   void theScriptOfTheManualLosesNoAdditionBesideUpdate() throws Exception {
@@ -292,30 +369,36 @@ class ConditionalPutTest {
         new ProcessBuilder(
                 "sh",
                 "-c",
-                "[ \"$(curl -so /dev/null -w '%header{starling-api}' $0/health/live)\" = 1 ]",
+                "command -v jq && [ \"$(curl -so /dev/null -w '%header{starling-api}' $0/health/live)\" = 1 ]",
                 api.url().toString())
             .start();
-    assumeTrue(probe.waitFor() == 0, "needs curl 7.84 or later");
+    assumeTrue(probe.waitFor() == 0, "needs jq, and curl 7.84 or later");
     String page = Files.readString(Path.of("..", "..", "docs", "reference", "http.md"));
     int start = page.indexOf("url=", page.indexOf("## Change a value atomically"));
     String script = page.substring(start, page.indexOf("```", start));
     Swarm peer = startPeer();
     List<Process> clients = new ArrayList<>();
+    // The last client's library repeats each write, and shows only the second answer.
+    String repeating =
+        "curl() { case $* in *PUT*) command curl \"$@\" >/dev/null; esac; command curl \"$@\"; }\n";
     for (Api server : List.of(api, serve(peer), api)) {
-      String once = script.replace("http://127.0.0.1:4040", server.url().toString());
+      String once =
+          (clients.size() == 2 ? repeating : "")
+              + script.replace("http://127.0.0.1:4040", server.url().toString());
       Process client =
           new ProcessBuilder("sh", "-c", "for i in 1 2 3 4; do sh -c \"$0\" || exit; done", once)
               .start();
       started.add(0, client::destroyForcibly);
       clients.add(client);
     }
-    Await.until("a script has created it", () -> stock(peer).get("bolts").isPresent());
+    SharedMap<String, Bolts> stock = peer.map("stock", String.class, Bolts.class);
+    Await.until("a script has created it", () -> stock.get("bolts").isPresent());
     for (int i = 0; i < 20; i++) {
-      stock(peer).update("bolts", old -> old.orElseThrow() + 1);
+      stock.update("bolts", old -> new Bolts(old.orElseThrow().count + 1, old.orElseThrow().ids));
     }
     for (Process client : clients) {
       assertEquals(0, client.waitFor());
     }
-    assertEquals(3 * 4 + 20, stock(node).update("bolts", old -> old.orElseThrow()));
+    assertEquals(3 * 4 + 20, stock.getLatest("bolts").orElseThrow().count);
   }
 }

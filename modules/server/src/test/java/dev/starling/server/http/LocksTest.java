@@ -187,7 +187,7 @@ class LocksTest {
       Await.until(
           "requests are refused",
           () -> {
-            for (int i = waiters.isEmpty() ? 100 : 1; i > 0; i--) {
+            for (int i = waiters.isEmpty() ? 520 : 1; i > 0; i--) {
               Socket waiter = api.connect();
               waiters.add(waiter);
               waiter.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));

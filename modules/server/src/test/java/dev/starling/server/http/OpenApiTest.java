@@ -205,7 +205,7 @@ class OpenApiTest {
         List.of("overlay", "maps", "maps/m", "sets", "sets/s", "counters", "entries")) {
       get(list, list + "?limit=1");
     }
-    get("maps/m/k", "counters/c");
+    get("maps/m/k", "maps/m/k?latest=true", "counters/c");
     for (String list : List.of("maps/m", "sets/s")) {
       call(204, "PUT " + list + "/gone", list.equals("maps/m") ? "1" : "");
       assertEquals("1", call(200, "POST " + list + "?ack=all", "{\"remove\":[\"gone\",\"x\"]}"));

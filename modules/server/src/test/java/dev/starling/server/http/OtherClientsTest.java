@@ -29,7 +29,7 @@ class OtherClientsTest {
       for (Api any : List.of(api, starting)) {
         for (Endpoint endpoint : Api.endpoints(any.handle).all()) {
           String path = endpoint.path().replace("{file}", "app.js").replaceAll("\\{[a-z]+}", "any");
-          boolean endless = path.endsWith(any == api ? "/events" : "/v1/events");
+          boolean endless = path.matches(any == api ? ".*/(events|topics/any)" : ".*/v1/events");
           if (endpoint.method() == HttpMethod.GET && !(endless && any == api)) {
             HttpResponse<String> head = any.send("HEAD", path);
             HttpResponse<String> get = endless ? head : any.get(path);
@@ -51,7 +51,7 @@ class OtherClientsTest {
     try (Api api = Api.started()) {
       HttpResponse<String> options = api.send("OPTIONS", "/api/v1/messages");
       assertEquals(204, options.statusCode());
-      assertEquals("GET, POST", options.headers().firstValue("Allow").orElse(""));
+      assertEquals("GET, HEAD, POST", options.headers().firstValue("Allow").orElse(""));
       assertEquals(204, api.send("OPTIONS", "/").statusCode());
       for (String method : List.of("PATCH", "PROPFIND", "TRACE", "DELETE", "PUT")) {
         assertEquals(405, api.send(method, "/api/v1/nodes").statusCode(), method);

@@ -60,12 +60,12 @@ class RequestInputTest {
   }
 
   @Test
-  void aConditionOnAnotherChangeThanThePutOfAnEntryIsRefused() throws Exception {
+  void aConditionOnAnotherChangeThanThatOfAnEntryIsRefused() throws Exception {
     assertEquals(204, send("PUT", "/maps/conditions/k", "1").statusCode());
     for (String header : List.of("If-Match", "If-None-Match", "If-Unmodified-Since")) {
       for (String call :
           List.of(
-              "DELETE maps/conditions/k",
+              "DELETE sets/conditions/k",
               "POST maps/conditions",
               "PUT sets/conditions/k",
               "PUT overlay/entities/k")) {

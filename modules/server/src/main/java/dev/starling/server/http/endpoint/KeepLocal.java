@@ -19,8 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write that happens only if this node's own copy lacks the key. Unlike {@link ConditionalPut},
- * it takes no lock, so it needs no voters, and does not see a write that is still on another node.
+ * A write that happens only if this node's own copy lacks the key. Unlike {@link AtomicEntry}, it
+ * asks no leader, so it needs no voters, and does not see a write that is still on another node.
  */
 record KeepLocal(Swarm swarm, RestoredStore store) {
   static final String PARAMETER = "keepLocal";

@@ -56,14 +56,15 @@ record LeasedWrite(Endpoint write, Function<String, @Nullable Lease> leases) imp
     if (lease == null || !lease.isCurrent()) {
       throw ended();
     }
+    // A conditional write waits for its key, and the lease can end meanwhile.
+    exchange.explainErrors(
+        e ->
+            exchange.isConditional() && e.status() == HttpStatus.FORBIDDEN && !lease.isCurrent()
+                ? ended()
+                : e);
     LeaseScope scope = LeaseScope.enter(lease);
     try {
       write.handle(exchange);
-    } catch (ApiError e) {
-      // A conditional write waits for the lock of its key, and the lease can end meanwhile.
-      boolean isLate =
-          exchange.isConditional() && e.status() == HttpStatus.FORBIDDEN && !lease.isCurrent();
-      throw isLate ? ended() : e;
     } finally {
       scope.close();
     }

@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -127,7 +126,7 @@ final class LocksEndpoint {
         lock.remaining().toMillis());
   }
 
-  private void acquire(Exchange exchange) throws InterruptedException {
+  private void acquire(Exchange exchange) {
     Query query = new Query(exchange);
     Duration wait = Duration.ofMillis(query.number("waitMs", 0, MAX_MILLIS, 0));
     Duration ttl = Duration.ofMillis(query.number("ttlMs", MAX_MILLIS, DEFAULT_TTL_MILLIS));
@@ -142,15 +141,10 @@ final class LocksEndpoint {
                     .atMost(longer(ttl, minimum)));
     boolean alone = query.choice("data", Data.SHARED) == Data.NONE;
     CompletableFuture<Lease> granted = (alone ? lock.withoutSharedData() : lock).acquireAsync(wait);
-    Lease lease;
-    try {
-      exchange.keepOpenFor(granted);
-      lease = await(exchange.cancelledIfClientLeaves(granted));
-    } catch (CancellationException e) {
-      throw new ApiError(HttpStatus.BAD_REQUEST, "The client has closed its connection.");
-    } finally {
-      granted.cancel(false);
-    }
+    exchange.answerAfter(granted, () -> hold(exchange, await(granted), ttl, minimum));
+  }
+
+  private void hold(Exchange exchange, Lease lease, Duration ttl, Duration minimum) {
     String id = UUID.randomUUID().toString();
     byId.put(id, new Held(lease, ttl, System.nanoTime() + minimum.toNanos()));
     lease.onLost(why -> byId.remove(id));

@@ -19,6 +19,8 @@ import dev.starling.swarm.Swarm;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +33,7 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
   private static final String NAME = "/{name}";
   private static final String ENTRY = "/{name}/{key}";
   private static final String TTL = "ttlMs";
+  private static final String LATEST = "latest";
 
   /** The position of the name in the path, when it is split at slashes. The key follows. */
   private static final int NAME_SEGMENT = 4;
@@ -78,7 +81,11 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
   public List<String> parameters() {
     return switch (method) {
       case GET ->
-          path.endsWith(ENTRY) || path.equals(COUNTERS + NAME) ? List.of() : Paging.PARAMETERS;
+          switch (path) {
+            case MAPS + ENTRY -> List.of(LATEST);
+            case COUNTERS + NAME -> List.of();
+            default -> Paging.PARAMETERS;
+          };
       case PUT ->
           Stream.concat(Stream.of(TTL, KeepLocal.PARAMETER), WriteAck.PARAMETERS.stream()).toList();
       case POST, DELETE -> WriteAck.PARAMETERS;
@@ -93,7 +100,7 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
 
   @Override
   public boolean takesConditions() {
-    return method == HttpMethod.PUT && path.equals(MAPS + ENTRY);
+    return path.equals(MAPS + ENTRY);
   }
 
   @Override
@@ -133,10 +140,30 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
   private static void value(Exchange exchange, Swarm swarm) {
     SharedMap<String, Value> map = map(exchange, swarm);
     String key = WriteRequests.checked(() -> key(exchange));
-    Value value = map.get(key).orElseThrow(() -> absent(map.name(), key, MAPS));
-    // Some clients add If-Match to each PUT of what they have cached, without being asked to.
-    exchange.header("ETag", EntityTag.of(value)).header("Cache-Control", "no-store");
-    exchange.contentType(JSON).result(JsonValueWriter.write(value));
+    Conditions conditions = Conditions.of(exchange);
+    // Some clients add If-Match to each PUT of what they have cached, without being asked to. A
+    // proxy that compresses changes the tag.
+    exchange.header("Cache-Control", "no-store, no-transform");
+    Consumer<Optional<Value>> answer =
+        found -> show(exchange, conditions, found.orElseThrow(() -> absent(map.name(), key, MAPS)));
+    if (new Query(exchange).flag(LATEST)) {
+      new AtomicEntry(exchange, map, key).read(answer);
+    } else {
+      answer.accept(map.get(key));
+    }
+  }
+
+  private static void show(Exchange exchange, Conditions conditions, Value value) {
+    String mismatch = conditions.mismatch(value);
+    if (mismatch != null) {
+      throw new ApiError(HttpStatus.PRECONDITION_FAILED, mismatch);
+    }
+    exchange.header("ETag", EntityTag.of(value));
+    if (conditions.excludes(value)) {
+      exchange.status(HttpStatus.NOT_MODIFIED);
+    } else {
+      exchange.contentType(JSON).result(JsonValueWriter.write(value));
+    }
   }
 
   private static void put(Exchange exchange, Swarm swarm) {
@@ -151,8 +178,8 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
       String key = WriteRequests.checked(() -> key(exchange));
       SharedMap<String, Value> view =
           ttl == null ? map : WriteRequests.checked(() -> map.expireAfterWrite(ttl));
-      ConditionalPut.of(exchange).write(ack.view(view, view::withAck), key, value);
-      ack.confirm();
+      new AtomicEntry(exchange, ack.view(view, view::withAck), key)
+          .put(Conditions.of(exchange), value, old -> ack.confirm());
     } else {
       ack.write(
           map,
@@ -175,10 +202,30 @@ record SharedEndpoint(HttpMethod method, String path, NodeHandle node, Action ac
   private static void removeEntry(Exchange exchange, Swarm swarm) {
     SharedMap<String, Value> map = map(exchange, swarm);
     String key = WriteRequests.checked(() -> key(exchange));
-    if (!WriteAck.of(exchange).write(map, map::withAck, it -> it.remove(key))) {
+    WriteAck ack = WriteAck.of(exchange);
+    if (exchange.isConditional()) {
+      removeAtomically(exchange, ack.view(map, map::withAck), key, ack);
+    } else if (ack.write(map, map::withAck, it -> it.remove(key))) {
+      exchange.status(HttpStatus.NO_CONTENT);
+    } else {
       throw absent(map.name(), key, MAPS);
     }
-    exchange.status(HttpStatus.NO_CONTENT);
+  }
+
+  private static void removeAtomically(
+      Exchange exchange, SharedMap<String, Value> map, String key, WriteAck ack) {
+    Conditions conditions = Conditions.of(exchange);
+    Consumer<Optional<Value>> answer =
+        old -> {
+          Value taken = old.orElseThrow(() -> absent(map.name(), key, MAPS));
+          ack.confirm();
+          if (conditions.matchesAny()) {
+            exchange.contentType(JSON).result(JsonValueWriter.write(taken));
+          } else {
+            exchange.status(HttpStatus.NO_CONTENT);
+          }
+        };
+    new AtomicEntry(exchange, map, key).remove(conditions, answer);
   }
 
   private static void removeEntries(Exchange exchange, Swarm swarm) {

@@ -90,12 +90,16 @@ record WriteAck(Exchange exchange, Ack ack, Duration timeout) {
     }
   }
 
+  /** Returns the first sentence of a 504. Some causes have its words already. */
+  static String unknownOutcome(@Nullable String why) {
+    return "Outcome unknown: " + String.valueOf(why).replace("outcome unknown: ", "") + ".";
+  }
+
   private static ApiError unknown(@Nullable String why) {
     return new ApiError(
         HttpStatus.GATEWAY_TIMEOUT,
-        "Outcome unknown: "
-            + why
-            + ". The write was not undone. Repeating it is harmless, unless it adds to a counter or"
+        unknownOutcome(why)
+            + " The write was not undone. Repeating it is harmless, unless it adds to a counter or"
             + " adds a waypoint without an id.");
   }
 }

@@ -21,6 +21,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +69,15 @@ public final class Exchange {
   private HttpStatus status = HttpStatus.OK;
   private byte[] content = new byte[0];
   private @Nullable OutputStream output;
+  private @Nullable Later later;
+  private UnaryOperator<ApiError> explanation = UnaryOperator.identity();
+
+  /** A part of the work for a request. It sets the response, or throws an {@link ApiError}. */
+  public interface Step {
+    void run() throws Exception;
+  }
+
+  private record Later(CompletableFuture<?> call, Step answer) {}
 
   Exchange(HttpConnection connection, HttpRequest request, InputStream body) {
     this.connection = connection;
@@ -178,6 +189,33 @@ public final class Exchange {
   }
 
   /**
+   * Sets the response once a call has ended, so that no thread waits for it. If the client leaves
+   * first, the call is canceled.
+   *
+   * @param answer runs on the event loop of the connection, and must not block
+   */
+  public void answerAfter(CompletableFuture<?> call, Step answer) {
+    later = new Later(call, answer);
+  }
+
+  /** Sets what replaces each error of this request. */
+  public void explainErrors(UnaryOperator<ApiError> replacement) {
+    explanation = replacement;
+  }
+
+  /** Notes that the places of waiting calls limit this request's connection. */
+  void markAsCall() {
+    connection.markAsCall();
+  }
+
+  /** Returns the length of the body, but at most {@code max}, which stands for an unknown one. */
+  int bodyBytes(int max) {
+    return HttpUtil.isTransferEncodingChunked(request)
+        ? max
+        : (int) Math.min(max, HttpUtil.getContentLength(request, 0L));
+  }
+
+  /**
    * Lets an endpoint handle this request, and tells the client about input without effect.
    *
    * @throws ApiError if the request is refused
@@ -186,9 +224,14 @@ public final class Exchange {
     if (!onlyReads() && isConditional() && !endpoint.takesConditions()) {
       throw new ApiError(
           HttpStatus.UNPROCESSABLE_CONTENT,
-          ("This change cannot depend on %s; take a lock instead. Only the PUT of an entry of a map"
-                  + " takes conditions. Nothing was changed.")
+          ("This change cannot depend on %s; take a lock instead. Only the PUT and DELETE of an entry"
+                  + " of a map take conditions. Nothing was changed.")
               .formatted(String.join(" or ", CONDITIONS)));
+    }
+    if (method().equals("PUT") && header("Content-Range") != null) {
+      throw new ApiError(
+          HttpStatus.BAD_REQUEST,
+          "A PUT replaces the whole value, so it takes no Content-Range. Nothing was changed.");
     }
     parameters = Parameters.of(this, endpoint.parameters());
     ignoresBody =
@@ -331,9 +374,15 @@ public final class Exchange {
   /**
    * Sends the response, or the rest of it.
    *
+   * @param perform runs the step of {@link #answerAfter}, and ends this exchange
    * @return completed when it was sent, or when the connection has ended
    */
-  public ChannelFuture end() throws IOException {
+  public ChannelFuture end(Function<Step, ChannelFuture> perform) throws IOException {
+    Later rest = later;
+    if (rest != null) {
+      later = null;
+      return connection.after(rest.call, () -> perform.apply(rest.answer));
+    }
     if (output == null) {
       return send();
     }
@@ -351,10 +400,11 @@ public final class Exchange {
    * Sends an error instead of the response. If that has begun, closes the connection, so that the
    * client notices that the response is incomplete.
    */
-  public ChannelFuture fail(ApiError error) {
+  public ChannelFuture fail(ApiError cause) {
     if (output != null) {
       return abort();
     }
+    ApiError error = explanation.apply(cause);
     return status(error.status())
         .json(ProblemJson.of(error.status(), error.detail(), path()))
         .contentType(ProblemJson.MEDIA_TYPE)

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.codec.DateFormatter;
@@ -30,6 +31,7 @@ import java.util.Date;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +60,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private volatile boolean keepAlive;
 
   private volatile boolean busy;
+  private volatile boolean hasCall;
   private volatile boolean ofOwner;
 
   // Used on the event loop only.
@@ -106,6 +109,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     return busy;
   }
 
+  void markAsCall() {
+    hasCall = true;
+  }
+
+  /** Returns whether its request has one of the places of waiting calls. */
+  boolean hasCall() {
+    return hasCall;
+  }
+
   /** Returns whether the client is root or the user of this process. Blocks the first time. */
   boolean isOfOwner(LocalUsers users) {
     if (!ofOwner) {
@@ -132,12 +144,31 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   void cancelWhenClosed(CompletableFuture<?> future) {
     ChannelFutureListener cancel = closed -> future.cancel(false);
     ChannelFuture end = channel.closeFuture().addListener(cancel);
-    var unused = future.whenComplete((result, failure) -> end.removeListener(cancel));
+    var unused =
+        future.whenCompleteAsync(
+            (result, failure) -> end.removeListener(cancel), channel.eventLoop());
     // Only a read notices the end. This one takes no message from the queue of that handler.
     ChannelHandlerContext queue = channel.pipeline().context(FlowControlHandler.class);
     if (queue != null) {
       queue.read();
     }
+  }
+
+  /**
+   * Answers on the event loop once a call has ended. Cancels it if this connection ends first.
+   *
+   * @return completed when the answer was sent, or when the connection has ended
+   */
+  ChannelFuture after(CompletableFuture<?> call, Supplier<ChannelFuture> answer) {
+    ChannelPromise sent = channel.newPromise();
+    keepOpenFor(call);
+    cancelWhenClosed(call);
+    var unused =
+        call.whenCompleteAsync(
+            (result, failure) ->
+                (call.isCancelled() ? close() : answer.get()).addListener(end -> sent.setSuccess()),
+            channel.eventLoop());
+    return sent;
   }
 
   boolean isSecure() {
@@ -263,6 +294,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   /** Sends the end of a response that {@link #begin} began; otherwise like {@link #send}. */
   ChannelFuture end(HttpObject last) {
     busy = false;
+    hasCall = false;
     return channel.writeAndFlush(last).addListener(this::ended);
   }
 

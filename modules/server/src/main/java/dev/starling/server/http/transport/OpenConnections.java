@@ -27,12 +27,13 @@ final class OpenConnections {
 
   /**
    * Adds a new connection. Above the limit, closes the oldest idle one of the host that has the
-   * most. There always is one, because far fewer requests are handled at once.
+   * most. There always is one, because far fewer requests are handled at once. The connections of
+   * waiting calls do not count, since {@link RequestWorkers} limits those.
    */
   void add(HttpConnection connection) {
     open.add(connection);
     connection.whenClosed(() -> open.remove(connection));
-    if (open.size() > MAX) {
+    if (open.size() > MAX && open.stream().filter(it -> !it.hasCall()).count() > MAX) {
       Set<HttpConnection> idle = new LinkedHashSet<>(open);
       idle.removeIf(HttpConnection::isBusy);
       HttpConnection oldest = Eviction.oldestFromBusiestHost(idle, HttpConnection::host);

@@ -1,13 +1,17 @@
 package dev.starling.server.http.transport;
 
 import dev.starling.server.http.transport.LimitCounters.Limit;
+import dev.starling.swarm.internal.host.FairPlaces;
 import io.netty.channel.ChannelFuture;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The threads that handle requests. A slow client can occupy a thread or the memory of a response
@@ -19,22 +23,47 @@ public final class RequestWorkers {
 
   /**
    * Each kind of request that may wait for long has places of its own. So it cannot crowd out the
-   * request that it waits for, such as the release of a lock or a read of the inbox.
+   * request that it waits for, such as a read of the inbox.
    */
   private static final int MAX_WAITING_OF_A_KIND = 64;
 
-  private static final int WAITING_KINDS = 3;
+  private static final int WAITING_KINDS = 2;
 
+  /**
+   * Atomic calls and requests for locks wait without a thread. They need one only until their body
+   * has arrived, and queue for it, so that a burst is not refused.
+   */
+  private static final int PLACES_OF_CALLS = 1_024;
+
+  private static final int THREADS_OF_CALLS = 64;
+
+  /** A longer body holds no larger value. */
+  private static final int MAX_VALUE_BYTES = 1 << 16;
+
+  private static final String BUSY = "Too many concurrent requests; try again.";
   private static final int IDLE_SECONDS = 30;
   private static final int MAX_END_SECONDS = 1;
 
   private final LimitCounters limits;
   private final Function<Exchange, ChannelFuture> handler;
   private final Places places;
-  private final Places lockPlaces = new Places(MAX_WAITING_OF_A_KIND);
   private final Places outcomePlaces = new Places(MAX_WAITING_OF_A_KIND);
   private final Places inboxPlaces = new Places(MAX_WAITING_OF_A_KIND);
+  private final FairPlaces<String> lockCalls = new FairPlaces<>(PLACES_OF_CALLS);
+  private final FairPlaces<String> keyCalls = new FairPlaces<>(PLACES_OF_CALLS);
+
+  /** For reads that may come with the token for reading, which must not lock out the program. */
+  private final FairPlaces<String> readCalls = new FairPlaces<>(PLACES_OF_CALLS);
+
   private final ThreadPoolExecutor threads;
+  private final ThreadPoolExecutor callThreads =
+      new ThreadPoolExecutor(
+          THREADS_OF_CALLS,
+          THREADS_OF_CALLS,
+          IDLE_SECONDS,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          new DefaultThreadFactory("http-calls", true));
 
   /**
    * Creates the threads when they are needed.
@@ -59,11 +88,28 @@ public final class RequestWorkers {
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             new DefaultThreadFactory("http", true));
+    callThreads.allowCoreThreadTimeOut(true);
   }
 
   /** Handles a request on a worker thread, or refuses it. Does not block. */
   public void handle(Exchange exchange) {
-    handle(exchange, placesFor(exchange));
+    FairPlaces<String> calls = callsFor(exchange);
+    if (calls == null) {
+      handle(exchange, placesFor(exchange));
+    } else {
+      handleCall(exchange, calls);
+    }
+  }
+
+  private void handleCall(Exchange exchange, FairPlaces<String> free) {
+    String queue = exchange.path();
+    int bytes = exchange.bodyBytes(MAX_VALUE_BYTES);
+    if (free.tryTake(queue, bytes)) {
+      exchange.markAsCall();
+      run(exchange, callThreads, () -> free.release(queue, bytes));
+    } else {
+      refuse(exchange, "Too many requests wait for this key or lock, or on this node; try again.");
+    }
   }
 
   private void handle(Exchange exchange, Places free) {
@@ -74,40 +120,49 @@ public final class RequestWorkers {
         exchange.forbidWaiting();
         handle(exchange, places);
       } else {
-        refuse(exchange);
+        refuse(exchange, BUSY);
       }
       return;
     }
-    Runnable release = limited ? () -> free.release(exchange) : () -> {};
+    run(exchange, threads, limited ? () -> free.release(exchange) : () -> {});
+  }
+
+  private void run(Exchange exchange, Executor executor, Runnable release) {
     try {
-      threads.execute(
+      executor.execute(
           () -> handler.apply(exchange).addListener((ChannelFuture sent) -> release.run()));
     } catch (RejectedExecutionException e) {
       release.run();
-      refuse(exchange);
+      refuse(exchange, BUSY);
     }
+  }
+
+  /** Returns null for a request that is no atomic call, and takes no lock. */
+  private @Nullable FairPlaces<String> callsFor(Exchange exchange) {
+    String path = exchange.path();
+    if (path.startsWith("/api/v1/locks/")) {
+      return exchange.method().equals("POST") ? lockCalls : null;
+    } else if (!path.startsWith("/api/v1/maps/")) {
+      return null;
+    } else if (!exchange.onlyReads()) {
+      return exchange.isConditional() ? keyCalls : null;
+    } else if (exchange.mentions("latest")) {
+      return exchange.mayUseReservedPlaces() ? keyCalls : readCalls;
+    }
+    return null;
   }
 
   private Places placesFor(Exchange exchange) {
     String path = exchange.path();
-    if (exchange.method().equals("POST") && path.startsWith("/api/v1/locks/")) {
-      return lockPlaces;
-    }
-    if (exchange.method().equals("PUT")
-        && path.startsWith("/api/v1/maps/")
-        && exchange.isConditional()) {
-      return lockPlaces;
-    }
     if (path.equals("/api/v1/messages") && exchange.mentions("waitMs")) {
       return outcomePlaces;
     }
     return path.equals("/api/v1/inbox") ? inboxPlaces : places;
   }
 
-  private void refuse(Exchange exchange) {
+  private void refuse(Exchange exchange, String why) {
     limits.increment(Limit.REQUESTS);
-    ApiError busy =
-        new ApiError(HttpStatus.SERVICE_UNAVAILABLE, "Too many concurrent requests; try again.");
+    ApiError busy = new ApiError(HttpStatus.SERVICE_UNAVAILABLE, why);
     var unused = exchange.header("Retry-After", "1").fail(busy);
   }
 
@@ -123,8 +178,10 @@ public final class RequestWorkers {
   /** Interrupts all requests, and waits until their threads have ended. */
   public void close() {
     threads.shutdownNow();
+    callThreads.shutdownNow();
     try {
       var unused = threads.awaitTermination(MAX_END_SECONDS, TimeUnit.SECONDS);
+      unused = callThreads.awaitTermination(MAX_END_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

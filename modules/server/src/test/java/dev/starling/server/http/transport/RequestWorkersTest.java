@@ -32,8 +32,8 @@ class RequestWorkersTest {
     end.countDown();
     workers.close();
     assertEquals(
-        273,
+        193,
         runs.get(),
-        "one thread for requests, 64 for each kind of waiting, 4 * 16 reserved and 16 for health checks");
+        "one thread for requests, 64 for each kind of waiting, 3 * 16 reserved and 16 for health checks");
   }
 }
