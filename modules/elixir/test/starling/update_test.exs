@@ -48,6 +48,33 @@ defmodule Starling.UpdateTest do
     refute_received {:asked, ^b, _}
   end
 
+  test "an exception passes only after a confirmation, or on a node without one", %{a: a} do
+    refuse = fn -> Starling.Map.update(Updating, "m", "k", 0, fn _ -> throw(:refused) end) end
+
+    for answer <- [:ok, :unknown] do
+      Fake.answer(a, :confirm_update, answer)
+      assert catch_throw(refuse.()) == :refused
+    end
+
+    Fake.answer(a, :confirm_update, {:error, {:unavailable, ""}})
+    assert refuse.() == {:error, {:unavailable, ""}}
+  end
+
+  test "a call without a function goes on only if it has written nothing", %{a: a, b: b} do
+    for kind <- [:take, :get_latest] do
+      Fake.answer(b, kind, {:ok, 7})
+      Fake.answer(a, kind, {:error, {:outcome_unknown, ""}})
+    end
+
+    assert Starling.Map.take(Updating, "m", "k") == {:error, {:outcome_unknown, ""}}
+    assert Starling.Map.get_latest(Updating, "m", "k") == {:ok, 7}
+
+    for refusal <- [:unknown, {:error, {:unavailable, ""}}] do
+      Fake.answer(a, :take, refusal)
+      assert Starling.Map.take(Updating, "m", "k") == {:ok, 7}
+    end
+  end
+
   test "a node that ends before the grant has written nothing", %{a: a, b: b} do
     Fake.stop(b)
     Fake.answer(a, :begin_update, :silence)

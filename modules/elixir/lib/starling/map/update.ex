@@ -1,9 +1,9 @@
 defmodule Starling.Map.Update do
   @moduledoc false
-  # One call of `Starling.Map.update/6`. The JVM node takes the lock, reads, writes and releases.
+  # The atomic calls of `Starling.Map`. An update takes two requests, and each other call one.
   #
-  # The node writes only while it still has the lock, so the caller need not watch a lease.
-  # Until the function runs, the call may move to another node. From then on it never does.
+  # Only the leader writes, so the caller need not watch a lease. A call may move to another node
+  # until its function runs, or until it may have written. From then on it never does.
 
   alias Starling.Client.Peer
   alias Starling.Lock.Losses
@@ -26,32 +26,52 @@ defmodule Starling.Map.Update do
 
   @spec run(Starling.nodes(), String.t(), String.t(), change(), keyword()) ::
           {:ok, term()} | {:error, Starling.reason()}
-  def run(nodes, name, key, change, given) do
+  def run(nodes, name, key, change, given),
+    do: perform(nodes, :update, %{name: name, key: key, change: change}, given, &attempt/3)
+
+  @doc "Makes a call without a function. The options become the last element of its request."
+  @spec call(Starling.nodes(), tuple(), keyword()) :: term()
+  def call(nodes, request, given),
+    do: perform(nodes, elem(request, 0), %{request: request}, given, &attempt_call/3)
+
+  @spec perform(Starling.nodes(), atom(), map(), keyword(), function()) :: term()
+  defp perform(nodes, kind, call, given, attempt) do
     defaults = [:ttl, ack: :local, timeout: 4_000, wait: @default_wait_ms]
     options = Map.new(Keyword.validate!(given, defaults))
     wait = Request.millis(:wait, options.wait)
     options = %{options | timeout: Request.millis(:timeout, options.timeout)}
 
-    update = %{
-      name: name,
-      key: key,
-      change: change,
-      options: Map.reject(options, &(&1 == {:ttl, nil})),
-      until: if(options.wait == :infinity, do: :infinity, else: Wire.now() + options.wait)
-    }
+    call =
+      Map.merge(call, %{
+        options: Map.reject(options, &(&1 == {:ttl, nil})),
+        until: if(options.wait == :infinity, do: :infinity, else: Wire.now() + options.wait)
+      })
 
-    Request.run(nodes, :update, wait, &attempt(&1, &2, update), given[:wait] || given[:timeout])
+    Request.run(nodes, kind, wait, &attempt.(&1, &2, call), given[:wait] || given[:timeout])
+  end
+
+  @spec attempt_call(Client.t(), Peer.route(), map()) :: term()
+  defp attempt_call(_client, route, call) do
+    Losses.report(route.node, &Request.ask(route, &1))
+    reads? = elem(call.request, 0) == :get_latest
+    confirm_ms = if reads?, do: 0, else: call.options.timeout + @secure_ms
+
+    case ask(route, call, call.request, confirm_ms, @first_pause_ms) do
+      {:error, {:outcome_unknown, _}} when reads? -> {:next, {:error, :noconnection}}
+      {:error, {:unavailable, _}} = error -> {:next, error}
+      answer -> answer
+    end
   end
 
   @spec attempt(Client.t(), Peer.route(), map()) :: term()
   defp attempt(client, route, update) do
     Losses.report(route.node, &Request.ask(route, &1))
 
-    case begin(route, update, @first_pause_ms) do
+    case ask(route, update, {:begin_update, update.name, update.key}, 0, @first_pause_ms) do
       {:ok, old} ->
         {:final, finish(client, route, update, old)}
 
-      # The lock could still be granted, but nothing can have been written.
+      # The turn could still come, but nothing can have been written.
       {:error, {:outcome_unknown, _}} ->
         cancel(route, update)
         {:next, {:error, :noconnection}}
@@ -65,15 +85,18 @@ defmodule Starling.Map.Update do
   end
 
   # A node limits how long one request may wait, and how many do.
-  @spec begin(Peer.route(), map(), pos_integer()) :: term()
-  defp begin(route, update, pause) do
-    wait = left(update)
-    request = {:begin_update, update.name, update.key, %{update.options | wait: wait}}
+  @spec ask(Peer.route(), map(), tuple(), non_neg_integer(), pos_integer()) :: term()
+  defp ask(route, call, request, more_ms, pause) do
+    wait = left(call)
+    whole = Tuple.insert_at(request, tuple_size(request), %{call.options | wait: wait})
 
     with {:error, {why, _}} = error when why in [:taken, :full] <-
-           Request.ask(route, request, wait + @election_ms) do
-      Process.sleep(min(left(update), pause + :erlang.phash2(make_ref(), pause)))
-      if left(update) > 0, do: begin(route, update, min(2 * pause, @max_pause_ms)), else: error
+           Request.ask(route, whole, wait + @election_ms + more_ms) do
+      Process.sleep(min(left(call), pause + :erlang.phash2(make_ref(), pause)))
+
+      if left(call) > 0,
+        do: ask(route, call, request, more_ms, min(2 * pause, @max_pause_ms)),
+        else: error
     end
   end
 
@@ -85,8 +108,20 @@ defmodule Starling.Map.Update do
   defp finish(client, route, update, old) do
     # So that the function reads what earlier holders wrote, also through another node.
     Request.used(client, route.node)
-    new = compute(route, update, old)
-    route = Request.refresh(client, route)
+
+    try do
+      update.change.(old)
+    catch
+      kind, reason ->
+        with :ok <- confirm(Request.refresh(client, route), update),
+             do: :erlang.raise(kind, reason, __STACKTRACE__)
+    else
+      new -> commit(client, Request.refresh(client, route), update, new)
+    end
+  end
+
+  @spec commit(Client.t(), Peer.route(), map(), term()) :: term()
+  defp commit(client, route, update, new) do
     # The next holder gets what this node has, and the function may have written elsewhere.
     Request.catch_up(client, route)
     commit = {:commit_update, update.name, update.key, new}
@@ -101,13 +136,20 @@ defmodule Starling.Map.Update do
     end
   end
 
-  @spec compute(Peer.route(), map(), {:ok, term()} | :error) :: term()
-  defp compute(route, update, old) do
-    update.change.(old)
-  catch
-    kind, reason ->
+  # An exception must not tell of a value that never counts.
+  @spec confirm(Peer.route(), map()) :: :ok | {:error, Starling.reason()}
+  defp confirm(route, update) do
+    with {:error, reason} <-
+           Request.ask(route, {:confirm_update, update.name, update.key}, @secure_ms) do
       cancel(route, update)
-      :erlang.raise(kind, reason, __STACKTRACE__)
+
+      case reason do
+        # A node of protocol 1 has read under a lock.
+        {:unknown_request, _} -> :ok
+        {:outcome_unknown, _} -> {:error, :noconnection}
+        _ -> {:error, reason}
+      end
+    end
   end
 
   @spec cancel(Peer.route(), map()) :: term()

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal;
 
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.swarm.Self;
+import dev.starling.swarm.internal.beam.AtomicRequests;
 import dev.starling.swarm.internal.beam.BoundedExecutor;
 import dev.starling.swarm.internal.beam.LocalSwarm;
 import dev.starling.swarm.internal.beam.LockRequests;
@@ -57,11 +58,14 @@ public final class BeamServers {
     locks.addTo(requests);
     UpdateRequests updates = new UpdateRequests(node, swarm);
     updates.addTo(requests);
+    AtomicRequests atomics = new AtomicRequests(node, swarm, updates);
+    atomics.addTo(requests);
     // Shards need no such step, since their owners have to ask for them again and again.
     Runnable revoke =
         () -> {
           locks.handleRightsChanged(swarm.permissions());
           updates.handleRightsChanged();
+          atomics.handleRightsChanged();
           general.handleRightsChanged();
         };
     swarm.permissions().whenChanged(() -> node.eventLoop().execute(revoke));

@@ -250,16 +250,74 @@ class MixUpdateBeamTest {
   }
 
   @Test
-  void aCallerThatHasLostTheLockWritesNothing() {
-    elixir.eval("holder = T.hold(jvm, \"forced\")");
-    force("maps/m/forced");
-    map.update(
-        "forced", old -> map.put("beside", 7).thenApply(done -> 7).toCompletableFuture().join());
-    checkError(
-        "{:unavailable",
-        "T.finish(holder, fn _ -> Starling.Map.put(jvm, \"m\", \"beside\", 100); 100 end)");
-    assertEquals(Optional.of(7), map.get("forced"));
-    assertEquals(Optional.of(7), map.get("beside"));
+  void anExceptionPassesOnlyIfWhatWasReadIsConfirmed() {
+    elixir.eval("holder = T.hold(jvm, \"stale\"); Node.disconnect(jvm)");
+    check("{:ok, 2}", "T.add(jvm, \"stale\")");
+    checkError("{:unavailable", "T.finish(holder, fn 1 -> raise \"sold out\" end)");
+  }
+
+  @Test
+  void anUpdateCannotRemoveItsKey() {
+    elixir.eval(
+        """
+        {:ok, 1} = T.add(jvm, "own")
+        within = fn call -> Starling.Map.update(jvm, "m", "own", 0, fn old -> send(self(), {:inner, call.()}); old end)
+          receive do: ({:inner, result} -> result) end
+        """);
+    checkError("\"cannot remove", "within.(fn -> Starling.Map.delete(jvm, \"m\", \"own\") end)");
+    checkError("\"this process is", "within.(fn -> Starling.Map.take(jvm, \"m\", \"own\") end)");
+    assertEquals(Optional.of(1), map.getLatest("own"));
+  }
+
+  @Test
+  void callsWithoutAFunctionHaveOneWinner() {
+    elixir.eval(
+        """
+        race = fn call -> 1..20 |> Enum.map(&Task.async(fn -> call.(&1) end)) |> Task.await_many(50_000) end
+        claims = race.(&Starling.Map.put_new(jvm, "m", "race", &1))
+        winner = Enum.find_index(claims, &(&1 == :ok)) + 1
+        """);
+    check("19", "Enum.count(claims, &(&1 == {:exists, winner}))");
+    check("{:ok, false}", "Starling.Map.replace(jvm, \"m\", \"race\", winner * 1.0, 0)");
+    check(
+        "%{{:ok, false} => 19, {:ok, true} => 1}",
+        "Enum.frequencies(race.(fn _ -> Starling.Map.replace(jvm, \"m\", \"race\", winner, 0) end))");
+    check("{:ok, 0}", "Starling.Map.get_latest(jvm, \"m\", \"race\")");
+    check(
+        "%{:error => 19, {:ok, 0} => 1}",
+        "Enum.frequencies(race.(fn _ -> Starling.Map.take(jvm, \"m\", \"race\") end))");
+    assertEquals(Optional.empty(), map.get("race"));
+  }
+
+  @Test
+  void callsWithoutAFunctionHaveTheOptionsAndErrorsOfUpdate() {
+    elixir.eval("put_new = &Starling.Map.put_new(jvm, \"m\", &1, &2, &3)");
+    for (String rest : List.of("1, ttl: 0", "1, ack: :most", "self(), []", "<<0::800_000>>, []")) {
+      checkError("\"", "put_new.(\"refused\", %s)".formatted(rest));
+    }
+    checkError("{:outcome_unknown", "put_new.(\"unacked\", 1, ack: :one, timeout: 100)");
+    check(":ok", "put_new.(\"lasting\", 1, ttl: 1_000)");
+    check("{:ok, true}", "Starling.Map.replace(jvm, \"m\", \"lasting\", 1, 2, ttl: :infinity)");
+    check(":ok", "put_new.(\"brief\", 1, ttl: 1_000)");
+    Await.until("it expires", SOON, () -> map.get("brief").isEmpty());
+    assertEquals(Optional.of(2), map.get("lasting"));
+    assertEquals(Optional.empty(), map.get("refused"));
+  }
+
+  @Test
+  void aKilledCallerTakesNothing() {
+    elixir.eval("holder = T.hold(jvm, \"token\")");
+    checkError("{:taken", "Starling.Map.take(jvm, \"m\", \"token\", wait: 50)");
+    elixir.eval(
+        """
+        taker = spawn(fn -> Starling.Map.take(jvm, "m", "token") end)
+        T.await(fn -> match?({:monitored_by, [_ | _]}, Process.info(taker, :monitored_by)) end)
+        Process.exit(taker, :kill)
+        T.await(fn -> not Process.alive?(taker) end)
+        {:ok, _} = T.add(jvm, "after the kill")
+        """);
+    check("{:ok, 2}", "T.finish(holder, &(&1 + 1))");
+    assertEquals(Optional.of(2), map.getLatest("token"));
   }
 
   @Test
@@ -304,7 +362,7 @@ class MixUpdateBeamTest {
 
   @Test
   @Tag("full")
-  void atTheLimitAnUpdateWaitsForRoom() {
+  void aFloodOnOneKeyLeavesRoomForOthers() {
     elixir.eval(
         """
         holder = T.hold(jvm, "crowded")
@@ -317,12 +375,35 @@ class MixUpdateBeamTest {
           end)
           receive do: (:sent -> pid)
         end
-        T.await(fn -> match?({:error, {:full, _}}, T.add(jvm, "room", wait: 0, ttl: 1)) end)
-        late = Task.async(fn -> T.add(jvm, "late") end)
+        T.await(fn -> match?({:error, {:full, _}}, T.add(jvm, "crowded", wait: 0)) end)
+        late = Task.async(fn -> T.add(jvm, "crowded") end)
         """);
+    check("{:ok, 1}", "T.add(jvm, \"room\", wait: 0)");
+    check(":ok", "Starling.Map.put_new(jvm, \"m\", \"more room\", 1, wait: 0)");
     check("nil", "Task.yield(late, 200)");
-    check("{:ok, 1}", "for pid <- waiters, do: Process.exit(pid, :kill); Task.await(late, 50_000)");
-    check("{:ok, 2}", "T.finish(holder, &(&1 + 1))");
+    check(
+        "{:ok, 2}",
+        "for pid <- waiters, do: Process.exit(pid, :kill); T.finish(holder, &(&1 + 1))");
+    check("{:ok, 3}", "Task.await(late, 50_000)");
+  }
+
+  @Test
+  @Tag("full")
+  void theQueueOfOneLockLeavesRoomForOthers() {
+    elixir.eval(
+        """
+        lock = &GenServer.call({:starling, jvm}, {:lock, &1, %{wait: &2}}, 60_000)
+        {:ok, _} = lock.("queued", 30_000)
+        test = self()
+        waiters = for _ <- 1..1_100, do: spawn(fn -> send(test, {:refused, lock.("queued", 50_000)}) end)
+        for _ <- 1..101, do: receive(do: ({:refused, {:error, "BEAM processes" <> _}} -> :ok))
+        """);
+    check(
+        ":ok",
+        "{:ok, _} = lock.(\"other\", 0); GenServer.call({:starling, jvm}, {:unlock, \"other\"})");
+    check(
+        ":ok",
+        "for pid <- waiters, do: Process.exit(pid, :kill); GenServer.call({:starling, jvm}, {:unlock, \"queued\"})");
   }
 
   /** Each call appends a number of its own, so the final list shows which calls have counted. */

@@ -52,7 +52,9 @@ import org.jspecify.annotations.Nullable;
  * silent. <b>The answer is a promise:</b> until then, the loss of the connection frees nothing.
  */
 public final class LockRequests implements ProcessHandler {
-  private static final int MAX_HOLDERS = 1_000;
+  /** The queue of one lock gets half of them. */
+  private static final int MAX_HOLDERS = 2_000;
+
   private static final Atom ERROR = Atom.of("error");
   private static final List<Term> OPTIONS =
       List.of(
@@ -233,8 +235,10 @@ public final class LockRequests implements ProcessHandler {
       throw new IllegalStateException("this process already holds or waits for that lock");
     } else if (earlier != null) {
       var unused = earlier.releaseButGuard();
-    } else if (holders.size() >= MAX_HOLDERS) {
-      throw new IllegalStateException("BEAM processes have " + MAX_HOLDERS + " locks, the maximum");
+    } else if (holders.size() >= MAX_HOLDERS / 2 && queue(key) >= MAX_HOLDERS - holders.size()) {
+      throw new IllegalStateException(
+          "BEAM processes hold or await %s locks, %s of them with that name, the maximum"
+              .formatted(holders.size(), queue(key)));
     }
     CompletableFuture<Lease> request =
         (maximum == null ? lock : lock.atMost(millis(maximum)))
@@ -246,6 +250,10 @@ public final class LockRequests implements ProcessHandler {
       var unused = request.thenAccept(Lease::closeAsync);
       throw e;
     }
+  }
+
+  private long queue(Key key) {
+    return holders.keySet().stream().filter(other -> other.name.equals(key.name)).count();
   }
 
   /** Shortens the name so that it fits the owner of a lock. */

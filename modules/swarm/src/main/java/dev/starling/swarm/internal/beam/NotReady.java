@@ -26,6 +26,10 @@ public final class NotReady {
       Set.of(
           "all",
           "begin_update",
+          "put_new",
+          "take",
+          "replace",
+          "get_latest",
           "counter",
           "elements",
           "contains",
@@ -46,7 +50,11 @@ public final class NotReady {
           "remove",
           "publish",
           "send",
-          "begin_update");
+          "begin_update",
+          "put_new",
+          "take",
+          "replace",
+          "get_latest");
 
   private final BooleanSupplier knowsSwarm;
   private final BooleanSupplier refusesCalls;

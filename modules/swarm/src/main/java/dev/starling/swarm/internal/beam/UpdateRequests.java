@@ -15,6 +15,7 @@ import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Reference;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.internal.host.FairPlaces;
 import dev.starling.swarm.internal.state.Deciding;
 import dev.starling.swarm.internal.state.RemoteUpdate;
 import dev.starling.swarm.internal.state.SharedData;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * promise, and its turn can go as soon as it is out of reach.
  */
 public final class UpdateRequests implements ProcessHandler {
-  private static final int MAX_OPEN = 10_000;
+  /** For the updates that are open, and as many for the calls without a function. */
+  static final int PLACES = 10_000;
 
   private static final List<Term> OPTIONS =
       Stream.of("wait", "ttl", "ack", "timeout").<Term>map(Atom::of).toList();
@@ -46,9 +49,9 @@ public final class UpdateRequests implements ProcessHandler {
   /** The updates of each process that wait for their turn or their commit. They can be nested. */
   private final Map<Pid, Map<Place, Open>> byCaller = new HashMap<>();
 
-  private int count;
+  private final FairPlaces<Place> places = new FairPlaces<>(PLACES);
 
-  private record Place(String map, String key) {}
+  record Place(String map, String key) {}
 
   /**
    * @param answer that of {@code begin_update}, which is done once the update has its turn
@@ -64,7 +67,8 @@ public final class UpdateRequests implements ProcessHandler {
   public void addTo(Requests requests) {
     requests
         .command(Right.WRITE, "begin_update", 3, this::begin)
-        .command(Right.WRITE, "commit_update", 3, this::commit)
+        .command(Right.WRITE, "commit_update", 3, args -> finish(args, it -> commit(it, args)))
+        .command(Right.WRITE, "confirm_update", 2, args -> finish(args, it -> confirm(it, Atom.OK)))
         .query("cancel_update", 2, this::cancel);
   }
 
@@ -112,27 +116,33 @@ public final class UpdateRequests implements ProcessHandler {
   @Override
   public void message(LocalProcess self, Term message) {}
 
+  void checkNotUpdating(Pid caller, Place place) {
+    if (byCaller.getOrDefault(caller, Map.of()).containsKey(place)) {
+      throw new IllegalStateException(
+          "this process is already updating that key, and would wait for itself");
+    }
+  }
+
   private CompletionStage<Term> begin(RequestArguments args) {
     Place place = place(args);
     Pid caller = args.caller();
     RemoteUpdate.Options options = options(args);
-    if (byCaller.getOrDefault(caller, Map.of()).containsKey(place)) {
-      throw new IllegalStateException(
-          "this process is already updating that key, and would wait for itself");
-    } else if (count >= MAX_OPEN) {
-      return refusal(
-          LockException.Reason.FULL, "BEAM processes have " + MAX_OPEN + " updates, the maximum");
+    checkNotUpdating(caller, place);
+    Reference monitor = watcher.monitor(caller);
+    if (!places.tryTake(place, 0)) {
+      watcher.demonitor(monitor);
+      return crowded();
     }
-    RemoteUpdate update = swarm.shared().beginUpdate(place.map, place.key, options);
-    Open open;
+    RemoteUpdate update;
     try {
-      open = new Open(update, watcher.monitor(caller), new CompletableFuture<>());
+      update = swarm.shared().beginUpdate(place.map, place.key, options);
     } catch (RuntimeException e) {
-      update.cancel();
+      watcher.demonitor(monitor);
+      places.release(place, 0);
       throw e;
     }
+    Open open = new Open(update, monitor, new CompletableFuture<>());
     byCaller.computeIfAbsent(caller, first -> new HashMap<>()).put(place, open);
-    count++;
     var unused = update.granted().whenComplete((old, why) -> answer(caller, place, open, old, why));
     return open.answer;
   }
@@ -150,7 +160,8 @@ public final class UpdateRequests implements ProcessHandler {
     }
   }
 
-  private CompletionStage<Term> commit(RequestArguments args) {
+  private CompletionStage<Term> finish(
+      RequestArguments args, Function<RemoteUpdate, CompletionStage<Term>> end) {
     Open open = remove(args.caller(), place(args));
     if (open == null || !open.answer.isDone()) {
       String why =
@@ -158,14 +169,24 @@ public final class UpdateRequests implements ProcessHandler {
       cancel(open, why);
       return refusal(LockException.Reason.UNAVAILABLE, why);
     }
+    return end.apply(open.update);
+  }
+
+  private static CompletionStage<Term> commit(RemoteUpdate update, RequestArguments args) {
     try {
-      return open.update
-          .finish(args.value(2))
-          .handle((done, failure) -> failure == null ? Atom.OK : LockRequests.error(failure));
-    } catch (RuntimeException e) {
-      open.update.cancel();
-      throw e;
+      return outcome(update.finish(args.value(2)), Atom.OK);
+    } catch (RuntimeException refused) {
+      return confirm(update, Requests.error(refused));
     }
+  }
+
+  /** Writes nothing. Nobody may act on what the function has read until that is confirmed. */
+  private static CompletionStage<Term> confirm(RemoteUpdate update, Term answer) {
+    return outcome(update.finish(null), answer);
+  }
+
+  private static CompletionStage<Term> outcome(CompletionStage<Boolean> ended, Term success) {
+    return ended.handle((done, failure) -> failure == null ? success : LockRequests.error(failure));
   }
 
   private Term cancel(RequestArguments args) {
@@ -192,30 +213,38 @@ public final class UpdateRequests implements ProcessHandler {
     if (open != null) {
       byCaller.remove(caller, Map.of());
       watcher.demonitor(open.monitor);
-      count--;
+      places.release(place, 0);
     }
     return open;
+  }
+
+  static CompletionStage<Term> crowded() {
+    return refusal(
+        LockException.Reason.FULL,
+        "too many atomic calls of BEAM processes wait for that key, or on this node");
   }
 
   private static CompletionStage<Term> refusal(LockException.Reason reason, String text) {
     return CompletableFuture.completedFuture(LockRequests.error(new LockException(reason, text)));
   }
 
-  private static Place place(RequestArguments args) {
+  static Place place(RequestArguments args) {
     if (!args.caller().node().name().equals(args.node())) {
       throw new IllegalArgumentException("a node can update only for its own processes");
     } else if (args.ack() != Ack.LOCAL) {
-      throw new IllegalArgumentException("an update takes its ack as an option of begin_update");
+      throw new IllegalArgumentException("an atomic call takes its ack as an option");
     } else if (!(args.term(0) instanceof BinaryTerm)) {
       throw args.wrong(0, "the name of a shared map, as text");
     }
     return new Place(args.name(0), args.name(1));
   }
 
-  private static RemoteUpdate.Options options(RequestArguments args) {
-    if (!(LockRequests.asMap(args.term(2)) instanceof MapTerm map
+  /** Reads the last argument. */
+  static RemoteUpdate.Options options(RequestArguments args) {
+    int last = args.terms().size() - 1;
+    if (!(LockRequests.asMap(args.term(last)) instanceof MapTerm map
         && OPTIONS.containsAll(map.entries().keySet()))) {
-      throw args.wrong(2, "a map with some of the keys wait, ttl, ack and timeout");
+      throw args.wrong(last, "a map with some of the keys wait, ttl, ack and timeout");
     }
     return new RemoteUpdate.Options(
         duration(map.get("wait"), SharedData.UPDATE_WAIT),

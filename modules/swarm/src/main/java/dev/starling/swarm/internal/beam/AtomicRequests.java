@@ -1,0 +1,175 @@
+package dev.starling.swarm.internal.beam;
+
+import dev.starling.core.api.Right;
+import dev.starling.core.api.Value;
+import dev.starling.core.value.ValueMemory;
+import dev.starling.erldist.node.ErlNode;
+import dev.starling.erldist.node.LocalProcess;
+import dev.starling.erldist.node.ProcessHandler;
+import dev.starling.erldist.term.Atom;
+import dev.starling.erldist.term.BinaryTerm;
+import dev.starling.erldist.term.Reference;
+import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.SharedMap;
+import dev.starling.swarm.internal.beam.UpdateRequests.Place;
+import dev.starling.swarm.internal.host.AtomicMap;
+import dev.starling.swarm.internal.host.FairPlaces;
+import dev.starling.swarm.internal.host.Verdict;
+import dev.starling.swarm.internal.state.RemoteUpdate;
+import dev.starling.swarm.internal.wire.ValueCodec;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * The atomic calls of BEAM processes that have no function, and so take one request. Used on the
+ * event loop.
+ */
+public final class AtomicRequests implements ProcessHandler {
+  private static final Atom EXISTS = Atom.of("exists");
+
+  /** A call may still count if its write had left. */
+  private static final Term ENDED =
+      TupleTerm.of(
+          Atom.of("error"),
+          TupleTerm.of(
+              Atom.of("outcome_unknown"),
+              BinaryTerm.utf8("the caller's node has lost its connection, or its right to write")));
+
+  private final LocalSwarm swarm;
+  private final UpdateRequests updates;
+  private final LocalProcess watcher;
+  private final FairPlaces<Place> places = new FairPlaces<>(UpdateRequests.PLACES);
+  private final Map<Reference, Open> byMonitor = new HashMap<>();
+
+  /**
+   * @param mayWrite whether its node had that right when the call began
+   */
+  private record Open(String node, boolean mayWrite, CompletableFuture<Term> call) {}
+
+  public AtomicRequests(ErlNode node, LocalSwarm swarm, UpdateRequests updates) {
+    this.swarm = swarm;
+    this.updates = updates;
+    this.watcher = node.spawn(this).permanent();
+  }
+
+  /** Adds all requests to {@code requests}. */
+  public void addTo(Requests requests) {
+    requests
+        .command(Right.WRITE, "put_new", 4, this::putNew)
+        .command(Right.WRITE, "replace", 5, this::replace)
+        .command(
+            Right.WRITE,
+            "take",
+            3,
+            args -> call(args, 0, old -> Verdict.remove(MapRequests.toTerm(old))))
+        .queryAsync(
+            "get_latest", 3, args -> call(args, 0, old -> Verdict.keep(MapRequests.toTerm(old))));
+  }
+
+  private CompletionStage<Term> putNew(RequestArguments args) {
+    Value value = args.value(2);
+    Verdict<Value, Term> put = put(args, value, Atom.OK);
+    return call(
+        args,
+        bytes(value),
+        old ->
+            old.isEmpty() ? put : Verdict.keep(TupleTerm.of(EXISTS, ValueCodec.toTerm(old.get()))));
+  }
+
+  /** Compares terms, since Java's bytes and text can be the same binary for the caller. */
+  private CompletionStage<Term> replace(RequestArguments args) {
+    Value expected = args.value(2);
+    Value next = args.value(3);
+    Term wanted = ValueCodec.toTerm(expected);
+    Verdict<Value, Term> put = put(args, next, TupleTerm.of(Atom.OK, Atom.of(true)));
+    return call(
+        args,
+        bytes(expected) + bytes(next),
+        old ->
+            old.map(ValueCodec::toTerm).filter(wanted::equals).isPresent()
+                ? put
+                : Verdict.keep(TupleTerm.of(Atom.OK, Atom.of(false))));
+  }
+
+  private static int bytes(Value value) {
+    return Math.toIntExact(ValueMemory.bytes(value));
+  }
+
+  private static Verdict<Value, Term> put(RequestArguments args, Value value, Term answer) {
+    Long ttlMillis = UpdateRequests.options(args).ttlMillis();
+    return Verdict.put(value, Objects.requireNonNullElse(ttlMillis, Verdict.USUAL_TTL), answer);
+  }
+
+  /** Makes a call whose rule holds values of so many bytes. */
+  private CompletionStage<Term> call(
+      RequestArguments args, int bytes, Function<Optional<Value>, Verdict<Value, Term>> rule) {
+    Place place = UpdateRequests.place(args);
+    RemoteUpdate.Options options = UpdateRequests.options(args);
+    updates.checkNotUpdating(args.caller(), place);
+    SharedMap<String, Value> map =
+        swarm
+            .shared()
+            .map(place.map(), String.class, Value.class)
+            .withAck(options.ack(), options.ackTimeout());
+    Reference monitor = watcher.monitor(args.caller());
+    if (!places.tryTake(place, bytes)) {
+      watcher.demonitor(monitor);
+      return UpdateRequests.crowded();
+    }
+    Runnable end =
+        () -> {
+          byMonitor.remove(monitor);
+          watcher.demonitor(monitor);
+          places.release(place, bytes);
+        };
+    CompletableFuture<Term> call;
+    try {
+      call = AtomicMap.of(map).decideAsync(place.key(), options.turnWait(), rule);
+    } catch (RuntimeException e) {
+      end.run();
+      throw e;
+    }
+    byMonitor.put(monitor, new Open(args.node(), mayWrite(args.node()), call));
+    return call.handle(
+        (answer, failure) -> {
+          end.run();
+          return failure == null ? answer : error(failure);
+        });
+  }
+
+  private static Term error(Throwable failure) {
+    return failure instanceof CancellationException ? ENDED : LockRequests.error(failure);
+  }
+
+  private boolean mayWrite(String node) {
+    return swarm.permissions().refusal(node, Right.WRITE) == null;
+  }
+
+  /** Ends the calls of nodes that may no longer write. */
+  public void handleRightsChanged() {
+    for (Open open : List.copyOf(byMonitor.values())) {
+      if (open.mayWrite && !mayWrite(open.node)) {
+        open.call.cancel(false);
+      }
+    }
+  }
+
+  @Override
+  public void down(LocalProcess self, Reference monitor, Term object, Term reason) {
+    Open open = byMonitor.get(monitor);
+    if (open != null) {
+      open.call.cancel(false);
+    }
+  }
+
+  @Override
+  public void message(LocalProcess self, Term message) {}
+}
