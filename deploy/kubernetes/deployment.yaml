@@ -107,10 +107,14 @@ spec:
       serviceAccountName: starling-stateless
       # Otherwise, Kubernetes adds a variable STARLING_… for each port of a service with such a name.
       enableServiceLinks: false
+      # The two copies of the data are on two machines, also after a drain. With fewer machines, remove minDomains.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: ScheduleAnyway
+          whenUnsatisfiable: DoNotSchedule
+          minDomains: 2
+          nodeTaintsPolicy: Honor
+          matchLabelKeys: ["pod-template-hash"]
           labelSelector:
             matchLabels:
               app: starling-stateless

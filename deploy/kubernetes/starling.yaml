@@ -119,10 +119,13 @@ spec:
       serviceAccountName: starling
       # Otherwise, Kubernetes adds a variable STARLING_… for each port of the service.
       enableServiceLinks: false
+      # Three pods never share a machine, also after a drain. With fewer machines, remove minDomains.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: ScheduleAnyway
+          whenUnsatisfiable: DoNotSchedule
+          minDomains: 3
+          nodeTaintsPolicy: Honor
           labelSelector:
             matchLabels:
               app: starling

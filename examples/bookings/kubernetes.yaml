@@ -92,11 +92,13 @@ spec:
     spec:
       serviceAccountName: bookings
       enableServiceLinks: false
-      # With three machines or more, a lost one takes only one voter. Each rollout spreads its own pods.
+      # Three pods never share a machine, so a lost one takes only one voter. Each rollout spreads its own pods.
+      # With three machines, the pod of a drained one waits until that is back. With fewer, remove minDomains.
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: DoNotSchedule
+          minDomains: 3
           nodeTaintsPolicy: Honor
           matchLabelKeys: ["pod-template-hash"]
           labelSelector:

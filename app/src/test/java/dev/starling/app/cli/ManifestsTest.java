@@ -134,6 +134,29 @@ class ManifestsTest {
     assertEquals(container().get("readinessProbe"), container.get("readinessProbe"));
   }
 
+  /**
+   * With fewer machines than {@code minDomains}, the scheduler allows each {@code maxSkew} pods.
+   */
+  @Test
+  void noTwoPodsShareAMachineAfterADrain() throws IOException {
+    for (Map<?, ?> workload :
+        List.of(
+            object("StatefulSet"),
+            object(DEPLOYMENT, "Deployment"),
+            object(Path.of("../examples/bookings/kubernetes.yaml"), "Deployment"))) {
+      Map<?, ?> spec = map(workload, "spec");
+      Map<?, ?> rule =
+          (Map<?, ?>) list(map(spec, "template", "spec"), "topologySpreadConstraints").get(0);
+      assertEquals("kubernetes.io/hostname", rule.get("topologyKey"));
+      assertEquals("DoNotSchedule", rule.get("whenUnsatisfiable"));
+      assertEquals(1, rule.get("maxSkew"));
+      assertEquals(spec.get("replicas"), rule.get("minDomains"));
+      assertEquals(spec.get("selector"), rule.get("labelSelector"));
+      // Otherwise, the additional pod of a rollout would find no machine.
+      assertEquals(spec.containsKey("strategy"), rule.containsKey("matchLabelKeys"));
+    }
+  }
+
   @Test
   void noPortIsOpenToAllPods() throws IOException {
     for (Map<?, ?> policy : List.of(object("NetworkPolicy"), object(DEPLOYMENT, "NetworkPolicy"))) {
