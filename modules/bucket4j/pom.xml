@@ -39,6 +39,20 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- For OldBucket4jTest. It must come after the other Bucket4j, which then hides its classes. -->
+    <dependency>
+      <groupId>com.bucket4j</groupId>
+      <artifactId>bucket4j-core</artifactId>
+      <version>8.10.1</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- For a program of the recipes. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-webflux</artifactId>
+      <version>${spring-framework.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -6,10 +6,12 @@ import dev.starling.swarm.internal.host.AtomicMap;
 import io.github.bucket4j.distributed.ExpirationAfterWriteStrategy;
 import io.github.bucket4j.distributed.proxy.AbstractProxyManager;
 import io.github.bucket4j.distributed.proxy.AbstractProxyManagerBuilder;
+import io.github.bucket4j.distributed.proxy.ClientSideConfig;
 import io.github.bucket4j.distributed.remote.CommandResult;
 import io.github.bucket4j.distributed.remote.Request;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * Keeps the buckets of Bucket4j in a shared map, so that one limit holds for all nodes.
@@ -58,8 +60,17 @@ public final class SwarmProxyManager extends AbstractProxyManager<String> {
    *
    * @param swarm a node that the caller closes
    * @throws IllegalArgumentException if {@code mapName} is not usable as the name of a map
+   * @throws IllegalStateException if Bucket4j 8.10 or older is on the class path before a later one
    */
   public static Builder builder(Swarm swarm, String mapName) {
+    // Up to 8.10, the same packages are in another artifact, so build tools keep both.
+    if (Stream.of(ClientSideConfig.class.getMethods())
+        .noneMatch(method -> method.getName().equals("apply"))) {
+      throw new IllegalStateException(
+          "starling-bucket4j needs Bucket4j 8.12 or later, but an older one is on the class path;"
+              + " exclude the artifact bucket4j-core from the dependency that brings it, and use"
+              + " com.bucket4j:bucket4j_jdk17-core");
+    }
     return new Builder(swarm.map(mapName, String.class, byte[].class));
   }
 
