@@ -4,13 +4,11 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.LockException;
-import dev.starling.core.api.OutcomeUnknownException;
+import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.StarlingException;
 import dev.starling.erldist.support.Ports;
 import io.github.bucket4j.TimeoutException;
@@ -25,7 +23,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -38,7 +37,11 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.platform.commons.support.ReflectionSupport;
+import org.springframework.http.ResponseEntity;
+import reactor.core.publisher.Mono;
 
 /**
  * Runs the programs of {@code docs/guides/recipes.md} as they are, and tries the guarantee and the
@@ -52,6 +55,7 @@ class RecipesPageTest extends SimulatedBuckets {
   private static final Pattern PRINTED = Pattern.compile("System\\.out\\.println\\(.*\\); // (.*)");
   private static final String CLASS_PATH = System.getProperty("java.class.path");
   private static final String IN_PROGRESS = "409 in progress, try again";
+  private static final Supplier<String> FIRST = () -> "first";
 
   private static final Map<String, String> sources = new LinkedHashMap<>();
   @TempDir static Path folder;
@@ -82,6 +86,7 @@ class RecipesPageTest extends SimulatedBuckets {
       Method method =
           List.of(instance.getClass().getMethods()).stream()
               .filter(each -> each.getName().equals(name))
+              .filter(each -> each.getParameterCount() == arguments.length)
               .findFirst()
               .orElseThrow();
       return ReflectionSupport.invokeMethod(method, instance, arguments);
@@ -107,7 +112,7 @@ class RecipesPageTest extends SimulatedBuckets {
   @Test
   @Tag("full")
   void eachProgramPrintsItsComments() throws Exception {
-    assertEquals(7, sources.size());
+    assertEquals(8, sources.size());
     Map<String, Process> processes = new LinkedHashMap<>();
     try {
       for (String name : sources.keySet()) {
@@ -175,9 +180,113 @@ class RecipesPageTest extends SimulatedBuckets {
   }
 
   @Test
+  void anotherBodyIsRefusedDuringAndAfterTheWork() {
+    Supplier<String> other = () -> "other";
+    Runnable isRefused =
+        () ->
+            assertEquals(
+                "422 the key was used for another body",
+                recipe("Requests", "c").call("handle", "acme/1", new byte[1], other));
+    Supplier<String> work =
+        () -> {
+          isRefused.run();
+          return "first";
+        };
+    assertEquals("first", recipe("Requests", "b").handle(work));
+    isRefused.run();
+  }
+
+  @Test
+  void aFailedAttemptFreesItsClaimAtOnce() {
+    Supplier<String> failing =
+        () -> {
+          throw new ArithmeticException();
+        };
+    assertThrows(ArithmeticException.class, () -> recipe("Requests", "b").handle(failing));
+    assertEquals("first", recipe("Requests", "c").handle(FIRST));
+  }
+
+  @Test
+  void aLateFailureLeavesTheResponseOfALaterAttempt() {
+    Supplier<String> late =
+        () -> {
+          swarm.advance(ofSeconds(70));
+          assertEquals("first", recipe("Requests", "c").handle(FIRST));
+          throw new ArithmeticException();
+        };
+    assertThrows(ArithmeticException.class, () -> recipe("Requests", "b").handle(late));
+    assertEquals("first", recipe("Requests", "a").handle(() -> "third"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"too large", "no Unicode", "full store"})
+  void aResponseThatCannotBeStoredKeepsItsKey(String why) {
+    NODES.forEach(swarm::kill);
+    NODES.forEach(node -> swarm.configure(node, it -> it.storeMemory(1 << 20)));
+    NODES.forEach(swarm::start);
+    swarm.advance(ofSeconds(15));
+    String response =
+        switch (why) {
+          case "too large" -> "x".repeat(70_000);
+          case "no Unicode" -> String.valueOf(Character.MIN_SURROGATE);
+          default -> "x".repeat(1_000);
+        };
+    Supplier<String> work =
+        () -> {
+          if (why.equals("full store")) {
+            fillStore();
+          }
+          return response;
+        };
+    assertEquals(response, recipe("Requests", "b").handle(work));
+    swarm.advance(ofMinutes(10));
+    assertEquals("200 already done", recipe("Requests", "c").handle(() -> "second"));
+  }
+
+  private void fillStore() {
+    for (int length : List.of(20_000, 1)) {
+      var map = swarm.node("a").map("filler" + length, String.class, String.class);
+      assertThrows(
+          OverlayException.class,
+          () -> {
+            for (int key = 0; key < 1_000; key++) {
+              map.putIfAbsent("k" + key, "x".repeat(length));
+            }
+          });
+    }
+  }
+
+  @Test
+  void aTokenIsConsumedOnceAndExpires() {
+    Object token = recipe("Tokens", "c").call("issue", "ada");
+    Object unused = recipe("Tokens", "c").call("issue", "bob");
+    isolate("c");
+    assertEquals(Optional.of("ada"), recipe("Tokens", "b").call("consume", token));
+    assertThrows(StarlingException.class, () -> recipe("Tokens", "c").call("consume", token));
+    swarm.healAll();
+    assertEquals(Optional.empty(), recipe("Tokens", "c").call("consume", token));
+    swarm.advance(ofMinutes(15));
+    assertEquals(Optional.empty(), recipe("Tokens", "a").call("consume", unused));
+  }
+
+  @Test
+  void concurrentLoginsDoNotBlockAndHaveOneWinner() {
+    Object token = recipe("Tokens", "a").call("issue", "ada");
+    isolate("c");
+    List<CompletableFuture<Integer>> logins = new ArrayList<>();
+    for (String node : NODES) {
+      Mono<?> answer = (Mono<?>) recipe("Logins", node).call("logIn", token);
+      logins.add(answer.map(it -> ((ResponseEntity<?>) it).getStatusCode().value()).toFuture());
+    }
+    assertTrue(logins.stream().noneMatch(CompletableFuture::isDone));
+    swarm.advance(ofSeconds(11));
+    assertEquals(List.of(200, 404, 503), logins.stream().map(it -> it.getNow(0)).sorted().toList());
+  }
+
+  @Test
   void bothLimitsHoldForAllInstancesAndLeaveNothing() {
     List<Recipe> buckets = NODES.stream().map(node -> recipe("BucketLimit", node)).toList();
-    List<Recipe> windows = NODES.stream().map(node -> recipe("WindowLimit", node)).toList();
+    List<Recipe> windows = NODES.stream().map(node -> recipe("Quota", node)).toList();
     assertEquals(
         100, IntStream.range(0, 120).filter(i -> buckets.get(i % 3).test("admit", "acme")).count());
     assertEquals(
@@ -246,22 +355,14 @@ class RecipesPageTest extends SimulatedBuckets {
   }
 
   @Test
-  void aWriteToAllWaitsForAFrozenMemberAndSkipsOneThatIsDown() {
-    Recipe onA = recipe("Profiles", "a");
-    Recipe onC = recipe("Profiles", "c");
-    for (int i = 0; i < 20; i++) {
-      onA.call("rename", "ada", "Ada " + i);
-      assertEquals("Ada " + i, onC.call("nameOf", "ada"));
-    }
+  void thePropertiesAreThoseThatAnExampleIsDeployedWith() throws IOException {
+    String block = Files.readString(PAGE).split("```properties\n", 2)[1].split("```", 2)[0];
+    Path example = Path.of("../../examples/orders/src/main/resources");
+    String deployed = Files.readString(example.resolve("application-production.properties"));
+    assertEquals(settings(deployed + "starling.voters=3"), settings(block));
+  }
 
-    swarm.stop("c");
-    CompletionException failed =
-        assertThrows(CompletionException.class, () -> onA.call("rename", "ada", "waits"));
-    assertInstanceOf(OutcomeUnknownException.class, failed.getCause());
-    swarm.advance(ofSeconds(25));
-    onA.call("rename", "ada", "skips");
-    isolate("c");
-    swarm.resume("c");
-    assertNotEquals("skips", onC.call("nameOf", "ada"));
+  private static List<String> settings(String properties) {
+    return properties.lines().filter(line -> line.startsWith("starling.")).sorted().toList();
   }
 }
