@@ -19,6 +19,7 @@ import dev.starling.testkit.support.Await;
 import dev.starling.testkit.support.HttpProgram;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -193,6 +194,30 @@ class ProxiesTest {
     try (FakeNode open = FakeNode.started();
         Proxy.Running proxy = kind.start(folder, open.url().getPort())) {
       assertTrue(answer(proxy.port(), "GET /starling/api/v1/node").contains("--http-token"));
+    }
+  }
+
+  @Test
+  void nginxRepeatsOnlyReadsWhoseAnswerIsLost() throws Exception {
+    try (ServerSocket crashing = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+      String servers =
+          "server 127.0.0.1:%s max_fails=0; server 127.0.0.1:4040 backup;"
+              .formatted(crashing.getLocalPort());
+      try (Proxy.Running proxy =
+          Proxy.NGINX_OF_DEPLOY.start(
+              folder, server.port(), text -> text.replace("server 127.0.0.1:4040;", servers))) {
+        for (String method : List.of("PUT", "DELETE", "GET")) {
+          String line = method + " /starling/api/v1/sets/lost" + (method.equals("GET") ? "" : "/k");
+          try (Socket client = request(proxy.port(), line, "Authorization: Bearer " + TOKEN)) {
+            try (Socket received = crashing.accept()) {
+              assertEquals(method.charAt(0), received.getInputStream().read());
+            }
+            assertEquals(
+                method.equals("GET") ? "HTTP/1.1 200" : "HTTP/1.1 502",
+                new String(client.getInputStream().readNBytes(12), UTF_8));
+          }
+        }
+      }
     }
   }
 

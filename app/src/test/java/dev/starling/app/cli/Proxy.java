@@ -5,6 +5,7 @@ import dev.starling.testkit.support.HttpProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.UnaryOperator;
 
 /** Real proxies that serve a node under a prefix: with their defaults, or as in {@code deploy}. */
 enum Proxy {
@@ -28,9 +29,13 @@ enum Proxy {
   }
 
   Running start(Path folder, int nodePort) throws Exception {
+    return start(folder, nodePort, UnaryOperator.identity());
+  }
+
+  Running start(Path folder, int nodePort, UnaryOperator<String> edit) throws Exception {
     int port = Ports.free();
     String text =
-        configuration()
+        edit.apply(configuration())
             .replaceFirst(":?8080", "@proxy")
             .replace(":4040", ":" + nodePort)
             .replace("@proxy", "127.0.0.1:" + port);

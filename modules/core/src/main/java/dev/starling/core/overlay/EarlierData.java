@@ -3,7 +3,7 @@ package dev.starling.core.overlay;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.counter.ShareIndex;
-import dev.starling.core.overlay.store.GapNotes;
+import dev.starling.core.overlay.store.HiddenEntries;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.CausalStore;
@@ -81,7 +81,7 @@ public final class EarlierData {
     return select(
         replica.store(),
         replica.vector(),
-        write -> !isKept(write) && !GapNotes.isNote(write.key()));
+        write -> !isKept(write) && !HiddenEntries.includes(write.key()));
   }
 
   /** Removes these data from memory, with the usual events. No member may be connected. */

@@ -5,6 +5,7 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
+import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.core.value.OverlayLimits;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
@@ -341,7 +342,7 @@ public final class BackupReader {
       content.write(
           new Write<>(dot, inRange(by[2], MAX_STAMP, "the stamp"), key, map), line.hidden);
     }
-    if (content instanceof SavedValues values) {
+    if (content instanceof SavedValues values && !AtomicEntries.includes(key)) {
       long writtenMillis = line.by == null ? atMillis : HybridClock.millisOf(line.by[2]);
       values.saved(key, map, writtenMillis, line.hidden);
     }

@@ -4,7 +4,7 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SharedKind;
-import dev.starling.core.overlay.store.GapNotes;
+import dev.starling.core.overlay.store.HiddenEntries;
 import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.VersionVector;
 import dev.starling.swarm.Swarm;
@@ -66,7 +66,7 @@ final class OverlaySize {
                 long bytes = key.heapBytes() + write.value().heapBytes();
                 measured.merge(
                     place == null ? key.kind() : place.kind(),
-                    new Size(GapNotes.isNote(key) ? 0 : 1, bytes),
+                    new Size(HiddenEntries.includes(key) ? 0 : 1, bytes),
                     Size::plus);
               });
       sizes = measured;

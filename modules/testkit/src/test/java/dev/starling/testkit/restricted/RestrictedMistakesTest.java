@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Rights;
 import dev.starling.core.message.FeedMessage;
+import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.journal.JournalException;
 import dev.starling.testkit.support.RestrictedFleet;
 import java.util.ArrayList;
@@ -207,6 +208,33 @@ class RestrictedMistakesTest extends RestrictedFleet {
     swarm.heal(A, TRUCK);
     settle();
     assertEquals(0, unsent());
+  }
+
+  @Test
+  void aFormerLeaderSendsAndGetsNoHiddenEntries() {
+    rights = Rights.ALL;
+    start(A, A, it -> {});
+    start(TRUCK, A, it -> it.leaf(false));
+    settle();
+    swarm.cut(A, TRUCK);
+    settle();
+    join(map(TRUCK, "own").async().putIfAbsent("a", "1"));
+    assertTrue(hasHiddenEntries(TRUCK));
+    change(restricted(GRANTS));
+    restartWith(rights);
+    assertEquals(1, unsent());
+    swarm.heal(A, TRUCK);
+    settle();
+    join(map(A, "own").async().putIfAbsent("b", "2"));
+    settle();
+    assertMap(Map.of("a", "1", "b", "2"), "own", A, TRUCK);
+    assertTrue(hasHiddenEntries(A));
+    assertFalse(hasHiddenEntries(TRUCK));
+  }
+
+  private boolean hasHiddenEntries(String node) {
+    return swarm.node(node).overlay().snapshot().store().range(0, Integer.MAX_VALUE).stream()
+        .anyMatch(write -> AtomicEntries.includes(write.key()));
   }
 
   @Test

@@ -654,7 +654,8 @@ public final class OverlayReplica {
         key -> {
           List<Write<OverlayKey, Value.Dictionary>> left = after.writes(key);
           for (Write<OverlayKey, Value.Dictionary> write : store.writes(key)) {
-            if (isInDoubt.test(write)
+            if (!AtomicEntries.includes(key)
+                && isInDoubt.test(write)
                 && left.stream().noneMatch(other -> other.dot().equals(write.dot()))) {
               superseded.add(write);
             }

@@ -2,7 +2,7 @@ package dev.starling.core.restricted.base;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
-import dev.starling.core.overlay.store.GapNotes;
+import dev.starling.core.overlay.store.HiddenEntries;
 import dev.starling.core.slice.Slices;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Write;
@@ -82,7 +82,7 @@ final class StoreScan {
     while (nextHash != null && slice.hasRoom()) {
       var writes = store.range(nextHash, Slice.SHARE);
       for (var write : writes) {
-        if (!GapNotes.isNote(write.key())) {
+        if (!HiddenEntries.includes(write.key())) {
           index.add(write.key(), List.of());
         }
       }
@@ -100,7 +100,7 @@ final class StoreScan {
     while (slice.hasRoom() && !difference.keys().isEmpty()) {
       OverlayKey key = difference.keys().remove();
       slice.spend(1);
-      if (!GapNotes.isNote(key)) {
+      if (!HiddenEntries.includes(key)) {
         handleChange(key, difference.before().write(key), difference.after().write(key));
       }
     }

@@ -4,7 +4,7 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Item;
-import dev.starling.core.overlay.store.GapNotes;
+import dev.starling.core.overlay.store.HiddenEntries;
 import dev.starling.core.port.Home;
 import dev.starling.core.restricted.EntryHash;
 import dev.starling.core.restricted.FeedParts;
@@ -221,7 +221,7 @@ public final class Conversion {
           .store()
           .forEach(
               write -> {
-                if (unsent.test(write.dot()) && !GapNotes.isNote(write.key())) {
+                if (unsent.test(write.dot()) && !HiddenEntries.includes(write.key())) {
                   unsure.add(write.key());
                 }
               });
@@ -236,7 +236,7 @@ public final class Conversion {
         .store()
         .forEach(
             write -> {
-              if (unsent.test(write.dot()) && !GapNotes.isNote(write.key())) {
+              if (unsent.test(write.dot()) && !HiddenEntries.includes(write.key())) {
                 store.send(write.key(), write.stamp());
               }
             });

@@ -4,7 +4,7 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.FeedMessage.Item;
-import dev.starling.core.overlay.store.GapNotes;
+import dev.starling.core.overlay.store.HiddenEntries;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.problem.Plural;
 import dev.starling.core.problem.Problems;
@@ -109,7 +109,7 @@ public final class FormerStore {
     writes.sort(Comparator.comparingLong(Write::stamp));
     for (var write : writes) {
       Item item = new Item(write.key(), write.stamp(), write.value(), 0, null);
-      if (!item.isIn(store) && !GapNotes.isNote(write.key())) {
+      if (!item.isIn(store) && !HiddenEntries.includes(write.key())) {
         add(write, unconfirmed.get(write.key()));
       }
     }

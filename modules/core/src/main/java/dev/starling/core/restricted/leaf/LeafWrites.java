@@ -8,7 +8,7 @@ import dev.starling.core.grant.Grants;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.WriteCallback;
-import dev.starling.core.overlay.store.GapNotes;
+import dev.starling.core.overlay.store.HiddenEntries;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Plural;
 import dev.starling.core.problem.Problems;
@@ -246,7 +246,7 @@ final class LeafWrites {
                       store.describeAside("\"starling recover --restore\" writes them again")));
     }
     List<OverlayKey> unreadable = unreadable(scope);
-    logErased(unreadable.stream().filter(key -> !GapNotes.isNote(key)).toList());
+    logErased(unreadable.stream().filter(key -> !HiddenEntries.includes(key)).toList());
     erased.addAll(unreadable);
     erased.forEach(key -> store.change(Item.removal(key, 0)));
     Item note =

@@ -7,7 +7,7 @@ import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.Vote;
 import dev.starling.core.overlay.catchup.SnapshotRanges;
-import dev.starling.core.overlay.store.GapNotes;
+import dev.starling.core.overlay.store.HiddenEntries;
 import dev.starling.core.port.Home;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.restricted.leaf.Conversion;
@@ -282,7 +282,7 @@ public final class JournalRecords {
    */
   public Map<OverlayKey, Value.Dictionary> values(List<byte[]> all, boolean isComplete) {
     Map<OverlayKey, Value.Dictionary> values = entries(all, isComplete);
-    values.keySet().removeIf(GapNotes::isNote);
+    values.keySet().removeIf(HiddenEntries::includes);
     return values;
   }
 

@@ -11,6 +11,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.message.Vote;
+import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.core.port.StateJournal.Image;
 import dev.starling.crdt.CausalStore;
 import dev.starling.crdt.Delta;
@@ -38,6 +39,22 @@ class JournalRecordsTest {
 
     assertArrayEquals(stored, new JournalRecords().shutdown());
     assertEquals(Image.EMPTY, replay.image());
+  }
+
+  @Test
+  void theValuesToRecoverLackHiddenEntries() {
+    Replica writer = Replica.of("a@h", 1);
+    OverlayKey entity = new OverlayKey(OverlayKind.ENTITY, "e");
+    Value.Dictionary value = Value.map(Map.of());
+    CausalStore.SnapshotBuilder<OverlayKey, Value.Dictionary> store =
+        new CausalStore.SnapshotBuilder<>(VersionVector.of(Map.of(writer, 2L), Map.of()));
+    store.add(new Write<>(new Dot(writer, 1), 5, entity, value));
+    store.add(new Write<>(new Dot(writer, 2), 5, AtomicEntries.termKey(1, writer), value));
+    JournalRecords records = new JournalRecords();
+    List<byte[]> all = new ArrayList<>();
+    records.encode(new Image(1, Vote.NONE, store.toStore())).forEach(all::add);
+
+    assertEquals(Map.of(entity, value), records.values(all, true));
   }
 
   /** One record could not hold this vector, and every checkpoint would fail. */
