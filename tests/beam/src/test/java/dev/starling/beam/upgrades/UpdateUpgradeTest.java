@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.beam.support.Await;
 import dev.starling.core.api.LockException;
+import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.erldist.support.Ports;
@@ -15,49 +16,80 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Programs with the jars of the ninth release or a later one update a key beside present ones. */
+/** Programs with the jars of the last release update a key beside present ones. */
 @Tag("upgrade")
 @EnabledIfSystemProperty(named = "starling.previous", matches = ".+")
 class UpdateUpgradeTest {
   private static final int THREADS = 8;
   private static final int NUMBERS_OF_A_THREAD = 15;
+  private static final List<String> ALL = List.of("a", "b", "c");
 
-  private final List<Process> processes = new ArrayList<>();
+  /** Stands for a call with an unknown outcome. */
+  private static final int UNKNOWN = 0;
 
-  /** A voter whose threads draw numbers with short waits. It prints them in one line. */
+  private final Map<String, Process> processes = new TreeMap<>();
+  private final List<Integer> drawn = new ArrayList<>();
+  private int epmdPort;
+  @TempDir private Path folder;
+
+  /** A voter that takes orders of one letter, and answers each in one line. */
   static final class Program {
     public static void main(String[] args) throws Exception {
-      Swarm swarm =
+      try (Swarm swarm =
           Swarm.builder()
               .name(args[0] + "@127.0.0.1")
               .cookie("update-upgrade-test")
               .epmdPort(Integer.parseInt(args[1]))
+              .dataDirectory(Path.of(args[2]))
               .discovery("epmd", Map.of("hosts", "a@127.0.0.1,b@127.0.0.1,c@127.0.0.1"))
               .quorum(Quorum.majorityOf(3))
-              .start();
-      swarm.awaitReady(Duration.ofMinutes(1));
-      if (args[0].equals("a")) {
+              .start()) {
+        swarm.awaitReady(Duration.ofMinutes(1));
         Await.until(
             "a leader is known",
             Duration.ofMinutes(1),
             () -> swarm.topology().commander().isPresent());
-        swarm.topology().promote("a@127.0.0.1", Role.COMMANDER).toCompletableFuture().join();
+        System.out.println("ready");
+        SharedMap<String, Integer> map = swarm.map("numbers", String.class, Integer.class);
+        for (int order = System.in.read(); order >= 0; order = System.in.read()) {
+          switch (order) {
+            case 'd' -> draw(map);
+            case 't' -> takeWithoutLock(swarm, map);
+            default -> {
+              swarm
+                  .topology()
+                  .promote(args[0] + "@127.0.0.1", Role.COMMANDER)
+                  .toCompletableFuture()
+                  .join();
+              System.out.println("leads");
+            }
+          }
+        }
       }
-      System.out.println("ready");
-      System.in.read();
-      SharedMap<String, Integer> map = swarm.map("numbers", String.class, Integer.class);
+    }
+
+    /** Several threads draw numbers with short waits. */
+    private static void draw(SharedMap<String, Integer> map) throws InterruptedException {
       var drawn = new ConcurrentLinkedQueue<String>();
       Runnable draw =
           () -> {
@@ -67,6 +99,8 @@ class UpdateUpgradeTest {
                 count++;
               } catch (LockException busy) {
                 // Nothing was written.
+              } catch (OutcomeUnknownException unknown) {
+                drawn.add("" + UNKNOWN);
               }
             }
           };
@@ -76,13 +110,35 @@ class UpdateUpgradeTest {
         thread.join();
       }
       System.out.println(String.join(" ", drawn));
-      System.in.read();
     }
+
+    /** A removal succeeds only when the leader decides the calls. */
+    private static void takeWithoutLock(Swarm swarm, SharedMap<String, Integer> map)
+        throws InterruptedException {
+      swarm.lock("stored").acquire(Duration.ofMinutes(1)).close();
+      map.putIfAbsent("token", 1);
+      Await.until(
+          "a removal is accepted",
+          Duration.ofMinutes(2),
+          () ->
+              map.async()
+                  .take("token")
+                  .exceptionally(refused -> Optional.empty())
+                  .toCompletableFuture()
+                  .join()
+                  .isPresent());
+      System.out.println("taken");
+    }
+  }
+
+  @BeforeEach
+  void choosePort() throws IOException {
+    epmdPort = Ports.free();
   }
 
   @AfterEach
   void killAll() throws InterruptedException {
-    for (Process process : processes) {
+    for (Process process : processes.values()) {
       assertTrue(process.destroyForcibly().waitFor(1, TimeUnit.MINUTES));
     }
   }
@@ -90,36 +146,86 @@ class UpdateUpgradeTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void eachNumberIsDrawnOnce(boolean leaderIsEarlier) throws Exception {
-    int epmdPort = Ports.free();
-    start("a", leaderIsEarlier, epmdPort);
-    start("b", true, epmdPort);
-    start("c", false, epmdPort);
-    for (Process process : processes) {
-      assertEquals("ready", process.inputReader().readLine());
-    }
-    for (Process process : processes) {
-      process.getOutputStream().write('\n');
-      process.getOutputStream().flush();
-    }
-    List<Integer> drawn = new ArrayList<>();
-    for (Process process : processes) {
-      Stream.of(process.inputReader().readLine().split(" "))
-          .map(Integer::valueOf)
-          .forEach(drawn::add);
-    }
+    start("a", leaderIsEarlier);
+    start("b", true);
+    start("c", false);
+    expect("ready", ALL);
+    order('p', List.of("a"));
+    expect("leads", List.of("a"));
+
+    order('d', ALL);
+    collect(ALL);
+
     assertEquals(
         IntStream.rangeClosed(1, 3 * THREADS * NUMBERS_OF_A_THREAD).boxed().toList(),
         drawn.stream().sorted().toList());
   }
 
-  private void start(String name, boolean earlier, int epmdPort) throws IOException {
+  @Test
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
+  void noNumberIsLostInAnUpgradeAndItsRollback() throws Exception {
+    for (String name : ALL) {
+      start(name, true);
+    }
+    expect("ready", ALL);
+
+    roll(false);
+    order('t', List.of("a"));
+    expect("taken", List.of("a"));
+    roll(true);
+
+    List<Integer> numbers = drawn.stream().filter(it -> it != UNKNOWN).sorted().toList();
+    assertEquals(numbers.size(), Set.copyOf(numbers).size(), "a number was drawn twice");
+    assertTrue(numbers.get(numbers.size() - 1) <= drawn.size(), "an update has counted twice");
+  }
+
+  /** Replaces one node after another, while the others draw numbers. */
+  private void roll(boolean earlier) throws IOException, InterruptedException {
+    for (String name : ALL) {
+      List<String> others = ALL.stream().filter(it -> !it.equals(name)).toList();
+      order('d', others);
+      processes.get(name).getOutputStream().close();
+      assertTrue(processes.get(name).waitFor(1, TimeUnit.MINUTES));
+      start(name, earlier);
+      collect(others);
+      expect("ready", List.of(name));
+      order('d', ALL);
+      collect(ALL);
+    }
+  }
+
+  private void order(char letter, Collection<String> names) throws IOException {
+    for (String name : names) {
+      processes.get(name).getOutputStream().write(letter);
+      processes.get(name).getOutputStream().flush();
+    }
+  }
+
+  private void expect(String line, Collection<String> names) throws IOException {
+    for (String name : names) {
+      assertEquals(line, processes.get(name).inputReader().readLine(), name);
+    }
+  }
+
+  private void collect(Collection<String> names) throws IOException {
+    for (String name : names) {
+      String[] words = processes.get(name).inputReader().readLine().split(" ", -1);
+      List<Integer> numbers = Stream.of(words).map(Integer::valueOf).toList();
+      assertEquals(
+          THREADS * NUMBERS_OF_A_THREAD, numbers.stream().filter(it -> it != UNKNOWN).count());
+      drawn.addAll(numbers);
+    }
+  }
+
+  private void start(String name, boolean earlier) throws IOException {
     Path libraries = Path.of(System.getProperty("starling.previous")).resolveSibling("lib");
     String classPath =
         earlier
             ? libraries + "/*" + File.pathSeparator + Path.of("target", "test-classes")
             : System.getProperty("java.class.path");
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    processes.add(
+    processes.put(
+        name,
         new ProcessBuilder(
                 java,
                 "-XX:TieredStopAtLevel=1",
@@ -128,7 +234,8 @@ class UpdateUpgradeTest {
                 classPath,
                 Program.class.getName(),
                 name,
-                "" + epmdPort)
+                "" + epmdPort,
+                folder.resolve(name).toString())
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start());
   }

@@ -26,6 +26,10 @@ class LockedUpdateTest {
     assertEquals(
         "update:8f389499cf12f086c841c91b73155344",
         LockedUpdate.nameOf(key("gr\u00f6\u00dfe", "17")));
+    assertEquals("update:fa011a993532d90d1ea7a9c07390975a", LockedUpdate.nameOf(key("stock", "")));
+    assertEquals(
+        "update:a425ef12d6f74ed5873b61f959889d17",
+        LockedUpdate.nameOf(key("gr\u00f6\u00dfe", "tenant/17 \ud83d\ude9a")));
     assertTrue(
         Files.readString(Path.of("../../docs/internals/protocols/atomic.md"))
             .contains(LockedUpdate.nameOf(key("stock", "bolts"))));
