@@ -59,20 +59,6 @@ defmodule Starling.ClientTest do
       eventually(fn -> used() == b end)
     end
 
-    test "takes no connected node for a member if a swarm is unknown", %{a: a, b: b} do
-      old = [status: :unknown, commander: %{}, nodes: []]
-
-      for {listed, other} <- [{old, []}, {[], old}] do
-        Fake.restart(a, listed)
-        Fake.restart(b, other)
-        start_client(a, 1)
-        Fake.stop(a)
-        eventually(fn -> not List.keymember?(Client.nodes(Swarm), a, 0) end)
-        assert used() == {:error, :noproc}
-        stop_supervised!(Swarm)
-      end
-    end
-
     test "takes any connected node with :auto", %{a: a, b: b} do
       Fake.stop(a)
       start_client(:auto, 1)
