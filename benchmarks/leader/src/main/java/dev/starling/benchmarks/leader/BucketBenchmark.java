@@ -12,7 +12,9 @@ import io.github.bucket4j.distributed.proxy.optimization.Optimizations;
 import io.github.bucket4j.redis.lettuce.Bucket4jLettuce;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisConnectionException;
+import io.lettuce.core.SetArgs;
 import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.api.sync.RedisCommands;
 import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.codec.RedisCodec;
 import io.lettuce.core.codec.StringCodec;
@@ -22,6 +24,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
@@ -99,15 +103,36 @@ final class BucketBenchmark {
         all.add(Buckets.of("Starling", onSwarm, keys));
         all.add(Buckets.of("Redis", onRedis, keys));
       }
+      List<Row> rows = new ArrayList<>(all.stream().map(Buckets::row).toList());
+      rows.addAll(claims(starling, redis));
       LockBenchmark.measure(
           "decisions of " + THREADS + " threads",
-          all.stream().map(Buckets::row).toList(),
+          rows,
           Long.parseLong(arguments[0]),
           Integer.parseInt(arguments[1]),
           Long.parseLong(arguments[2]));
       all.forEach(Buckets::check);
     }
     Processes.killAll();
+  }
+
+  /** {@code WAIT} blocks its connection, so each thread has one. */
+  private static List<Row> claims(Swarm starling, RedisClient redis) {
+    Duration life = Duration.ofSeconds(2);
+    var map = starling.map("claims", String.class, String.class).expireAfterWrite(life);
+    BlockingQueue<RedisCommands<String, String>> idle = new ArrayBlockingQueue<>(THREADS);
+    IntStream.range(0, THREADS).forEach(i -> idle.add(redis.connect().sync()));
+    return List.of(
+        ClaimBenchmark.row(
+            "Starling, `putIfAbsent`", THREADS, key -> map.putIfAbsent(key, "1").isEmpty()),
+        ClaimBenchmark.row(
+            "Redis, `SET NX` and `WAIT 1`",
+            THREADS,
+            key -> {
+              RedisCommands<String, String> commands = idle.remove();
+              boolean won = commands.set(key, "1", SetArgs.Builder.nx().px(life)) != null;
+              return won && commands.waitForReplication(1, 10_000) == 1 && idle.add(commands);
+            }));
   }
 
   private static void startRedis(String name, int port, String... options) throws IOException {

@@ -52,15 +52,17 @@ final class EtcdClient implements AutoCloseable {
 
   /** Adds one by compare-and-swap: reads, and writes unless the key has changed since. */
   void increment(String key) {
-    boolean swapped;
+    Protobuf old;
     do {
-      Protobuf old = read(key);
-      Protobuf unchanged = new Protobuf().add(2, BY_REVISION).add(3, key).add(6, old.number(3));
-      Protobuf put = new Protobuf().add(1, key).add(2, Long.toString(numberOf(old) + 1));
-      swapped =
-          call(TXN, new Protobuf().add(1, unchanged).add(2, new Protobuf().add(2, put))).number(2)
-              != 0;
-    } while (!swapped);
+      old = read(key);
+    } while (!swap(key, old.number(3), Long.toString(numberOf(old) + 1)));
+  }
+
+  /** Writes if the key has a revision, which is 0 for an absent one. Returns whether it has. */
+  boolean swap(String key, long revision, String value) {
+    Protobuf unchanged = new Protobuf().add(2, BY_REVISION).add(3, key).add(6, revision);
+    Protobuf put = new Protobuf().add(2, new Protobuf().add(1, key).add(2, value));
+    return call(TXN, new Protobuf().add(1, unchanged).add(2, put)).number(2) != 0;
   }
 
   /** Returns a {@code KeyValue}, which is empty for an absent key. */

@@ -4,6 +4,7 @@ import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Role;
 import dev.starling.discovery.epmd.Epmd;
+import dev.starling.server.SwarmServer;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
 import dev.starling.swarm.SharedMap;
@@ -44,6 +45,8 @@ import org.apache.zookeeper.client.FourLetterWordMain;
  */
 final class LockBenchmark {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
+  static final String COOKIE = "lock-benchmark";
+  private static final int FIRST_HTTP_PORT = 18_080;
   private static final List<String> VOTERS = List.of("voter-1", "voter-2", "voter-3");
 
   /** That of ZooKeeper's sample settings. */
@@ -103,7 +106,7 @@ final class LockBenchmark {
 
   public static void main(String[] arguments) throws Exception {
     Runtime.getRuntime().addShutdownHook(new Thread(Processes::killAll));
-    try (Swarm starling = startStarling(false);
+    try (Swarm starling = startStarling(true);
         CuratorFramework curator = startCurator()) {
       List<Row> rows = new ArrayList<>(rows(starling, curator));
       if (arguments.length > 3) {
@@ -227,30 +230,39 @@ final class LockBenchmark {
   private static SwarmBuilder node(String id) {
     return Swarm.builder()
         .name(id + "@127.0.0.1")
-        .cookie("lock-benchmark")
+        .cookie(COOKIE)
         .discovery(
             Epmd.hosts(VOTERS.stream().map(voter -> voter + "@127.0.0.1").toArray(String[]::new)))
         .quorum(Quorum.majorityOf(VOTERS.size()));
   }
 
-  /** Runs a voter. The arguments are its name, and whether it has {@code durableAcks}. */
+  /** Runs a voter. The arguments are its name, and whether it has a disk. */
   static final class Voter {
     private Voter() {}
 
     public static void main(String[] arguments) throws InterruptedException {
-      node(arguments[0])
-          .dataDirectory(Path.of(arguments[0]))
-          .durableAcks(Boolean.parseBoolean(arguments[1]))
-          .start();
+      SwarmBuilder node = node(arguments[0]);
+      if (Boolean.parseBoolean(arguments[1])) {
+        node.dataDirectory(Path.of(arguments[0]));
+      }
+      SwarmServer.builder(node::start).http(httpAddress(arguments[0])).start();
       Thread.currentThread().join();
     }
   }
 
-  static Swarm startStarling(boolean durableAcks) throws Exception {
+  static String httpAddress(String voter) {
+    return "127.0.0.1:" + (FIRST_HTTP_PORT + VOTERS.indexOf(voter));
+  }
+
+  static Swarm startClient(String name) {
+    return node(name).role(Role.OBSERVER).start();
+  }
+
+  static Swarm startStarling(boolean disks) throws Exception {
     for (String voter : VOTERS) {
-      Processes.java(voter, Voter.class, List.of(voter, Boolean.toString(durableAcks)));
+      Processes.java(voter, Voter.class, List.of(voter, Boolean.toString(disks)));
     }
-    Swarm client = node("client").role(Role.OBSERVER).start();
+    Swarm client = startClient("client");
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (client.topology().commander().isEmpty()
         || client.topology().voters().seats().size() < VOTERS.size()) {

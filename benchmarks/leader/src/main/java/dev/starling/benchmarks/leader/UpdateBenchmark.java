@@ -3,12 +3,21 @@ package dev.starling.benchmarks.leader;
 import dev.starling.benchmarks.leader.LockBenchmark.Row;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 
@@ -35,7 +44,7 @@ final class UpdateBenchmark {
 
     Row row(int keys, int threads) {
       return new Row(
-          name + (keys == 1 ? ", one key" : ", 1,000 keys, " + threads + " threads"),
+          name + (keys == 1 ? ", one key, " : ", 1,000 keys, ") + "threads: " + threads,
           threads,
           () -> {
             numbers.increment(ThreadLocalRandom.current().nextInt(keys));
@@ -59,16 +68,22 @@ final class UpdateBenchmark {
   public static void main(String[] arguments) throws Exception {
     Runtime.getRuntime().addShutdownHook(new Thread(Processes::killAll));
     try (Swarm starling = LockBenchmark.startStarling(true);
+        Swarm second = LockBenchmark.startClient("second");
+        Swarm third = LockBenchmark.startClient("third");
         CuratorFramework curator = LockBenchmark.startCurator();
         EtcdClient etcd = new EtcdClient(new EtcdElection().leaderUrl())) {
-      List<Contender> all = new ArrayList<>();
-      all.add(new Contender("Starling, `update`", new Update(starling)));
-      all.add(new Contender("Curator, under a lock", new Curator(curator)));
-      all.add(new Contender("etcd, compare-and-swap", new Etcd(etcd)));
+      Contender update = new Contender("Starling, `update`", new Update(starling, "updated"));
+      Contender locking = new Contender("Curator, under a lock", new Curator(curator));
+      Contender swapping = new Contender("etcd, compare-and-swap", new Etcd(etcd));
+      Contender recipe = new Contender("Starling, under a lock", new Recipe(starling));
+      Contender elixir = new Contender("Starling, from Elixir", new Elixir(starling));
+      Contender nodes =
+          new Contender("Starling, on three nodes", new Nodes(List.of(starling, second, third)));
+      List<Contender> all = List.of(update, elixir, locking, swapping, recipe, nodes);
       List<Row> rows = new ArrayList<>();
-      all.forEach(each -> rows.add(each.row(KEYS, THREADS)));
-      all.add(1, new Contender("Starling, under a lock", new Recipe(starling)));
-      all.forEach(each -> rows.add(each.row(1, 1)));
+      Stream.of(update, elixir, locking, swapping).forEach(it -> rows.add(it.row(KEYS, THREADS)));
+      Stream.of(nodes, swapping).forEach(it -> rows.add(it.row(1, THREADS)));
+      Stream.of(update, recipe, locking, swapping).forEach(it -> rows.add(it.row(1, 1)));
       LockBenchmark.measure(
           "atomic addition",
           rows,
@@ -83,13 +98,72 @@ final class UpdateBenchmark {
   }
 
   private record Update(SharedMap<Integer, Long> map) implements Numbers {
-    Update(Swarm swarm) {
-      this(swarm.map("updated", Integer.class, Long.class));
+    Update(Swarm swarm, String name) {
+      this(swarm.map(name, Integer.class, Long.class));
     }
 
     @Override
     public void increment(int key) {
       map.update(key, old -> old.orElse(0L) + 1);
+    }
+
+    @Override
+    public long get(int key) {
+      return map.get(key).orElse(0L);
+    }
+  }
+
+  /** Gives each node the same number of threads. */
+  private static final class Nodes implements Numbers {
+    private final List<Update> nodes;
+    private final AtomicInteger threads = new AtomicInteger();
+
+    @SuppressWarnings("ThreadLocalUsage") // The threads end with each sample.
+    private final ThreadLocal<Integer> number = ThreadLocal.withInitial(threads::getAndIncrement);
+
+    Nodes(List<Swarm> swarms) {
+      nodes = swarms.stream().map(swarm -> new Update(swarm, "hot")).toList();
+    }
+
+    @Override
+    public void increment(int key) {
+      nodes.get(number.get() % nodes.size()).increment(key);
+    }
+
+    @Override
+    public long get(int key) {
+      return nodes.get(0).get(key);
+    }
+  }
+
+  /** Each thread has a process of {@code update.exs} make its call. */
+  private static final class Elixir implements Numbers {
+    private final BlockingQueue<Socket> idle = new ArrayBlockingQueue<>(THREADS);
+    private final SharedMap<Integer, Long> map;
+
+    Elixir(Swarm swarm) throws IOException {
+      map = swarm.map("elixir", Integer.class, Long.class);
+      try (ServerSocket server = new ServerSocket(0, THREADS, InetAddress.getLoopbackAddress())) {
+        server.setSoTimeout(120_000);
+        List<String> command = new ArrayList<>(List.of("elixir", "--name", "elixir@127.0.0.1"));
+        command.addAll(List.of("--cookie", LockBenchmark.COOKIE, "../../update.exs"));
+        command.add(swarm.topology().commander().orElseThrow().node());
+        command.addAll(List.of("" + server.getLocalPort(), "" + THREADS));
+        Processes.start("elixir", command);
+        while (idle.size() < THREADS) {
+          idle.add(server.accept());
+        }
+      }
+    }
+
+    @Override
+    public void increment(int key) throws IOException {
+      Socket socket = idle.remove();
+      socket.getOutputStream().write((key + "\n").getBytes(StandardCharsets.UTF_8));
+      if (socket.getInputStream().read() < 0) {
+        throw new IllegalStateException("an update has failed; see elixir.log");
+      }
+      idle.add(socket);
     }
 
     @Override
