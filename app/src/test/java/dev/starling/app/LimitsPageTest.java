@@ -14,19 +14,20 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that {@code docs/reference/test-index.md} names a test for each row of {@code limits.md},
+ * Checks that {@code docs/internals/test-index.md} names a test for each row of {@code limits.md},
  * and that all its tests exist, also those for the statements on security.
  */
 class LimitsPageTest {
   private static final Path ROOT = Path.of("..");
+  private static final String INDEX = "internals/test-index.md";
   private static final Pattern TEST = Pattern.compile("`(\\w+Test)#(\\w+)`");
   private static final Pattern LINK = Pattern.compile("\\[([^]]*)]\\([^)]*\\)");
   private static final int COLUMNS = 4;
 
   @Test
   void everyLimitIsInTheIndexOfTests() throws IOException {
-    List<String> indexed = rows("test-index.md").stream().map(LimitsPageTest::subject).toList();
-    List<String> limits = rows("limits.md");
+    List<String> indexed = rows(INDEX).stream().map(LimitsPageTest::subject).toList();
+    List<String> limits = rows("reference/limits.md");
     assertTrue(limits.size() > 10, "the page has a table");
     for (String row : limits) {
       assertEquals(COLUMNS + 1, row.split("\\|").length, row);
@@ -36,7 +37,7 @@ class LimitsPageTest {
 
   @Test
   void everyRowOfTheIndexNamesExistingTests() throws IOException {
-    for (String row : rows("test-index.md")) {
+    for (String row : rows(INDEX)) {
       List<MatchResult> tests = TEST.matcher(row).results().toList();
       assertFalse(tests.isEmpty(), () -> "no test in: " + row);
       for (MatchResult test : tests) {
@@ -46,7 +47,7 @@ class LimitsPageTest {
   }
 
   private static List<String> rows(String page) throws IOException {
-    return Files.readAllLines(ROOT.resolve("docs/reference").resolve(page)).stream()
+    return Files.readAllLines(ROOT.resolve("docs").resolve(page)).stream()
         .filter(line -> line.startsWith("| ") && !line.matches("\\| (what|statement|---) \\|.*"))
         .toList();
   }
