@@ -24,7 +24,7 @@ build_applications() {
   netty="s:<properties>:&<netty.version>$(property netty.version)</netty.version>:"
   applications applications-4 "$netty"
   # The dependencies that the manual names for Spring Boot 3.5.
-  jackson=$(sed -n '/JacksonCodec. needs/,/^## /{/^ *</p}' "$root/docs/reference/spring.md" | tr -d '\n')
+  jackson=$(sed -n '/JacksonCodec. needs/,/^## /{/^ *</p}' "$root/docs/guides/spring-boot.md" | tr -d '\n')
   applications applications-3 "$older;$netty;$cloud;s:<dependencies>:&$jackson:"
 }
 

@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles and runs the examples in {@code docs/reference/discovery.md}. */
+/** Compiles and runs the examples in {@code docs/guides/discovery.md}. */
 @Tag("full")
 class DiscoveryPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "reference", "discovery.md");
+  private static final Path PAGE = Path.of("..", "docs", "guides", "discovery.md");
   private static final Pattern PROGRAM = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
   private static final Pattern NAME = Pattern.compile("public class (\\w+)");
   private static final String SERVICE = "META-INF/services/" + DiscoveryProvider.class.getName();

@@ -31,6 +31,24 @@ import java.lang.annotation.Target;
  * <p>The method must return {@code void}, and neither it nor its class may be final; otherwise the
  * application does not start. The same holds if no quorum is chosen, or if a method of its bean
  * that is no job calls it on {@code this}.
+ *
+ * <p>Nor may the method be private or static. Another job of the bean may call it on {@code this},
+ * also through private methods. The check misses calls for which {@code this} has passed through a
+ * field or another class.
+ *
+ * <p>The start does not wait for its calls. Those with an {@code Order} finish before later ones
+ * begin, and an application that ends first drops them with a warning. They are not repeated when
+ * the job moves; for work that must always run, use {@link ShardOwner} with a count of 1. While
+ * nobody leads, a call from any other code does nothing, also from a task that you give to a {@code
+ * TaskScheduler}.
+ *
+ * <p>A method that ignores its interrupt does not run on that instance again before it has
+ * returned, and is reported as {@code task-stuck}. Other methods go on, if the scheduler has a free
+ * thread.
+ *
+ * <p>A job in a child context, or in a lazy bean that is declared by an interface, is not visible
+ * at the start. It therefore runs only on the leader. If the leader lacks it for 15 s, the instance
+ * reports a problem.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

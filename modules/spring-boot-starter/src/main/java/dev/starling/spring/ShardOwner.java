@@ -23,6 +23,10 @@ import java.lang.annotation.Target;
  * <p>The method returns {@code void} and has these two parameters. It starts after the lifecycle
  * beans that its bean depends on, and is interrupted and awaited before they stop. With {@code
  * starling.enabled=false} the instance owns all shards.
+ *
+ * <p>Do not put it into a bean with {@code RefreshScope}; the start warns of that. A refresh waits
+ * for all running calls of the bean, and this method runs for as long as the instance owns the
+ * shard. Move it to a singleton that reads its settings from the scoped bean.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -42,7 +42,52 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.ConfigurableEnvironment;
 
-/** Starts a node, publishes its events, and runs the annotated methods. */
+/**
+ * Starts a node, publishes its events, and runs the annotated methods.
+ *
+ * <h2>The start</h2>
+ *
+ * <p>Messages from an outbox wait until all beans exist and the runners have returned. A runner
+ * might itself be waiting for a message, so delivery also begins 2 s after a runner last registered
+ * a handler, and at the latest when the runners have taken 5 s. The log warns when one bean has
+ * held stored messages up for 5 s, and of an {@code EventListener} for {@code MessageReceived}.
+ *
+ * <p>The tags of the properties and of the builder are announced when the context is refreshed.
+ * That happens earlier if the program sets, removes, searches or watches tags, or reads those of
+ * another node. It also happens, with a warning, if no bean has been created for 30 s. A bean that
+ * sends, publishes or calls does not announce them, so its receiver does not see them yet.
+ *
+ * <h2>Tests</h2>
+ *
+ * <p>Unless {@code starling.test.isolated} is false, the node of a test treats the application's
+ * files and the environment variables as follows. Properties of the test and of the JVM still
+ * count, and so does a {@link SwarmBuilderCustomizer}.
+ *
+ * <ul>
+ *   <li>It ignores the name, discovery, voters, leases, the role, {@code join-only}, addresses,
+ *       ports, TLS and rights. {@code epmd-port} stays.
+ *   <li>For {@code data-directory} or {@code durable-acks}, it gets a temporary folder, which is
+ *       deleted when the context closes. The outbox needs it.
+ *   <li>For {@code cookie-file}, or a {@code cookie} that is empty or only a placeholder, it uses
+ *       {@code ~/.erlang.cookie}, or a random cookie if it cannot.
+ *   <li>It ignores {@code leaf}, unless the test gives it bases or discovery. A test that calls
+ *       {@code connect} instead must set {@code starling.leaf} itself.
+ *   <li>A file of the HTTP API that does not exist counts as absent, and so does a token that is
+ *       empty or only a placeholder.
+ *   <li>A tag, number, duration, switch or choice with an unresolved placeholder counts as absent.
+ * </ul>
+ *
+ * <h2>Training runs</h2>
+ *
+ * <p>With {@code -Dspring.context.exit=onRefresh}, each bean {@code Swarm} is a node that listens
+ * on loopback and meets no other. That includes a bean that the application declares with this
+ * type. Customizers are not applied. The node grants locks, and starts no job, singleton or shard.
+ * It has no shared data and no data directory. Its outbox accepts each message and discards it, so
+ * that message has no outcome.
+ *
+ * <p>A checkpoint, or a JVM option that records an archive, does not count. Such a process goes on
+ * to serve, so it starts the real node. Spring's AOT processing starts no real node.
+ */
 @AutoConfiguration
 @Conditional(NodeEnabled.class)
 @EnableConfigurationProperties({

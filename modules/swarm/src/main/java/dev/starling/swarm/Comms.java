@@ -60,6 +60,8 @@ public interface Comms {
    * receiver that lacks this subtype refuses it, as long as the sender keeps the older subtypes as
    * they are.
    *
+   * <p>A reader logs a warning if it takes a map for a record that has none of its fields.
+   *
    * @throws dev.starling.core.api.ValueException if {@link Value#from(Object)} cannot convert it
    */
   default Dispatch send(String node, Object message, Priority priority) {

@@ -52,6 +52,9 @@ public interface Outbox {
    * with the same idempotency key stores nothing and returns the first id, for as long as its
    * {@link #outcome} is readable, also after a restart. The message keeps its first lifetime.
    *
+   * <p>Each node has its own keys, and the receiver does not see them. If a key is refused, the
+   * error names the first message, which remains stored.
+   *
    * @param key 1 to 255 printable ASCII characters, without a space at either end
    * @return fails with {@link OutboxException.Reason#BAD_VALUE} if the key belongs to a message
    *     with another receiver or body
@@ -73,6 +76,9 @@ public interface Outbox {
    * Same as {@link #send(String, Value, Duration, String)} for an object, as in {@link
    * #send(String, Object, Duration)}. A repeat is compared with the first message by {@link
    * Value#from(Object)}, so subtypes with equal components count as the same body.
+   *
+   * <p>A codec can add the key <code>&#64;type</code>, which is compared, too. So the repeat of a
+   * program that has other subtypes can be refused.
    *
    * @throws dev.starling.core.api.ValueException if {@link Value#from(Object)} cannot convert it
    */

@@ -10,6 +10,9 @@ import java.util.TreeSet;
 /**
  * The result of {@link Topic#publish}.
  *
+ * <p>It does not list nodes that have ended. A message that is delivered may not have been handled
+ * yet.
+ *
  * @param outcomes the outcome for each node that subscribed; empty if none did. {@link
  *     SendOutcome#QUEUED} if it was not final at the timeout, or the node is silent. Only a
  *     critical message is ever {@link SendOutcome#DELIVERED}, which means that it has entered the

@@ -23,6 +23,15 @@ import java.util.function.Consumer;
  * <p>Each subscription has its own queue, and its handler gets one message at a time on {@link
  * SwarmBuilder#listenerExecutor}. A slow one delays nobody else. It misses messages while 100,000
  * wait for it, or while they exceed its part of {@link SwarmBuilder#bufferMemory}.
+ *
+ * <p>A subscription is for one exact name, and the node logs a warning if that looks like a
+ * pattern, such as {@code alarms/*}. To hear many publishers, let them all use one topic, and
+ * {@link #listen}. Messages of one priority reach a subscriber in the order of their arrival,
+ * unless it is overloaded.
+ *
+ * <p>In a partition, critical messages wait until {@link SwarmBuilder#criticalDeadline}. A node
+ * that closes lets the messages of a burst leave first. If nodes have rights, publishers and
+ * subscribers need {@code send} or {@code send-own}, and restricted leaves a grant.
  */
 public interface Topic<T> {
   /** Returns the name of this topic. */

@@ -24,6 +24,10 @@ public sealed interface TopicEvent<T> {
   /**
    * Stands for messages that this subscriber does not get.
    *
+   * <p>Nobody can count them if a member has crashed or was out of reach, if contact is back, if
+   * this node or a publisher had not joined yet, or if a publisher has left while messages waited.
+   * Such a notice keeps its place among the messages.
+   *
    * @param count their number; 0 if messages may be missing and nobody can count them, as after the
    *     crash of a member
    * @param detail the cause, in one line

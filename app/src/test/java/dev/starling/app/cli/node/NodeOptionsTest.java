@@ -207,7 +207,7 @@ class NodeOptionsTest {
 
   @Test
   void readsTheOptionFileOfThePage(@TempDir Path directory) throws Exception {
-    String page = Files.readString(Path.of("..", "docs", "reference", "discovery.md"));
+    String page = Files.readString(Path.of("..", "docs", "guides", "discovery.md"));
     Matcher block = Pattern.compile("```options\n(.*?)```", Pattern.DOTALL).matcher(page);
     assertTrue(block.find(), "the page shows an option file");
     Path file = Files.writeString(directory.resolve("node.options"), block.group(1));

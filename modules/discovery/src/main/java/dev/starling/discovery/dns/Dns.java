@@ -20,6 +20,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Queries go directly to the name server, over UDP and, if a response is truncated, TCP.
  * Responses are cached for their time to live. The DNS cache of the JVM is not used.
+ *
+ * <p>A response is cached for a day at most, and one above 1,232 bytes comes over TCP. A name
+ * without records of the requested type is no error.
+ *
+ * <p>The strategy asks the servers of {@code /etc/resolv.conf} in turn, each for 5 s, and a second
+ * time if none responds. The options {@code timeout}, {@code attempts} and {@code use-vc} in that
+ * file change this, and {@code ndots} applies. On Windows, it takes the name servers of the system
+ * and its {@code hosts} file, but no search domains.
  */
 public final class Dns implements DiscoveryStrategy {
   /** Maximum number of names that one strategy looks up. */

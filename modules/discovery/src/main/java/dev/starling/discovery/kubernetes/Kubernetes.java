@@ -25,6 +25,15 @@ import org.jspecify.annotations.Nullable;
  *     .discovery(Kubernetes.builder().service("app").build())
  *     .start();
  * }</pre>
+ *
+ * <p>It needs the variables {@code KUBERNETES_SERVICE_HOST} and {@code KUBERNETES_SERVICE_PORT} to
+ * start. For each poll, it reads {@code token}, {@code ca.crt} and {@code namespace} from {@code
+ * /var/run/secrets/kubernetes.io/serviceaccount}. It obeys the API server's {@code Retry-After},
+ * for up to a minute.
+ *
+ * <p>A query reads at most 10,000 objects, in answers of at most 16 MiB. It fails if it matches no
+ * service or pod. If one of several queries fails, the others are still used. Of an IPv4 and an
+ * IPv6 address, it takes the kind in this node's name, and otherwise IPv4.
  */
 public final class Kubernetes implements DiscoveryStrategy {
   /** The default timeout of one poll, which may take several requests. */

@@ -28,6 +28,11 @@ import org.jspecify.annotations.Nullable;
  *     .discovery(Tailscale.builder().tagFilter("tag:starling").build())
  *     .start();
  * }</pre>
+ *
+ * <p>It also ignores machines with which this one is shared, Mullvad exit nodes, and machines whose
+ * key has expired. Of an IPv4 and an IPv6 address, it takes the kind in this node's name, and
+ * otherwise IPv4. It reads at most 32 MiB, and a poll fails unless Tailscale's {@code BackendState}
+ * is {@code Running}.
  */
 public final class Tailscale implements DiscoveryStrategy {
   /** The path of the Unix socket of {@code tailscaled} on Linux. */

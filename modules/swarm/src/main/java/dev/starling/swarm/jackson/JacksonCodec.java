@@ -24,7 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
  * A {@link Codec} for whatever a Jackson mapper converts: JavaBeans, classes with Jackson's
  * annotations, and Kotlin data classes if the mapper has the Kotlin module. Needs {@code
  * tools.jackson.core:jackson-databind}. With Spring Boot 3.5, also declare the version of {@code
- * jackson-annotations} that it needs; see {@code docs/reference/spring.md}.
+ * jackson-annotations} that it needs; see {@code docs/guides/spring-boot.md}.
  *
  * <pre>{@code
  * SharedMap<String, Customer> customers =

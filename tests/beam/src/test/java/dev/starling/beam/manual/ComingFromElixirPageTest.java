@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs each block of {@code docs/guides/coming-from-elixir.md}, from the first to the last. */
+/** Runs the blocks of {@code docs/guides/coming-from-elixir.md} in order, up to Raxol's calls. */
 @Tag("full")
 class ComingFromElixirPageTest {
   /** Sends what Raxol's function sends, since Raxol is not installed. */
@@ -57,7 +57,8 @@ class ComingFromElixirPageTest {
 
   @Test
   void everyBlockWorks() throws Exception {
-    List<DocumentedCode> blocks = DocumentedCode.of("guides/coming-from-elixir.md");
+    List<DocumentedCode> blocks =
+        DocumentedCode.before("guides/coming-from-elixir.md", ComingFromRaxolPageTest.HEADING);
     assertTrue(blocks.size() >= 10, "the page has code");
     for (DocumentedCode block : blocks) {
       switch (block.language()) {

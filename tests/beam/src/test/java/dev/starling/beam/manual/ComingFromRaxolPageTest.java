@@ -20,9 +20,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples of {@code docs/guides/coming-from-raxol.md} as one program. */
+/** Runs Raxol's calls in {@code docs/guides/coming-from-elixir.md} as one program. */
 @Tag("full")
 class ComingFromRaxolPageTest {
+  static final String HEADING = "## Raxol's calls in Java";
+
   private static final Duration SOON = Duration.ofSeconds(60);
 
   private static final String PROGRAM =
@@ -51,7 +53,7 @@ class ComingFromRaxolPageTest {
   @Test
   void theProgramSharesItsDataAndSendsItsMessage() throws Exception {
     String code =
-        DocumentedCode.of("guides/coming-from-raxol.md").stream()
+        DocumentedCode.after("guides/coming-from-elixir.md", HEADING).stream()
             .map(DocumentedCode::code)
             .collect(Collectors.joining());
     DocumentedProgram program =

@@ -22,7 +22,27 @@ public record DocumentedCode(String language, String code) {
   private static final Pattern RESULT = Pattern.compile("^[#%] => ");
 
   public static List<DocumentedCode> of(String page) throws IOException {
-    Matcher blocks = BLOCK.matcher(Files.readString(Path.of("..", "..", "docs", page)));
+    return in(read(page));
+  }
+
+  /** Returns the blocks above a heading, which the page must have. */
+  public static List<DocumentedCode> before(String page, String heading) throws IOException {
+    String text = read(page);
+    return in(text.substring(0, text.indexOf(heading)));
+  }
+
+  /** Returns the blocks from a heading, which the page must have, to its end. */
+  public static List<DocumentedCode> after(String page, String heading) throws IOException {
+    String text = read(page);
+    return in(text.substring(text.indexOf(heading)));
+  }
+
+  private static String read(String page) throws IOException {
+    return Files.readString(Path.of("..", "..", "docs", page));
+  }
+
+  private static List<DocumentedCode> in(String text) {
+    Matcher blocks = BLOCK.matcher(text);
     return blocks.results().map(each -> new DocumentedCode(each.group(1), each.group(2))).toList();
   }
 
