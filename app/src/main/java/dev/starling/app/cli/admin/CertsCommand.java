@@ -32,7 +32,12 @@ import picocli.CommandLine.Parameters;
           + " Erlang and Elixir nodes. The authority is ca.pem; keep ca-key.pem secret, because it"
           + " can admit nodes to the swarm. Later calls use the same authority.",
       "With --revoke, all certificates made for these names so far become invalid: copy ca.pem to all"
-          + " nodes, which then refuse and disconnect nodes that use them."
+          + " nodes, which then refuse and disconnect nodes that use them. It revokes all names or"
+          + " none, and refuses a name without a certificate in the directory; if that file is"
+          + " lost, make a certificate first.",
+      "It warns if a name gets a new key, if the default of --days shortens a lifetime, and if a"
+          + " certificate outlasts its authority. Runs in one directory wait for each other. If the"
+          + " file system has no locks, it warns; then start only one at a time."
     })
 public final class CertsCommand extends AppCommand {
   @Parameters(
@@ -46,7 +51,11 @@ public final class CertsCommand extends AppCommand {
   @Option(
       names = "--names-from",
       paramLabel = "FILE",
-      description = "A file with further names, one for each line; - is standard input.")
+      description =
+          "A file with further names, one for each line; - is standard input. Also works with"
+              + " --keep-key, --list and --revoke. Blank lines and # comments are ignored. Nothing"
+              + " is written if a line is no name, or looks like part of a spreadsheet, such as"
+              + " Fleet. If you mean such a name, give it as an argument.")
   private @Nullable Path namesFile;
 
   @Option(
@@ -70,7 +79,9 @@ public final class CertsCommand extends AppCommand {
       preprocessor = WordList.class,
       description =
           "A further host that the certificates cover: for bases, the one in the --bases of their"
-              + " leaves. May be repeated. Without it, a renewed certificate keeps its hosts.")
+              + " leaves. May be repeated. Without it, a renewed certificate keeps its hosts; to"
+              + " drop them, give only its own. It applies to each NAME, so make the certificates"
+              + " of vehicles in another run.")
   private List<String> moreHosts = List.of();
 
   @Option(

@@ -16,7 +16,9 @@ import picocli.CommandLine.Option;
     description = {
       "Shows a live view of a running node's swarm in the terminal: nodes, links, map, events."
           + " Press ? for help, q to quit.",
-      "Without a terminal, prints the current state once, then a line for each change."
+      "Without a terminal, prints the current state once, then a line for each change"
+          + " except movements. It does the same if TERM is dumb. NO_COLOR turns colors off. After"
+          + " SIGTERM, it exits with 143."
     })
 public final class TopCommand extends AppCommand {
   @Mixin private final ClientOptions client = new ClientOptions();

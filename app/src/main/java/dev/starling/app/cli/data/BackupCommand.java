@@ -36,7 +36,12 @@ import picocli.CommandLine.Parameters;
       "Saves all shared data of a running node in a file: entities, waypoints, annotations, maps,"
           + " sets and counters.",
       "The file has one line of JSON for each entry, and the history of the data. Only its owner can"
-          + " read it. \"starling restore\" brings the data back."
+          + " read it. \"starling restore\" brings the data back.",
+      "The data first goes to starling-backup.….part in the same folder, which stays only after"
+          + " kill -9 or a power cut. A link to a file is replaced, too. A block device is refused,"
+          + " and so is a link to a file descriptor of a regular file, except standard output."
+          + " /dev/stdout counts as -, and ./- is a file. Messages go to standard error when the"
+          + " data goes to standard output, and the JVM's own output always does."
     })
 public final class BackupCommand extends AppCommand {
   @Parameters(

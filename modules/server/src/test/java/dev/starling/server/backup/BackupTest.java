@@ -561,7 +561,8 @@ class BackupTest {
 
   @Test
   void theExampleOfThePageRestoresOverHttp() throws Exception {
-    String page = Files.readString(Path.of("..", "..", "docs", "operations", "backups.md"));
+    String page =
+        Files.readString(Path.of("..", "..", "docs", "internals", "protocols", "backup.md"));
     String example = page.split("```json\n", 2)[1].split("```", 2)[0];
     Swarm b = node("b");
     try (SwarmServer server = SwarmServer.builder(b).http("127.0.0.1:0").start()) {
