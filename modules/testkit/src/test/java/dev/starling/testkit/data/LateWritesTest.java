@@ -1,10 +1,12 @@
 package dev.starling.testkit.data;
 
 import static dev.starling.testkit.Internals.worldOf;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OutcomeUnknownException;
@@ -13,6 +15,7 @@ import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.SharedMap;
 import dev.starling.testkit.support.ThreeVoters;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -93,6 +96,46 @@ class LateWritesTest extends ThreeVoters {
     assertEndsWith(null);
   }
 
+  /** The second leader changes a value that the first one has removed, and both are cut off. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLateRemovalThatWasSeenStays(boolean claims) {
+    swarm.nodes().forEach(swarm::kill);
+    for (String node : swarm.nodes()) {
+      swarm.configure(node, it -> it.dataDirectory(Path.of("data")));
+      swarm.start(node);
+      swarm.advance(ofSeconds(1));
+    }
+    swarm.advance(ofSeconds(15));
+    map("b").putIfAbsent("n", 1);
+    swarm.advance(ofSeconds(1));
+    worldOf(swarm).disks().stall("a", ofMillis(500));
+    var unused = map("a").async().take("n");
+    swarm.advance(ofMillis(200));
+    isolate("a");
+    swarm.advance(ofMinutes(2));
+    String second = swarm.node("b").topology().commander().orElseThrow().node();
+    String third = second.equals("b") ? "c" : "b";
+    assertThrows(
+        OutcomeUnknownException.class,
+        () ->
+            map(second)
+                .update(
+                    "n",
+                    old -> {
+                      isolate(second);
+                      return old.orElseThrow() + 1;
+                    }));
+    swarm.heal("a", third);
+    swarm.advance(ofSeconds(30));
+
+    SharedMap<String, Integer> brief = map(third).expireAfterWrite(ofSeconds(5));
+    assertEquals(Optional.empty(), claims ? brief.putIfAbsent("n", 3) : brief.getLatest("n"));
+    swarm.advance(ofMinutes(2));
+
+    assertEndsWith(null);
+  }
+
   @Test
   void callsForAbsentKeysLeaveNoMarkers() {
     writeWhileCut(map("a"), 2);
@@ -100,6 +143,23 @@ class LateWritesTest extends ThreeVoters {
       assertEquals(Optional.empty(), map("b").take("unknown" + i));
     }
     assertEquals(Set.of(), hidden().markers());
+  }
+
+  @Test
+  void norDoTheyAfterTwoLeadersHaveCrashed() {
+    map("b").putIfAbsent("n", 1);
+    swarm.advance(ofSeconds(1));
+    swarm.kill("a");
+    swarm.add("d", "e");
+    swarm.start("d", "e");
+    swarm.advance(ofMinutes(10));
+    map("d").update("n", old -> 2);
+    swarm.kill(swarm.node("d").topology().commander().orElseThrow().node());
+
+    assertEquals(Optional.empty(), map("e").take("unknown"));
+    AtomicEntries hidden =
+        worldOf(swarm).requireProcess("e").core().overlay().stamped().atomicEntries();
+    assertEquals(List.of(3, 0), List.of(hidden.terms().size(), hidden.markers().size()));
   }
 
   @Test
@@ -161,6 +221,27 @@ class LateWritesTest extends ThreeVoters {
     swarm.start(leader);
     swarm.advance(ofSeconds(15));
     assertEquals(Optional.of(2), map(other).take("n"));
+  }
+
+  @Test
+  void claimsLeaveTheLastTenthOfTheStoreToOtherMaps() {
+    swarm.nodes().forEach(swarm::kill);
+    swarm.nodes().forEach(node -> swarm.configure(node, it -> it.storeMemory(1 << 20)));
+    swarm.start("a", "b", "c");
+    swarm.advance(ofSeconds(15));
+    var requests = swarm.node("b").map("requests", String.class, String.class);
+    OverlayException e =
+        assertThrows(
+            OverlayException.class,
+            () -> {
+              for (int i = 0; i < 200; i++) {
+                requests.putIfAbsent("k" + i, "x".repeat(10_000));
+              }
+            });
+    assertTrue(e.getMessage().contains("the map \"requests\" is the largest"), e.getMessage());
+    assertEquals(Optional.empty(), map("c").putIfAbsent("switch", 1));
+    assertEquals(20_000, requests.update("k0", old -> old.orElseThrow().repeat(2)).length());
+    assertTrue(requests.take("k1").isPresent());
   }
 
   @ParameterizedTest
