@@ -6,7 +6,7 @@ defmodule Starling do
       :ok = Starling.Map.put(MyApp.Swarm, "sessions", "s1", %{user: "eve"})
 
   The first argument of each function is the name of a `Starling.Client`. A JVM node or a list of
-  them works too: the package then keeps a client for that list.
+  them works too: the package then keeps a client for that list, for up to 256 different lists.
 
   A failure is `{:error, reason}`, see `t:reason/0`. If a node fails, a read goes to the next one.
   A write does so only if it is certain to have had no effect.
@@ -57,14 +57,16 @@ defmodule Starling do
   The count is `:unknown` after a change of the node.
 
   `:messages` belong to one node, so they come only from a node that you have named, or from the
-  one in use if the client has `nodes: :auto`.
+  one in use if the client has `nodes: :auto`. While none of the named nodes runs, the subscription
+  waits.
 
   With `{:via, :messages}` or `{:via, {:topic, name}}`, each message arrives as
   `{:starling, {:via, relay, event}}`. `relay` is the node that has relayed it, or `nil`.
 
   All subscribers of a client to one topic share one place on the JVM node. If a node refuses the
   subscription, the result is an error; if a later one does, that is logged, and the process
-  receives `:missed`. See also `Starling.Topic.subscribe/2` and `Starling.Tags.watch/2`.
+  receives `:missed`. The client then tries again each second.
+  See also `Starling.Topic.subscribe/2` and `Starling.Tags.watch/2`.
   """
   @spec subscribe(
           nodes(),

@@ -8,6 +8,8 @@ defmodule Starling.Lock do
   `{:lock_lost, name, text}` or `:noconnection`. If that node goes silent, the signal comes before
   the lock can pass to another holder. If it leaves, the holder has about three seconds to finish.
   Before OTP 27, a holder behind a full connection may end with the plain reason `:lock_lost`.
+  OTP 25 can freeze there if the reason is no atom, since the holder has two links or monitors over
+  that connection. The package cannot change the signals of the JVM node or of other processes.
 
   A process that traps exits must stop by itself when it gets the signal. Inside `run/4` it is
   killed if it has not returned by the end of its lease. It gets the signal a fifth of the lease
@@ -84,8 +86,9 @@ defmodule Starling.Lock do
   @doc """
   Calls `fun` with the token while the calling process holds a lock, and returns its result.
 
-  If `fun` has written to a map or set, and the node does not confirm that the next holder will see
-  that, the result is `{:error, {:outcome_unknown, text}}`. `config :starling, confirm_writes: false`
+  If `fun` has written to a map or set, this waits up to a minute until the next holder is sure to see
+  that. If the node does not confirm it,
+  the result is `{:error, {:outcome_unknown, text}}`. `config :starling, confirm_writes: false`
   turns that off.
   """
   @spec run(Starling.nodes(), String.t(), [option()], (token() -> result)) ::

@@ -9,11 +9,12 @@ defmodule Starling.Shards do
   and its fencing token. All nodes reach that child through `via/2`. A start that fails is repeated
   after a second. So is that of a child that ends, as its `:restart` says. If the children of all
   shards of this process have failed five times, the others get these shards for one to four minutes.
+  If no other can take them, it takes part again at once.
 
   A shard moves when its child has stopped. Children are also stopped when the lease is about to
   end, even if the JVM node has gone silent. Whatever is left of a child's tree just before the
   lease ends is killed, also if its `:shutdown` allows more time. The lease is 1.7 times that of the
-  JVM nodes.
+  JVM nodes, so a child whose shard moves has up to seven seconds by default.
 
   A swarm with `--quorum-size 1` has an owner on each side of a partition. A node that was
   suspended stops its children only after it has resumed; the token protects against that.

@@ -7,13 +7,16 @@ defmodule Starling.Singleton do
   The node that gets the lock `:name` starts the child, which all nodes reach through `via/1`.
   `:child` is a child specification, or a function that returns one for a fencing token.
 
+  While no child runs, a call of that name makes the node reconnect to those that it was connected
+  to, in case the child runs there.
+
   The singleton supervises its child, and never ends because of it:
 
   | the child | the singleton |
   | --- | --- |
-  | fails to start | gives the lock back, and tries again after a second |
+  | fails to start | logs the cause, gives the lock back, and tries again after a second |
   | ends, and its `:restart` asks for a restart | gives the lock back and asks for it again, at most once a second |
-  | ends, and its `:restart` does not | keeps the lock, so that no other node starts it |
+  | ends, and its `:restart` does not | keeps the lock, so that no other node starts it until the lock moves |
   | returns `:ignore` | leaves the job to the other nodes |
 
   The lock is a lease of `:lease` milliseconds (default: 15,000) that the singleton renews. It stops
