@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests install.sh: deploys the last commit to a folder, and runs the first program of the README against the version that it prints,
+# Tests install.sh: deploys the last commit to a folder, and runs the first program of the tutorial against the version that it prints,
 # with Maven and with Gradle.
 set -euo pipefail
 # Sort order and messages of other programs must not depend on the machine.
@@ -38,8 +38,8 @@ done < <(sed -n 's/.*<artifactId>\(starling.*\)<.*/\1/p' modules/bom/pom.xml)
 
 set_version "$version"
 mkdir -p "$work/gradle/src/main/java"
-readme_block kotlin >"$work/gradle/build.gradle.kts"
-readme_block java >"$work/gradle/src/main/java/Hello.java"
+tutorial_block kotlin >"$work/gradle/build.gradle.kts"
+tutorial_block java >"$work/gradle/src/main/java/Hello.java"
 try_first_program "$work/repository" "$work"
 
 say "running it with Gradle"

@@ -22,21 +22,20 @@ set_version() {
   find . -name '*.before' -delete
 }
 
-# Prints the last block of the README in a language.
-readme_block() {
-  awk -v fence="\`\`\`$1" '$0 == "```" { inside = 0 } inside { text = text $0 "\n" } $0 == fence { inside = 1; text = "" }
-    END { printf "%s", text }' README.md
+# Prints the first block of the tutorial in a language.
+tutorial_block() {
+  awk -v fence="\`\`\`$1" 'inside && $0 == "```" { exit } inside { print } $0 == fence { inside = 1 }' docs/guides/tutorial.md
 }
 
-# try_first_program REPOSITORY WORK: builds and runs the first program of the README as a user does: outside the clone,
+# try_first_program REPOSITORY WORK: builds and runs the first program of the tutorial as a user does: outside the clone,
 # without the artifacts of other builds, and both on the class path and on the module path. Both arguments are folders.
 try_first_program() {
   local staged=$1 work=$2 project=$2/project maven
-  say "running the first program of the README with the staged artifacts"
+  say "running the first program of the tutorial with the staged artifacts"
   mkdir -p "$project/src/main/java" "$project/modules/hello"
-  readme_block xml >"$project/pom.xml"
-  readme_block java >"$project/src/main/java/Hello.java"
-  { echo 'package hello;'; readme_block java; } >"$project/modules/hello/Hello.java"
+  tutorial_block xml >"$project/pom.xml"
+  tutorial_block java >"$project/src/main/java/Hello.java"
+  { echo 'package hello;'; tutorial_block java; } >"$project/modules/hello/Hello.java"
   echo 'module hello { requires dev.starling; }' >"$project/modules/module-info.java"
   cat >"$project/settings.xml" <<EOF
 <settings>

@@ -59,7 +59,11 @@ public final class OrSet<E> {
    *
    * <p>Its additions get random replicas, each of which stays in the {@link #context}. It takes a
    * new one in each process, and if the last one has made an addition that this version has not
-   * seen.
+   * seen. That is so in the second of {@code set.add("x")} and {@code set.add("y")}. If you merge
+   * the results, both replicas are used again. If you discard one, as {@code
+   * AtomicReference.updateAndGet} does when threads collide, a replica can stay behind each time,
+   * so let threads change a common variable under a lock. A decoded set also gets a new one if the
+   * process has used 10,000 others since it last added to that set.
    */
   public static <E> OrSet<E> empty() {
     return new OrSet<>(new SystemAuthor(), DotTrie.EMPTY, CausalContext.EMPTY);

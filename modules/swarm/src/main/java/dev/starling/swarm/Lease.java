@@ -13,7 +13,15 @@ import java.util.function.Consumer;
  * <p>A node that {@linkplain Swarm#close leaves} reports its leases without a maximum as lost. It
  * waits a quarter of {@link SwarmBuilder#leaveTimeout} for the program to close its leases, and
  * lets the rest run out. It does not wait for those that the leaving thread has acquired, and frees
- * them unless they have a maximum.
+ * them unless they have a maximum. Such a lease lasts until the handlers have finished if the
+ * program has checked it, watched it or used it in {@code guardedBy}, unless another thread of this
+ * node waits for its lock.
+ *
+ * <p>For a holder that uses {@link #isCurrent} or {@link #onLost}, that quarter begins when the
+ * handlers have finished their messages. Any other holder would not notice the request to finish,
+ * so its time counts from the beginning of the stop. If a handler waits for a lock that is held on
+ * the same node, that holder is asked to finish after 3 s. The node cannot see a handler that waits
+ * indirectly, as in a call to another node that needs the lock; its message stays unconfirmed.
  */
 public interface Lease extends AutoCloseable {
   /** Returns the name of the lock. */
@@ -66,7 +74,12 @@ public interface Lease extends AutoCloseable {
   /**
    * Tells whether the next holder will see all shared data that this one has read, and that this
    * node wrote during the lease. Completes after {@link #close} was called, within twelve times
-   * {@link SwarmBuilder#lease}.
+   * {@link SwarmBuilder#lease}. If a majority had the data in time, it is true even while there is
+   * no leader.
+   *
+   * <p>If the disk of this node hangs, a holder that has only read gives its lock back after about
+   * 10 s, with false. If the node has written since the grant, the lock stays taken for up to 60 s.
+   * That happens once, since the node then refuses writes.
    *
    * @return false if no majority had confirmed them when the lease ended, or a commander says that
    *     it was gone before, so that they may be lost. A lease {@linkplain

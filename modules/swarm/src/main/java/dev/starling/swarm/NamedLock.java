@@ -102,7 +102,18 @@ public interface NamedLock {
    *
    * <p>Kotlin's {@code await()} is such a function, and drops the lease if its coroutine is
    * canceled just then. So cancel the future in {@code finally}, and close its result with {@code
-   * thenAccept(Lease::closeAsync)}.
+   * thenAccept(Lease::closeAsync)}. A lease can be closed twice, so this is safe at any moment:
+   *
+   * <pre>{@code
+   * val request = swarm.lock("order-17").acquireAsync(wait)
+   * try {
+   *     val lease = withTimeoutOrNull(limit) { request.await() }
+   *     if (lease != null) work(lease)
+   * } finally {
+   *     request.cancel(false)                  // withdraws the request if it still waits
+   *     request.thenAccept { it.closeAsync() } // releases the lock if it was granted
+   * }
+   * }</pre>
    *
    * @return the lease; fails with a {@link LockException}
    */
@@ -122,8 +133,11 @@ public interface NamedLock {
    * SharedMap#guardedBy(Lease) guarded}. The last {@code unlock} waits until that is {@linkplain
    * Lease#handedOver handed over}, and throws as for a lost lease if it is not. Once {@link
    * Lease#isCurrent} has told this thread that the lease is over, the guard covers only the keys
-   * that it has read or written under the lock, for at most a minute. While the node leaves, the
-   * thread can finish and unlock as usual.
+   * that it has read or written under the lock, for at most a minute. That includes absent keys,
+   * and all keys of a collection that it has listed or counted. This narrow guard does not apply
+   * under another lock that the thread has taken since. It protects a last write of the holder, and
+   * does not fail unrelated tasks if the thread returns to a pool without {@code unlock}. While the
+   * node leaves, the thread can finish and unlock as usual.
    */
   Lock asLock();
 

@@ -148,7 +148,8 @@ public final class SwarmBuilder {
   /**
    * The name of the swarm, such as {@code shop-prod}. Nodes with different names stay apart, even
    * if they have the same cookie and one gets the address of the other. Default: none; the node
-   * takes the name that its data directory remembers, or else the first that it meets.
+   * takes the name that its data directory remembers, or else the first that it meets. A directory
+   * takes any name if it has no data, and its node has never been ready or met another.
    *
    * @param name 1 to 64 bytes of UTF-8 without control characters, and without blanks at its ends
    */
@@ -604,6 +605,18 @@ public final class SwarmBuilder {
    * Whether this node only joins a swarm that exists, and never helps to found one. Set it once the
    * swarm runs, so that new nodes that are cut off cannot elect a second commander. A node with a
    * data directory still resumes its own swarm after a stop of all nodes. Default: false.
+   *
+   * <p>With voters, each such node becomes ready without waiting for the others. But it stays
+   * unready while so many voters refuse it that the rest are no majority, as with a wrong cookie,
+   * and its readiness names the cause. So to change a secret without an overlap, restart all nodes
+   * together.
+   *
+   * <p>Without voters, it goes on at once if it was the only node apart from leaves and observers.
+   * Otherwise the others may be running behind a partition. It then waits until it meets one that
+   * was ready under the same swarm name, or a leaf or observer tells it of the last leader. A node
+   * whose directory has a table of locks does not wait, so only voters rule out a second leader. If
+   * the others are gone for good, start one node once without this setting. A node that has only
+   * run alone, with neither a swarm name nor shared data, counts as a new one.
    */
   public SwarmBuilder joinOnly(boolean joinOnly) {
     this.joinOnly = joinOnly;
@@ -751,7 +764,9 @@ public final class SwarmBuilder {
    * wait for a majority.
    *
    * <p>The start fails after a minute without progress, counted from the end of the search. A
-   * {@link #joinOnly} node waits for its swarm until the thread is interrupted.
+   * {@link #joinOnly} node waits for its swarm until the thread is interrupted. Refusals by other
+   * nodes do not fail the start if the data directory has data or a list of voters. The transfer of
+   * the data may take as long as it advances, and goes on after a broken connection.
    *
    * @throws SwarmException if the node cannot start; nothing is left running
    * @throws IllegalArgumentException if settings contradict each other

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compiles and runs the examples of the pages on shared state and its data types. */
+/** Compiles and runs the examples of the page on shared state. */
 @Tag("full")
 class SharedStatePageTest {
   private static final Path DOCS = Path.of("..", "..", "docs");
@@ -32,6 +32,7 @@ class SharedStatePageTest {
       List.of(
           "CollectionsExample",
           "UpdateExample",
+          "AtomicExample",
           "AckExample",
           "WatchExample",
           "TwoNodesExample",
@@ -43,11 +44,8 @@ class SharedStatePageTest {
   @TempDir Path folder;
 
   private static List<String> sources() throws IOException {
-    String pages =
-        Files.readString(DOCS.resolve("guides/shared-state.md"))
-            + Files.readString(DOCS.resolve("guides/overlay.md"))
-            + Files.readString(DOCS.resolve("reference/data-types.md"));
-    return PROGRAM.matcher(pages).results().map(each -> each.group(1)).toList();
+    String page = Files.readString(DOCS.resolve("guides/shared-state.md"));
+    return PROGRAM.matcher(page).results().map(each -> each.group(1)).toList();
   }
 
   private static String name(String source) {

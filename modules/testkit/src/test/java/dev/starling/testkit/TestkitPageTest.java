@@ -50,7 +50,8 @@ class TestkitPageTest {
 
   @Test
   void theStepsOfTheTutorialPrintTheDocumentedOutput(@TempDir Path folder) throws Exception {
-    List<String> blocks = javaBlocks("tutorial.md");
+    List<String> blocks =
+        javaBlocks("tutorial.md").stream().dropWhile(it -> !it.contains("class Tutorial")).toList();
     String steps = String.join("", blocks.subList(1, blocks.size()));
     String source = blocks.get(0).replace("// Add each step here, after the one before.", steps);
     assertPrintsItsComments("Tutorial", source, folder);

@@ -34,6 +34,10 @@ import tools.jackson.databind.node.ObjectNode;
  * <p>Values have the structure of the JSON that the mapper writes, so other programs can read them.
  * A {@code BigDecimal} and a float that is not finite become text. Properties that the class does
  * not have are ignored when it is read, and kept when it is written.
+ *
+ * <p>If you rename a property with {@code @JsonAlias}, a {@code put} drops the field with the old
+ * name where it would change what the writer reads back, as when you clear the property. Versions
+ * that know only the old name then miss it.
  */
 @SuppressWarnings("exports") // Only programs that use this class need Jackson.
 public final class JacksonCodec<T> implements Codec<T> {

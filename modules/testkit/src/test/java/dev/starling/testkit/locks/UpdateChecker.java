@@ -15,7 +15,7 @@ import java.util.Objects;
 final class UpdateChecker {
   /** Why an update need not count, with the words of {@code docs/guides/locks.md} for it. */
   enum Excuse {
-    REFUSED("A late write fails if it would replace a later one"),
+    REFUSED("your write fails if this node already has a newer holder's value"),
     LATE("Any other late write succeeds"),
     TOLD("The release tells you if the writes may be lost"),
     UNCONFIRMED("Any other write of that holder may be lost");

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles and runs the Java code of the README. */
+/** Compiles and runs the Java code of the README, and the first program of the tutorial. */
 class ReadmeTest {
   private static final Pattern JAVA = Pattern.compile("```java\n(import .*?)```", Pattern.DOTALL);
   private static final Pattern LEADER = Pattern.compile("(?m)^Leader: (.+)$");
@@ -61,13 +61,25 @@ class ReadmeTest {
       }
       """;
 
+  private static final String STOCK =
+      """
+      import dev.starling.core.api.Quorum;
+      import dev.starling.discovery.gossip.Gossip;
+      import dev.starling.swarm.*;
+      import java.time.Duration;
+
+      public class Stock {
+        public static void main(String[] args) {
+          %s
+        }
+      }
+      """;
+
   @TempDir Path folder;
 
   @Test
   void theSixPartsDoWhatTheirCommentsSay() throws Exception {
-    String readme = Files.readString(Path.of("..", "..", "README.md"));
-    String calls = readme.split("```java\n", 3)[1].split("```", 2)[0];
-    String source = SIX_PARTS.formatted(calls).replaceAll("@(hq|field)", "@127.0.0.1");
+    String source = SIX_PARTS.formatted(javaOfTheReadme(0)).replaceAll("@(hq|field)", "@127.0.0.1");
     DocumentedProgram parts = DocumentedProgram.compile("SixParts", source, folder);
 
     try (Program program = new Program(parts, "the six parts", Ports.free())) {
@@ -85,9 +97,28 @@ class ReadmeTest {
   }
 
   @Test
+  void oneOfThreeInstancesRunsTheJobAndSeesAllAdditions() throws Exception {
+    DocumentedProgram stock =
+        DocumentedProgram.compile("Stock", STOCK.formatted(javaOfTheReadme(1)), folder);
+
+    int epmdPort = Ports.free();
+    try (Program a = new Program(stock, "a@127.0.0.1", epmdPort);
+        Program b = new Program(stock, "b@127.0.0.1", epmdPort);
+        Program c = new Program(stock, "c@127.0.0.1", epmdPort)) {
+      List<ProcessOutput> outputs = List.of(a.output, b.output, c.output);
+      Await.until(
+          "the job sees three bolts",
+          SOON,
+          () -> outputs.stream().anyMatch(it -> it.text().contains("Bolts: 3")));
+      assertEquals(1, outputs.stream().filter(it -> it.text().contains("Bolts:")).count());
+    }
+  }
+
+  @Test
   void firstProgramFormsASwarmOfTwo() throws Exception {
-    Matcher program = JAVA.matcher(Files.readString(Path.of("..", "..", "README.md")));
-    assertTrue(program.find(), "the README has a program");
+    Matcher program =
+        JAVA.matcher(Files.readString(Path.of("..", "..", "docs", "guides", "tutorial.md")));
+    assertTrue(program.find(), "the tutorial has a program");
     DocumentedProgram hello = DocumentedProgram.compile("Hello", program.group(1), folder);
 
     int epmdPort = Ports.free();
@@ -112,7 +143,12 @@ class ReadmeTest {
     }
   }
 
-  /** The program in one of two terminals. */
+  private static String javaOfTheReadme(int block) throws IOException {
+    String readme = Files.readString(Path.of("..", "..", "README.md"));
+    return readme.split("```java\n", -1)[block + 1].split("```", 2)[0];
+  }
+
+  /** The program in one of several terminals. */
   private static final class Program implements AutoCloseable {
     private final String name;
     private final Process process;
