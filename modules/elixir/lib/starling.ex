@@ -56,8 +56,8 @@ defmodule Starling do
   were lost, the process receives `{:starling, {:missed, count}}` and should read the data again.
   The count is `:unknown` after a change of the node.
 
-  `:messages` belong to one node, so they come only from a node that you have named, or from the
-  one in use if the client has `nodes: :auto`. While none of the named nodes runs, the subscription
+  `:messages` belong to one node, so they come only from a node that you have named, or from the one
+  in use if the client has `nodes: :auto`. While none of the named nodes runs, the subscription
   waits.
 
   With `{:via, :messages}` or `{:via, {:topic, name}}`, each message arrives as
@@ -65,8 +65,8 @@ defmodule Starling do
 
   All subscribers of a client to one topic share one place on the JVM node. If a node refuses the
   subscription, the result is an error; if a later one does, that is logged, and the process
-  receives `:missed`. The client then tries again each second.
-  See also `Starling.Topic.subscribe/2` and `Starling.Tags.watch/2`.
+  receives `:missed`. The client then tries again each second. See also `Starling.Topic.subscribe/2`
+  and `Starling.Tags.watch/2`.
   """
   @spec subscribe(
           nodes(),

@@ -13,17 +13,18 @@ defmodule Starling.Client do
   With `nodes: :auto`, the default, it uses the JVM nodes that this node is connected to, for
   example by `libcluster`. With a list of nodes it connects to them, and prefers them. Either way it
   then learns the other members of their swarm, so it outlasts a deployment that replaces all names.
-  With `config :starling, follow: false`, a client with a list uses only the nodes in it. Choose that
-  if a program must act through its own node, as when subscribers read the sender of its publications.
+  With `config :starling, follow: false`, a client with a list uses only the nodes in it. Choose
+  that if a program must act through its own node, as when subscribers read the sender of its
+  publications.
 
   With `nodes: :auto`, a request in the client's first seven seconds waits for the first node, but
   no longer than its `:timeout` or `:wait`, or four seconds without one. Without distribution it
   fails at once.
 
   The client stays with one node until that leaves, becomes unready, or is silent for three seconds.
-  It asks all nodes for their state twice a second, and before it switches, it waits up to two seconds
-  for the next node to get the data of the previous one.
-  It also returns to a node that comes earlier in the list. Requests do not pass through its process.
+  It asks all nodes for their state twice a second, and before it switches, it waits up to two
+  seconds for the next node to get the data of the previous one. It also returns to a node that
+  comes earlier in the list. Requests do not pass through its process.
   """
 
   use GenServer

@@ -86,10 +86,9 @@ defmodule Starling.Lock do
   @doc """
   Calls `fun` with the token while the calling process holds a lock, and returns its result.
 
-  If `fun` has written to a map or set, this waits up to a minute until the next holder is sure to see
-  that. If the node does not confirm it,
-  the result is `{:error, {:outcome_unknown, text}}`. `config :starling, confirm_writes: false`
-  turns that off.
+  If `fun` has written to a map or set, this waits up to a minute until the next holder is sure to
+  see that. If the node does not confirm it, the result is `{:error, {:outcome_unknown, text}}`.
+  `config :starling, confirm_writes: false` turns that off.
   """
   @spec run(Starling.nodes(), String.t(), [option()], (token() -> result)) ::
           {:ok, result} | {:error, Starling.reason()}
