@@ -32,6 +32,8 @@ import java.util.function.Consumer;
  * <p>In a partition, critical messages wait until {@link SwarmBuilder#criticalDeadline}. A node
  * that closes lets the messages of a burst leave first. If nodes have rights, publishers and
  * subscribers need {@code send} or {@code send-own}, and restricted leaves a grant.
+ *
+ * <p>The command {@code starling topic} and the HTTP API use the same topics.
  */
 public interface Topic<T> {
   /** Returns the name of this topic. */

@@ -3,6 +3,8 @@ package dev.starling.swarm.discovery;
 /**
  * Finds other nodes. A strategy only reports node names. The swarm decides when to connect to them,
  * and a strategy never causes a disconnect.
+ *
+ * <p>The artifact {@code starling} includes all strategies, through {@code starling-discovery}.
  */
 public interface DiscoveryStrategy {
   /** Returns the name of the strategy on the command line and in events, such as {@code gossip}. */
