@@ -24,7 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
  * A {@link Codec} for whatever a Jackson mapper converts: JavaBeans, classes with Jackson's
  * annotations, and Kotlin data classes if the mapper has the Kotlin module. Needs {@code
  * tools.jackson.core:jackson-databind}. With Spring Boot 3.5, also declare the version of {@code
- * jackson-annotations} that it needs; see {@code docs/reference/spring.md}.
+ * jackson-annotations} that it needs; see {@code docs/guides/spring-boot.md}.
  *
  * <pre>{@code
  * SharedMap<String, Customer> customers =
@@ -34,6 +34,10 @@ import tools.jackson.databind.node.ObjectNode;
  * <p>Values have the structure of the JSON that the mapper writes, so other programs can read them.
  * A {@code BigDecimal} and a float that is not finite become text. Properties that the class does
  * not have are ignored when it is read, and kept when it is written.
+ *
+ * <p>If you rename a property with {@code @JsonAlias}, a {@code put} drops the field with the old
+ * name where it would change what the writer reads back, as when you clear the property. Versions
+ * that know only the old name then miss it.
  */
 @SuppressWarnings("exports") // Only programs that use this class need Jackson.
 public final class JacksonCodec<T> implements Codec<T> {
