@@ -174,6 +174,23 @@ class LateWritesTest extends ThreeVoters {
   }
 
   @Test
+  void aRestoreIntoANodeThatLagsRemovesNoMarker() {
+    swarm.add("d");
+    swarm.start("d");
+    map("b").putIfAbsent("n", 1);
+    swarm.kill("a");
+    map("b").update("other", old -> 0);
+    swarm.advance(ofSeconds(1));
+    isolate("d");
+    map("b").take("n");
+
+    await(swarm.node("d").overlay().raw().merge(swarm.node("b").overlay().snapshot()));
+    heal();
+
+    assertEquals(1, hidden().markers().size());
+  }
+
+  @Test
   void theyGoAtOnceIfItStartsAgain() {
     map("b").putIfAbsent("n", 1);
     swarm.kill("a");

@@ -77,7 +77,10 @@ public final class AtomicEntries {
     return present ? (keys.add(key) ? 1 : 0) : (keys.remove(key) ? -1 : 0);
   }
 
-  /** Returns a saved store without the hidden entries that the present one lacks. */
+  /**
+   * Returns a saved store without the hidden entries of writers that the present one does not know.
+   * Those of others may be live, and a merge without them would remove them on all nodes.
+   */
   static CausalStore<OverlayKey, Value.Dictionary> withoutStale(
       CausalStore<OverlayKey, Value.Dictionary> saved,
       CausalStore<OverlayKey, Value.Dictionary> present) {
@@ -86,7 +89,7 @@ public final class AtomicEntries {
     saved.forEachKey(
         key -> {
           for (Write<OverlayKey, Value.Dictionary> write : saved.writes(key)) {
-            if (!includes(key) || present.vector().contains(write.dot())) {
+            if (!includes(key) || present.vector().get(write.dot().replica()) > 0) {
               kept.add(write);
             }
           }
