@@ -50,10 +50,14 @@ tests:
             exp_annotations:
               summary: a has given up critical messages.
               runbook: docs/operations/alerts.md#starlingcriticallost
+              description: &criticalLost |
+                A node has [given up a critical message](docs/reference/messages.md#when-a-critical-message-is-lost) in the
+                last ten minutes. Search its log for `critical-lost`: that line names the receiver, the cause and the fix.
           - exp_labels: {severity: critical, job: fleet, instance: b}
             exp_annotations:
               summary: b has given up critical messages.
               runbook: docs/operations/alerts.md#starlingcriticallost
+              description: *criticalLost
       - eval_time: 30m
         alertname: StarlingCriticalLost
 
@@ -76,6 +80,11 @@ tests:
             exp_annotations:
               summary: b keeps dropping messages of high priority.
               runbook: docs/operations/alerts.md#starlingmessagesdropped
+              description: |
+                A node has been [dropping or rejecting messages](docs/guides/messages.md#check-the-outcome) for ten minutes.
+                The link is slow or interrupted, or too many messages wait. The sending program learns each reason, and
+                `starling_messages_expired_total` counts the messages whose lifetime or deadline had passed. Messages that
+                end by the lifetime that their sender has chosen do not cause this alert.
 
   - name: a split swarm of which each part has a commander
     interval: 1m
@@ -110,6 +119,10 @@ tests:
             exp_annotations:
               summary: fleet has 2 commanders.
               runbook: docs/operations/alerts.md#starlingtwocommanders
+              description: |
+                The swarm is split, and tasks of the leader run twice. Restore the connection; then one leader remains and
+                the data merge. To prevent this, set [`--voters` or
+                `--leases`](docs/guides/leadership.md#which-setting-fits).
       - eval_time: 10m
         alertname: StarlingNodesSeparated
         exp_alerts:
@@ -117,14 +130,19 @@ tests:
             exp_annotations:
               summary: a sees only 2 of the running nodes, itself included.
               runbook: docs/operations/alerts.md#starlingnodesseparated
+              description: &nodesSeparated |
+                A node does not see all running nodes, often because of a firewall, a cookie or a certificate. [Run the
+                doctor](docs/operations/running.md#troubleshooting).
           - exp_labels: {severity: warning, job: fleet, instance: b}
             exp_annotations:
               summary: b sees only 2 of the running nodes, itself included.
               runbook: docs/operations/alerts.md#starlingnodesseparated
+              description: *nodesSeparated
           - exp_labels: {severity: warning, job: fleet, instance: c}
             exp_annotations:
               summary: c sees only 1 of the running nodes, itself included.
               runbook: docs/operations/alerts.md#starlingnodesseparated
+              description: *nodesSeparated
 
   - name: all nodes are gone
     interval: 1m
@@ -141,6 +159,9 @@ tests:
             exp_annotations:
               summary: Prometheus reads no metrics from any node of fleet.
               runbook: docs/operations/alerts.md#starlingswarmmissing
+              description: |
+                Prometheus reads no node, although it did during the last day. All have stopped, or it cannot reach them or
+                has a wrong token. If you removed the swarm, silence the alert for a day.
 
   - name: a voter restarts, then one is lost, then a second; one node is cut off all the time
     interval: 1m
@@ -173,6 +194,9 @@ tests:
             exp_annotations:
               summary: fleet lacks 1 of its voters; "starling voters" names them.
               runbook: docs/operations/alerts.md#starlingvotersmissing
+              description: |
+                For ten minutes there have been too few voters. Start the missing ones or other nodes, or run
+                `./starling voters set NUMBER` if the swarm has shrunk on purpose.
       - eval_time: 30m
         alertname: StarlingMajorityLost
       - eval_time: 40m
@@ -182,6 +206,10 @@ tests:
             exp_annotations:
               summary: No node of fleet reaches a majority of the 3 voters. Start the missing ones, which "starling voters" names; if they are gone for good, run "starling voters reset", which can undo confirmed writes and removals.
               runbook: docs/operations/alerts.md#starlingmajoritylost
+              description: |
+                No node reaches a majority of the voters. [Restore or reset
+                them](docs/guides/leadership.md#when-a-majority-is-lost). A reset can undo confirmed writes and removals. A
+                Spring application does that [through Actuator](docs/guides/spring-boot.md#when-the-majority-is-lost).
 
   - name: an overloaded link has its own alert, and hides no other problem of its kind
     interval: 1m
@@ -204,6 +232,10 @@ tests:
             exp_annotations:
               summary: a offers more than its link to truck@b carries.
               runbook: docs/operations/alerts.md#starlinglinkoverloaded
+              description: |
+                For 15 minutes, a node has offered more than its link to another one carries. The link works, and critical
+                messages still go first, but everything else arrives late. `./starling links` shows the rate. Send less, or
+                give messages a lifetime: see [slow links](docs/guides/slow-links.md).
       - eval_time: 20m
         alertname: StarlingProblem
       - eval_time: 40m
@@ -213,10 +245,14 @@ tests:
             exp_annotations:
               summary: Nodes of fleet report a lasting problem of the kind peer.
               runbook: docs/operations/alerts.md#starlingproblem
+              description: &problem |
+                A node has reported a problem for 15 minutes. `./starling nodes` prints its code, and
+                [Problems](docs/reference/problems.md) says what to do.
           - exp_labels: {severity: warning, job: other, kind: peer}
             exp_annotations:
               summary: Nodes of other report a lasting problem of the kind peer.
               runbook: docs/operations/alerts.md#starlingproblem
+              description: *problem
 
   - name: a node finds a damaged body before its first scrape
     interval: 1m
@@ -231,6 +267,9 @@ tests:
             exp_annotations:
               summary: The disk of a has damaged stored messages.
               runbook: docs/operations/alerts.md#starlingoutboxdamaged
+              description: |
+                Bodies or records of stored messages could not be read in the last hour. [Find out
+                which](docs/guides/outbox.md#when-the-disk-is-damaged), send them again, and check the disk.
       - eval_time: 65m
         alertname: StarlingOutboxDamaged
 
@@ -249,6 +288,10 @@ tests:
             exp_annotations:
               summary: Stored messages of b have expired.
               runbook: docs/operations/alerts.md#starlingoutboxexpired
+              description: &outboxExpired |
+                Stored messages have expired without a confirmation in the last hour.
+                `starling outbox list --outcome expired` shows their receivers. Check the names, and send again what is
+                still needed.
       - eval_time: 75m
         alertname: StarlingOutboxExpired
         exp_alerts:
@@ -256,6 +299,7 @@ tests:
             exp_annotations:
               summary: Stored messages of a have expired.
               runbook: docs/operations/alerts.md#starlingoutboxexpired
+              description: *outboxExpired
       - eval_time: 135m
         alertname: StarlingOutboxExpired
 
@@ -278,6 +322,10 @@ tests:
             exp_annotations:
               summary: The outbox of a is 75 % full.
               runbook: docs/operations/alerts.md#starlingoutboxfilling
+              description: |
+                A node's [outbox](docs/guides/outbox.md#when-it-is-full) is more than 70 % full. At 90 %, it refuses
+                messages for the receiver that fills it. Bring that receiver back, or cancel the messages that it no longer
+                needs, which erases them. On a small disk, freeing space helps, too.
       - eval_time: 20m
         alertname: StarlingOutboxWaiting
         exp_alerts:
@@ -285,6 +333,9 @@ tests:
             exp_annotations:
               summary: A message has waited in the outbox of a for three days.
               runbook: docs/operations/alerts.md#starlingoutboxwaiting
+              description: |
+                A stored message has waited for three days. Check that its receiver exists and has a handler. Raise the time
+                in the rule if your vehicles are often off for longer.
 
   - name: a vehicle reports a problem to two bases
     interval: 1m
@@ -301,6 +352,16 @@ tests:
             exp_annotations:
               summary: Leaves of fleet report problems.
               runbook: docs/operations/alerts.md#starlingleafproblem
+              description: |
+                Leaves have reported problems to their bases for a minute. `./starling nodes --problems` on a base [names
+                the vehicles](docs/operations/dashboard.md#find-a-vehicle-in-trouble) and the causes.
+
+                The alert leaves out that a vehicle cannot reach a base or the leader, since that happens whenever it roams:
+                the codes `peer`, `discovery`, `commander-relayed` and `quorum`. A problem `quorum` with the subject
+                `settings` does fire it.
+
+                It also leaves out `refused`, which the base reports itself, and all problems of the kind `candidate`, such
+                as `authority-withdrawn`.
       - eval_time: 3m
         alertname: StarlingLeafProblem
 
@@ -319,6 +380,14 @@ tests:
             exp_annotations:
               summary: No other node reaches app@b.
               runbook: docs/operations/alerts.md#starlingnodedown
+              description: |
+                A node has ended without leaving, or answers nobody. Read its [log](docs/operations/logs.md) and start it
+                again. The alert also ends when a node with another name has taken its place, so that the swarm is as large
+                as before. If it will not return, run `./starling forget NODE`; otherwise it is forgotten after
+                `--forget-after` (1 h).
+
+                An absent [leaf](docs/guides/fleets.md) does not cause this alert. If the missing node was not scraped
+                during the last day, however, the alert cannot tell it from the absent leaves, and names them, too.
       - eval_time: 15m
         alertname: StarlingNodeDown
 
@@ -349,3 +418,6 @@ tests:
             exp_annotations:
               summary: The nodes of mixed run 2 versions of Starling.
               runbook: docs/operations/alerts.md#starlingversionsdiffer
+              description: |
+                Nodes have run different versions or commits for an hour, so an [upgrade](docs/operations/upgrades.md) has
+                probably stopped halfway.

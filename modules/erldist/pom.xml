@@ -73,7 +73,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Tests of other modules use the random terms, the fuzzer and the free ports. -->
+        <!-- Tests of other modules use the random terms, the fuzzer, the free ports and GeneratedPage. -->
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>

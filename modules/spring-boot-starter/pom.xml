@@ -136,6 +136,7 @@
           <promoteUserPropertiesToSystemProperties>false</promoteUserPropertiesToSystemProperties>
           <systemPropertyVariables>
             <starling.long combine.self="remove"/>
+            <dev.starling.docs>${starling.docs}</dev.starling.docs>
           </systemPropertyVariables>
         </configuration>
       </plugin>

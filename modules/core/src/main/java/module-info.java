@@ -85,6 +85,7 @@ module dev.starling.core {
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.problem to
+      dev.starling.server,
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.register to

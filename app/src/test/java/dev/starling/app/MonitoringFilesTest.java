@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.StrategyStatus;
+import dev.starling.erldist.support.GeneratedPage;
 import dev.starling.server.metrics.PrometheusText;
 import dev.starling.swarm.EpmdMode;
 import dev.starling.swarm.Swarm;
@@ -18,10 +19,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,10 +28,35 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** Compares the alert rules and the dashboard of Grafana with the metrics of a node. */
+/**
+ * Compares the alert rules and the dashboard of Grafana with the metrics of a node, and generates
+ * {@code docs/operations/alerts.md} from the rules.
+ */
 class MonitoringFilesTest {
   private static final Path FILES = Path.of("..", "deploy", "monitoring");
-  private static final Path PAGE = Path.of("..", "docs", "operations", "alerts.md");
+  private static final String HEAD =
+      """
+      [deploy/monitoring](deploy/monitoring) contains alert rules for Prometheus and a dashboard for
+      Grafana.
+
+      ## Install
+
+      1. Add the content of `prometheus.yaml` to the configuration of Prometheus, and copy
+         `alerts.yaml` beside it. With `--mesh partial`, delete the rule `StarlingNodesSeparated`.
+      2. Give Prometheus the `--http-read-token` as its credentials. Spring Boot applications serve
+         the metrics at `/actuator/prometheus`.
+      3. In Grafana, import `dashboard.json`.
+
+      The rules treat each scrape job and Kubernetes namespace as one swarm. Scrape all ordinary
+      nodes. In a [fleet](docs/guides/fleets.md), leave the vehicles out of that job: the rules expect
+      that a scraped node sees all others, and loses no pings.
+
+      ![The dashboard for Grafana](docs/images/grafana.png)
+
+      ## What each alert means
+
+      Most rules wait for some minutes, so that a restart does not fire them.
+      """;
 
   /** Labels that Prometheus adds. */
   private static final Set<String> OF_TARGET = Set.of("namespace", "job", "instance");
@@ -109,21 +133,21 @@ class MonitoringFilesTest {
   }
 
   @Test
-  void thePageExplainsEachAlert() throws IOException {
-    Set<String> alerts = new TreeSet<>();
+  void thePageIsUpToDate() throws IOException {
+    String path = "docs/operations/alerts.md";
+    StringBuilder page = new StringBuilder(HEAD);
     for (Map<?, ?> rule : queries("alerts.yaml")) {
       String alert = (String) rule.get("alert");
-      alerts.add(alert);
-      assertEquals(
-          "docs/operations/alerts.md#" + alert.toLowerCase(Locale.ROOT),
-          ((Map<?, ?>) rule.get("annotations")).get("runbook"));
+      Map<?, ?> annotations = (Map<?, ?>) rule.get("annotations");
+      assertEquals(path + "#" + alert.toLowerCase(Locale.ROOT), annotations.get("runbook"));
+      assertTrue(annotations.containsKey("description"), alert + " has no description");
+      page.append("\n### " + alert + "\n\n")
+          .append("Severity: " + ((Map<?, ?>) rule.get("labels")).get("severity") + ". Fires ")
+          .append(rule.containsKey("for") ? "after `" + rule.get("for") + "`" : "at once")
+          .append(".\n\n" + annotations.get("description"));
     }
-    Set<String> explained =
-        matches(Pattern.compile("(?m)^### (\\w+)$"), Files.readString(PAGE)).stream()
-            .map(heading -> heading.group(1))
-            .collect(Collectors.toCollection(TreeSet::new));
 
-    assertEquals(alerts, explained);
+    GeneratedPage.check(getClass(), path, "Alerts", page.toString());
   }
 
   private static List<MatchResult> matches(Pattern pattern, String text) {

@@ -7,7 +7,7 @@ import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueException;
 import dev.starling.core.api.Voters;
-import dev.starling.core.session.Refusals;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.crdt.HybridClock;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.contract.ConnectException;
@@ -251,7 +251,7 @@ public final class Doctor {
 
   private List<String> refusers() {
     return swarm.problems().stream()
-        .filter(it -> it.code().equals(Refusals.REFUSED.code()))
+        .filter(it -> it.code().equals(ProblemCause.REFUSED.code()))
         .map(Problem::about)
         .toList();
   }

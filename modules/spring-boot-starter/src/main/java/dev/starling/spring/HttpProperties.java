@@ -10,10 +10,10 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param tokenFile File with the secret that clients must send.
  * @param readToken Secret of clients that may only read.
- * @param readTokenFile File with that secret.
+ * @param readTokenFile File with the secret of clients that may only read.
  * @param tlsCert PEM file with the certificate for HTTPS. Default: plain HTTP.
- * @param tlsKey PEM file with the unencrypted key of that certificate.
- * @param handleMessages Whether the server acknowledges critical messages for its clients.
+ * @param tlsKey PEM file with the unencrypted key of the certificate for HTTPS.
+ * @param handleMessages Whether the server confirms each message at once, for its clients.
  * @param inbox Whether messages wait until a client deletes them, instead of going to handlers.
  */
 @ConfigurationProperties("starling.http")

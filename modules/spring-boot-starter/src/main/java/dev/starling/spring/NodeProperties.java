@@ -18,15 +18,16 @@ import org.springframework.util.unit.DataSize;
 /**
  * The properties that most applications leave alone. Each is a method of {@link SwarmBuilder}.
  *
- * @param strict Whether the start logs the unmet items of the checklist for production.
+ * @param strict Whether the start logs one warning with the unmet items of the checklist for
+ *     production.
  * @param formerCookie Another cookie that is valid while some nodes still use it.
  * @param formerSwarm Earlier name of the swarm, whose stored data the node may bring along.
  * @param rightsFile File that says what each node may do. Default: all may do everything.
- * @param quorumSize Votes that a commander needs among a fixed set of machines, instead of voters.
+ * @param quorumSize Votes that a leader needs among a fixed set of machines, instead of voters.
  * @param role Initial role: auto, observer or relay. Default: auto.
  * @param hidden Whether to hide this node from nodes() on Erlang nodes. Default: false.
  * @param mesh Which nodes connect to each other. Default: auto.
- * @param leaf Whether the node connects only to its bases, and never commands. Default: false.
+ * @param leaf Whether the node connects only to its bases, and never leads. Default: false.
  * @param bases Addresses, HOST:PORT, at which the bases of a leaf answer, whatever their names.
  * @param register Shared map in which a base keeps an entry for each leaf. Default: none.
  * @param epmd How nodes look up each other's ports. Default: auto.
@@ -39,7 +40,8 @@ import org.springframework.util.unit.DataSize;
  * @param forgetAfter How long to list a node that is down. Default: 1h.
  * @param discoveryGrace How long a new node looks for a swarm that exists. Default: 6s.
  * @param syncInterval How often nodes compare shared data while it changes. Default: 500ms.
- * @param antiEntropyInterval How often they compare it otherwise. Default: 60s.
+ * @param antiEntropyInterval How often nodes compare shared data while it does not change. Default:
+ *     60s.
  * @param replicaRetention How long version vectors list earlier processes. Default: 24h.
  * @param criticalDeadline How long to retry a critical message. Default: 60s.
  * @param waitForAbsent Whether a critical message waits for a known node that is no member.

@@ -18,9 +18,10 @@ import org.springframework.core.env.Environment;
 /**
  * TLS between the nodes, with an SSL bundle or with three files.
  *
- * @param bundle Name of an SSL bundle with the key of this node and a trust store.
- * @param cert PEM file with the certificate of this node.
- * @param key PEM file with the unencrypted key of that certificate.
+ * @param bundle Name of an SSL bundle with the key of this node and a trust store. Only one in PEM
+ *     has revocations.
+ * @param cert PEM file with the certificate of this node, instead of a bundle.
+ * @param key PEM file with the unencrypted key of the certificate of this node.
  * @param ca PEM file with the authorities that issue certificates to nodes.
  * @param mode Whether nodes without TLS are refused (require) or accepted (prefer). Default:
  *     require.

@@ -2,13 +2,10 @@ package dev.starling.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.erldist.support.Ports;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,10 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class SpringBootPageTest {
   private static final Path PAGE = Path.of("..", "..", "docs", "guides", "spring-boot.md");
-
-  /** A property that has a value, as opposed to a group of properties. */
-  private static final Pattern PROPERTY =
-      Pattern.compile("\"name\": \"(starling\\.[a-z.-]+)\",\\s*\"type\": \"java\\.");
 
   @TempDir Path folder;
   private final List<Process> processes = new ArrayList<>();
@@ -64,22 +57,6 @@ class SpringBootPageTest {
     await(
         alone,
         ".*there is no commander, so methods with @CommanderOnly do not run; a commander needs 2 votes.*");
-  }
-
-  @Test
-  void thePageHasAllProperties() throws IOException {
-    String page = Files.readString(Path.of("..", "..", "docs", "reference", "spring.md"));
-    try (InputStream metadata =
-        SwarmProperties.class.getResourceAsStream("/META-INF/spring-configuration-metadata.json")) {
-      assertNotNull(metadata, "the annotation processor of Spring Boot has run");
-      String text = new String(metadata.readAllBytes(), StandardCharsets.UTF_8);
-      List<String> properties =
-          PROPERTY.matcher(text).results().map(each -> each.group(1)).distinct().toList();
-      assertTrue(properties.contains("starling.cookie-file"), text);
-      for (String property : properties) {
-        assertTrue(page.contains("`" + property), property + " is not on the page");
-      }
-    }
   }
 
   private void compileApplication() throws IOException {

@@ -12,7 +12,7 @@ import dev.starling.app.doctor.Doctor;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
 import dev.starling.core.grant.RightsAccess;
-import dev.starling.core.session.Refusals;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.erldist.certificate.OtherNameException;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.swarm.Mesh;
@@ -118,7 +118,7 @@ public final class DoctorCommand extends AppCommand {
         .filter(
             warning ->
                 !warning.startsWith("majority: ")
-                    && !warning.contains("[" + Refusals.REFUSED.code() + "]: "))
+                    && !warning.contains("[" + ProblemCause.REFUSED.code() + "]: "))
         .filter(warning -> faults.stream().noneMatch(warning::contains))
         .distinct()
         .forEach(warning -> err().println("note   " + Printable.of(warning)));

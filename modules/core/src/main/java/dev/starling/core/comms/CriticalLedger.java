@@ -1,9 +1,9 @@
 package dev.starling.core.comms;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SendOutcome.Reason;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * those that are lost. Many programs never read an outcome, and a receipt may be complete by then.
  */
 public final class CriticalLedger {
-  private static final Problems.Cause LOST = new Problems.Cause(Problem.Kind.PEER, "critical-lost");
 
   /** A program can send to any text, and the subject of a problem is logged. */
   private static final int MAX_NAME_CHARACTERS = 255;
@@ -98,7 +97,8 @@ public final class CriticalLedger {
     if (untold.isEmpty()) {
       return;
     }
-    untold.forEach((node, text) -> problems.occurred(now, LOST, node, 1, text));
+    untold.forEach(
+        (node, text) -> problems.occurred(now, ProblemCause.CRITICAL_LOST, node, 1, text));
     untold.clear();
   }
 

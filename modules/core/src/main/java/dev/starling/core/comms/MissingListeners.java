@@ -1,7 +1,7 @@
 package dev.starling.core.comms;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,10 +9,10 @@ import java.util.Set;
 
 /** Reports the BEAM nodes whose critical messages wait for a process to take them. */
 final class MissingListeners {
-  private static final Problems.Cause MISSING =
-      new Problems.Cause(Problem.Kind.PEER, "listener-missing");
   private static final String TEXT =
-      "critical or stored messages for this BEAM node wait, because no process there is registered as swarm_comms; start that process";
+      "critical or stored messages for this BEAM node wait, because no process"
+          + " there is registered as swarm_comms; "
+          + ProblemCause.LISTENER_MISSING.advice();
 
   private final Problems problems;
   private final Set<CommsPeer> reported = new LinkedHashSet<>();
@@ -24,9 +24,9 @@ final class MissingListeners {
   void update(Now now, CommsPeer peer) {
     if (peer.plain.lacksListener()) {
       reported.add(peer);
-      problems.report(now.epochMillis(), MISSING, peer.node, TEXT);
+      problems.report(now.epochMillis(), ProblemCause.LISTENER_MISSING, peer.node, TEXT);
     } else if (reported.remove(peer)) {
-      problems.solved(MISSING, peer.node);
+      problems.solved(ProblemCause.LISTENER_MISSING, peer.node);
     }
   }
 

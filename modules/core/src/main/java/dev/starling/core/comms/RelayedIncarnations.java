@@ -1,11 +1,11 @@
 package dev.starling.core.comms;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.message.CommsMessage;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -30,13 +30,10 @@ final class RelayedIncarnations {
   /** No process has this incarnation. */
   private static final long NO_SESSION = 0;
 
-  private static final Problems.Cause OUTDATED =
-      new Problems.Cause(Problem.Kind.PEER, "incarnation-outdated");
-
   private static final String OUTDATED_TEXT =
-      "it has restarted behind a relay with an earlier clock, and no critical message passes;"
-          + " upgrade it, and grant \"write\" there to this node and the relay, or restart it with"
-          + " the right time";
+      "it has restarted behind a relay with an earlier clock, and no critical"
+          + " message passes; "
+          + ProblemCause.INCARNATION_OUTDATED.advice();
 
   private record Reminders(int count, long nextNanos) {}
 
@@ -104,14 +101,15 @@ final class RelayedIncarnations {
         before.remove(node);
       }
     }
-    before.keySet().forEach(node -> problems.solved(OUTDATED, node));
+    before.keySet().forEach(node -> problems.solved(ProblemCause.INCARNATION_OUTDATED, node));
   }
 
   private Reminders remind(Now now, Route route, long seen, Reminders sent) {
     CommsMessage.CriticalAck reminder = new CommsMessage.CriticalAck(seen, NO_SESSION, 0, 0);
     relays.answer(route.node(), outbound.incarnation(), reminder, route.via());
     if (sent.count() == MAX_DOUBLINGS) {
-      problems.report(now.epochMillis(), OUTDATED, route.node(), OUTDATED_TEXT);
+      problems.report(
+          now.epochMillis(), ProblemCause.INCARNATION_OUTDATED, route.node(), OUTDATED_TEXT);
     }
     return new Reminders(
         Math.min(sent.count() + 1, MAX_DOUBLINGS),

@@ -1,11 +1,11 @@
 package dev.starling.core.dial;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.DialFailure;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.function.BooleanSupplier;
 
@@ -47,7 +47,7 @@ public final class DialReports {
         && (!isStranger || candidate.attempts.keepFailing())) {
       problems.report(
           now.epochMillis(),
-          isStranger ? Problem.Kind.CANDIDATE : Problem.Kind.PEER,
+          isStranger ? ProblemCause.CANDIDATE : ProblemCause.PEER,
           node,
           failure.mayBeOutage() && isCrowded.getAsBoolean() ? CROWDED_TEXT : detail);
     }
@@ -63,7 +63,7 @@ public final class DialReports {
   }
 
   void solved(String node) {
-    problems.solved(Problem.Kind.PEER, node);
-    problems.solved(Problem.Kind.CANDIDATE, node);
+    problems.solved(ProblemCause.PEER, node);
+    problems.solved(ProblemCause.CANDIDATE, node);
   }
 }

@@ -2,7 +2,6 @@ package dev.starling.core.dial;
 
 import dev.starling.core.api.DownReason;
 import dev.starling.core.api.PeerKind;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.port.ConnectedPeer;
@@ -13,6 +12,7 @@ import dev.starling.core.port.Pace;
 import dev.starling.core.port.PeerListener;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.SlownessView;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,15 +22,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Names the cure when the path to a node stops one socket after another. */
 public final class PathProblems implements PeerListener {
-  private static final Problems.Cause STALLS = new Problems.Cause(Problem.Kind.PEER, "stalls");
   private static final int STALLS_OF_A_PROBLEM = 3;
   private static final String STALLS_TEXT =
-      "new connections fall silent within seconds; unless the link keeps failing, the path drops"
-          + " large packets: starling doctor names a size that passes; lower the MTU"
-          + " of the network interface on both hosts to that size";
-
-  private static final Problems.Cause IDLE_LIMIT =
-      new Problems.Cause(Problem.Kind.PEER, "idle-limit");
+      "new connections fall silent within seconds; unless the link keeps failing,"
+          + " the path drops large packets: starling doctor names a size that passes; "
+          + ProblemCause.STALLS.advice();
 
   private final long quietNanos;
   private final PeerView peers;
@@ -114,9 +110,9 @@ public final class PathProblems implements PeerListener {
     }
     limit.handleAnswered(now);
     if (limit.isEvident()) {
-      problems.report(now.epochMillis(), IDLE_LIMIT, node, limit.advice());
+      problems.report(now.epochMillis(), ProblemCause.IDLE_LIMIT, node, limit.advice());
     } else {
-      problems.solved(IDLE_LIMIT, node);
+      problems.solved(ProblemCause.IDLE_LIMIT, node);
     }
   }
 
@@ -132,14 +128,14 @@ public final class PathProblems implements PeerListener {
   public void handleMemberChanged(Now now, SwarmEvent event) {
     if (event instanceof SwarmEvent.NodeDown down && down.reason() != DownReason.TIMEOUT) {
       idleLimits.computeIfPresent(down.node(), (node, limit) -> limit.anew(now));
-      problems.solved(IDLE_LIMIT, down.node());
+      problems.solved(ProblemCause.IDLE_LIMIT, down.node());
     }
   }
 
   @Override
   public void handleForgotten(String node) {
     idleLimits.remove(node);
-    problems.solved(IDLE_LIMIT, node);
+    problems.solved(ProblemCause.IDLE_LIMIT, node);
   }
 
   void handleSocketLost(Now now, String node) {
@@ -158,7 +154,7 @@ public final class PathProblems implements PeerListener {
 
   private void reportStall(Now now, String node) {
     if (!isCrowded.getAsBoolean()) {
-      problems.occurred(now, STALLS, node, STALLS_OF_A_PROBLEM, STALLS_TEXT);
+      problems.occurred(now, ProblemCause.STALLS, node, STALLS_OF_A_PROBLEM, STALLS_TEXT);
     }
   }
 }

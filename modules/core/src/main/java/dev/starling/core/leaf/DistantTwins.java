@@ -1,9 +1,9 @@
 package dev.starling.core.leaf;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.RosterEntry;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.HashMap;
 import java.util.List;
@@ -63,10 +63,11 @@ final class DistantTwins {
     pairs.put(node, new Pair(low.creation(), high.creation(), sinceNanos, waitNanos));
     if (now.nanos() - sinceNanos >= waitNanos) {
       String text =
-          ("two running processes are named %s, one at %s and one at %s, so its messages go to either;"
-                  + " stop one of them, or give it another --name")
+          ("two running processes are named %s, one at %s and one at %s, so its messages"
+                  + " go to either; "
+                  + ProblemCause.PEER_TWIN.advice())
               .formatted(node, low.base(), high.base());
-      problems.occurred(now, Problem.Kind.PEER, "twin of " + node, 1, text);
+      problems.occurred(now, ProblemCause.PEER_TWIN, "twin of " + node, 1, text);
     }
     return true;
   }

@@ -8,6 +8,7 @@ import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerListener;
 import dev.starling.core.port.Timed;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.slice.NameMap;
 import dev.starling.core.slice.Slices;
 import dev.starling.core.slice.Walk;
@@ -38,7 +39,12 @@ public final class LeafProblems implements PeerListener, Timed {
 
   /** The base reports a refusal itself, and knows whether it is meant. */
   private static final Set<String> OUT_OF_REACH =
-      Set.of("peer", "discovery", "quorum", "commander-relayed", "refused");
+      Set.of(
+          ProblemCause.PEER.code(),
+          ProblemCause.DISCOVERY.code(),
+          ProblemCause.QUORUM.code(),
+          ProblemCause.COMMANDER_RELAYED.code(),
+          ProblemCause.REFUSED.code());
 
   /**
    * The problems of one leaf, dated by the clock of this node.

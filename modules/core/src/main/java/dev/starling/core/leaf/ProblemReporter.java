@@ -7,6 +7,7 @@ import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerListener;
 import dev.starling.core.port.Timed;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ public final class ProblemReporter implements PeerListener, Timed {
    * second follows each correct change of the authority.
    */
   private static final Set<String> UNREPORTED_CODES =
-      Set.of("channel-crowded", "authority-withdrawn");
+      Set.of(ProblemCause.CHANNEL_CROWDED.code(), ProblemCause.AUTHORITY_WITHDRAWN.code());
 
   /** What a base knows, and when it may be told more. */
   private static final class Base {

@@ -1,9 +1,9 @@
 package dev.starling.core.leaf;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.message.RosterEntry;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.HashMap;
 import java.util.List;
@@ -15,8 +15,6 @@ import java.util.Objects;
  * leads to them. Reports a base that keeps serving one, since it then still reads and writes.
  */
 final class SuspendedLeaves {
-  private static final Problems.Cause SERVED =
-      new Problems.Cause(Problem.Kind.RIGHTS, "served-elsewhere");
 
   /** Bases read the same file up to 15 s apart. */
   private static final long GRACE_NANOS = 30_000_000_000L;
@@ -62,7 +60,7 @@ final class SuspendedLeaves {
       if (base != null) {
         handleServed(now, node, base);
       } else if (servedNanos.remove(node) != null) {
-        problems.solved(SERVED, node);
+        problems.solved(ProblemCause.SERVED_ELSEWHERE, node);
       }
     }
   }
@@ -76,8 +74,9 @@ final class SuspendedLeaves {
     if (leftNanos <= 0) {
       String text =
           ("the rights of this node refuse it, but " + base + " still serves it")
-              + ", so it can read and write shared data; give all ordinary nodes the same rights";
-      problems.report(now.epochMillis(), SERVED, node, text);
+              + ", so it can read and write shared data; "
+              + ProblemCause.SERVED_ELSEWHERE.advice();
+      problems.report(now.epochMillis(), ProblemCause.SERVED_ELSEWHERE, node, text);
     }
   }
 }

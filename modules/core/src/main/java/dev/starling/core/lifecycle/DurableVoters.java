@@ -1,6 +1,5 @@
 package dev.starling.core.lifecycle;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.message.Feature;
@@ -9,6 +8,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerListener;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Timed;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.topology.Mandate;
 import java.util.List;
@@ -26,8 +26,6 @@ import java.util.function.Predicate;
  * base.
  */
 public final class DurableVoters implements PeerListener, Timed {
-  private static final Problems.Cause CAUSE =
-      new Problems.Cause(Problem.Kind.DISK, "acks-not-durable");
   private static final long LOOK_NANOS = 1_000_000_000;
 
   private final PeerView peers;
@@ -75,7 +73,7 @@ public final class DurableVoters implements PeerListener, Timed {
 
   private void forget(String node) {
     lacking.remove(node);
-    problems.solved(CAUSE, node);
+    problems.solved(ProblemCause.ACKS_NOT_DURABLE, node);
   }
 
   @Override
@@ -91,13 +89,13 @@ public final class DurableVoters implements PeerListener, Timed {
       if (counts(election, node, needNoDisk)) {
         problems.report(
             now.epochMillis(),
-            CAUSE,
+            ProblemCause.ACKS_NOT_DURABLE,
             node,
-            "it confirms writes before they are on its disk, so a power cut can lose a write that a"
-                + " majority has confirmed; start it with durableAcks (--durable-acks), too. If it"
-                + " has no data directory, make it a leaf, or an observer in a swarm with voters");
+            "it confirms writes before they are on its disk, so a power cut can lose a"
+                + " write that a majority has confirmed; "
+                + ProblemCause.ACKS_NOT_DURABLE.advice());
       } else {
-        problems.solved(CAUSE, node);
+        problems.solved(ProblemCause.ACKS_NOT_DURABLE, node);
       }
     }
   }

@@ -1,10 +1,10 @@
 package dev.starling.core.lifecycle;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.overlay.Durability;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.problem.DiskWatch;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.session.OwnIncarnation;
 import dev.starling.core.session.SessionManager;
@@ -15,8 +15,9 @@ public final class JournalStatus implements Protocol {
   private static final String DATA_DIRECTORY = "data directory";
 
   private static final String SILENT =
-      "the disk has not finished a sync for 10 s; local writes wait or are refused until it answers."
-          + " Check the disk, or the network to its volume";
+      "the disk has not finished a sync for 10 s; local writes wait or are refused"
+          + " until it answers. "
+          + ProblemCause.DISK.advice();
 
   private final Durability durability;
   private final OwnIncarnation incarnation;
@@ -46,7 +47,7 @@ public final class JournalStatus implements Protocol {
     durability.handleStored(now, upTo);
     follow(now);
     if (!durability.isFailing() && !watch.isSilent()) {
-      problems.solved(Problem.Kind.DISK, DATA_DIRECTORY);
+      problems.solved(ProblemCause.DISK, DATA_DIRECTORY);
     }
   }
 
@@ -56,7 +57,7 @@ public final class JournalStatus implements Protocol {
     boolean wasSilent = watch.isSilent();
     follow(now);
     if (watch.isSilent() && !wasSilent && !durability.isFailing()) {
-      problems.report(now.epochMillis(), Problem.Kind.DISK, DATA_DIRECTORY, SILENT);
+      problems.report(now.epochMillis(), ProblemCause.DISK, DATA_DIRECTORY, SILENT);
     }
   }
 
@@ -80,7 +81,7 @@ public final class JournalStatus implements Protocol {
   public void handleFailed(Now now, String why) {
     problems.report(
         now.epochMillis(),
-        Problem.Kind.DISK,
+        ProblemCause.DISK,
         DATA_DIRECTORY,
         why + "; local writes are refused until the disk takes them again");
     if (durability.handleFailed(now, why) && !sessions.hasLeft()) {

@@ -1,9 +1,9 @@
 package dev.starling.core.lifecycle;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Plural;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.topic.TopicManager;
 import dev.starling.core.topology.Unfinished;
@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * handover. Neither is a BEAM node that does not listen. What they miss is reported as a problem.
  */
 public final class LastMessages {
-  public static final Problems.Cause ABANDONED =
-      new Problems.Cause(Problem.Kind.PEER, "critical-abandoned");
 
   private enum Phase {
     SERVING,
@@ -110,7 +108,7 @@ public final class LastMessages {
               (node, count) ->
                   problems.report(
                       now.epochMillis(),
-                      ABANDONED,
+                      ProblemCause.CRITICAL_ABANDONED,
                       node,
                       text.formatted(Plural.of(count, "critical message"))));
     }

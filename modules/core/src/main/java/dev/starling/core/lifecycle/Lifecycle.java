@@ -19,8 +19,8 @@ import dev.starling.core.port.Greeting;
 import dev.starling.core.port.MemberGap;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
-import dev.starling.core.session.Refusals;
 import dev.starling.core.session.Session;
 import dev.starling.core.session.Sessions;
 import dev.starling.core.topology.Participation;
@@ -62,17 +62,6 @@ public final class Lifecycle implements Protocol {
 
   /** Voters that are stopped within this time count as stopped together. */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
-
-  private static final Problems.Cause HOLDER_UNREACHABLE =
-      new Problems.Cause(Problem.Kind.QUORUM, "commander-unreachable");
-  private static final Problems.Cause COMMANDER_RELAYED =
-      new Problems.Cause(Problem.Kind.QUORUM, "commander-relayed");
-
-  private static final Problems.Cause FEW_VOTERS =
-      new Problems.Cause(Problem.Kind.QUORUM, "too-few-voters");
-
-  private static final Problems.Cause JOB_LACKED =
-      new Problems.Cause(Problem.Kind.QUORUM, "commander-lacks-job");
 
   private final Sessions sessions;
   private final Connector connector;
@@ -240,49 +229,41 @@ public final class Lifecycle implements Protocol {
       topology.voters().missing().forEach(node -> connector.handleRecalled(now, node));
     }
     String subject = options.leases() == null ? "majority" : "lease-store";
-    reportedProblem = report(now, subject, reportedProblem, own.problem());
-    reportedDifference = report(now, "settings", reportedDifference, own.difference());
+    reportedProblem = report(now, ProblemCause.QUORUM, subject, reportedProblem, own.problem());
+    reportedDifference =
+        report(now, ProblemCause.QUORUM_SETTINGS, "settings", reportedDifference, own.difference());
     String holder = own.missingHolder();
     if (holder != null && !holder.equals(dialedHolder)) {
       // The store may name a node that discovery does not report.
       connector.handleReachable(now, holder);
     }
     dialedHolder = holder;
-    reportedHolder = report(now, HOLDER_UNREACHABLE, subject, reportedHolder, own.holderProblem());
-    reportedShortage = report(now, FEW_VOTERS, "voters", reportedShortage, own.shortage());
-    reportedJobs = report(now, JOB_LACKED, "jobs", reportedJobs, topology.jobProblem(now));
+    reportedHolder =
+        report(
+            now, ProblemCause.COMMANDER_UNREACHABLE, subject, reportedHolder, own.holderProblem());
+    reportedShortage =
+        report(now, ProblemCause.TOO_FEW_VOTERS, "voters", reportedShortage, own.shortage());
+    reportedJobs =
+        report(
+            now, ProblemCause.COMMANDER_LACKS_JOB, "jobs", reportedJobs, topology.jobProblem(now));
     Commander commander = topology.commander();
     // In a large swarm or a chain of relays, nodes are meant to have no connection to it.
     boolean isMissed = commander != null && connector.isFailing(commander.node());
     reportedReach =
         report(
             now,
-            COMMANDER_RELAYED,
+            ProblemCause.COMMANDER_RELAYED,
             "commander",
             reportedReach,
             isMissed ? own.reachProblem() : null);
   }
 
   private @Nullable String report(
-      Now now,
-      Problems.Cause cause,
-      String subject,
-      @Nullable String before,
-      @Nullable String text) {
+      Now now, ProblemCause cause, String subject, @Nullable String before, @Nullable String text) {
     if (text == null && before != null) {
       problems.solved(cause, subject);
     } else if (text != null && !text.equals(before)) {
       problems.report(now.epochMillis(), cause, subject, text);
-    }
-    return text;
-  }
-
-  private @Nullable String report(
-      Now now, String subject, @Nullable String before, @Nullable String text) {
-    if (text == null && before != null) {
-      problems.solved(Problem.Kind.QUORUM, subject);
-    } else if (text != null && !text.equals(before)) {
-      problems.report(now.epochMillis(), Problem.Kind.QUORUM, subject, text);
     }
     return text;
   }
@@ -351,7 +332,7 @@ public final class Lifecycle implements Protocol {
 
   private List<Problem> tooOld() {
     return problems.all().stream()
-        .filter(problem -> problem.code().equals(Refusals.TOO_OLD.code()))
+        .filter(problem -> problem.code().equals(ProblemCause.TOO_OLD.code()))
         .toList();
   }
 

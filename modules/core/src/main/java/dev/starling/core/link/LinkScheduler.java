@@ -2,7 +2,6 @@ package dev.starling.core.link;
 
 import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.api.PeerKind;
-import dev.starling.core.api.Problem;
 import dev.starling.core.message.Lane;
 import dev.starling.core.message.LinkMessage;
 import dev.starling.core.message.Message;
@@ -12,6 +11,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.Pace;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.Transport;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.slice.Agenda;
 import dev.starling.core.slice.LazyList;
@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * connection. Not thread-safe.
  */
 public final class LinkScheduler implements Protocol, Links {
-  static final Problems.Cause OVERLOADED = new Problems.Cause(Problem.Kind.PEER, "link-overloaded");
 
   private static final long TRAFFIC_NANOS = 500_000_000;
 
@@ -146,7 +145,7 @@ public final class LinkScheduler implements Protocol, Links {
       sorted.remove(node);
       furtherTimers.remove(node);
       timed.remove(link);
-      problems.solved(OVERLOADED, node);
+      problems.solved(ProblemCause.LINK_OVERLOADED, node);
     }
   }
 
@@ -499,16 +498,16 @@ public final class LinkScheduler implements Protocol, Links {
 
   private void reportOverload(Now now, Link link) {
     if (!link.path.usage.isOverloaded()) {
-      problems.solved(OVERLOADED, link.node);
-    } else if (!problems.has(OVERLOADED, link.node)) {
+      problems.solved(ProblemCause.LINK_OVERLOADED, link.node);
+    } else if (!problems.has(ProblemCause.LINK_OVERLOADED, link.node)) {
       String text =
           String.format(
               Locale.ROOT,
-              "more is offered than the link to this node carries, about %,.0f kbit/s, so messages"
-                  + " and shared data below the priority critical arrive late; unless this is a"
-                  + " transfer that will end, send less, or give messages a lifetime",
+              "more is offered than the link to this node carries, about %,.0f kbit/s, so"
+                  + " messages and shared data below the priority critical arrive late; "
+                  + ProblemCause.LINK_OVERLOADED.advice(),
               link.path.usage.bytesPerSecond() / 125);
-      problems.report(now.epochMillis(), OVERLOADED, link.node, text);
+      problems.report(now.epochMillis(), ProblemCause.LINK_OVERLOADED, link.node, text);
     }
   }
 

@@ -1,7 +1,6 @@
 package dev.starling.core.monitor;
 
 import dev.starling.core.api.PeerKind;
-import dev.starling.core.api.Problem;
 import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.LeafPace;
 import dev.starling.core.message.SessionMessage.Crowd;
@@ -9,6 +8,7 @@ import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerListener;
 import dev.starling.core.port.PeerView;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.Collection;
 import java.util.HashMap;
@@ -25,8 +25,6 @@ import java.util.Map;
  * interval has passed. Not thread-safe.
  */
 public final class Paces implements PeerListener {
-  private static final Problems.Cause CROWDED =
-      new Problems.Cause(Problem.Kind.PEER, "channel-crowded");
   private static final String SUBJECT = "channel";
 
   /** The share of a channel that pings may take. The rest of a quarter is for marks and digests. */
@@ -96,7 +94,7 @@ public final class Paces implements PeerListener {
     agreements.remove(node);
     if (agreements.isEmpty()) {
       crowded = false;
-      problems.solved(CROWDED, SUBJECT);
+      problems.solved(ProblemCause.CHANNEL_CROWDED, SUBJECT);
     }
   }
 
@@ -198,17 +196,17 @@ public final class Paces implements PeerListener {
         slowest == null ? 0 : monitor.deadlines().downAfterNanos + addedNanos);
     crowded = slowest != null;
     if (slowest == null) {
-      problems.solved(CROWDED, SUBJECT);
+      problems.solved(ProblemCause.CHANNEL_CROWDED, SUBJECT);
       return;
     }
     String text =
         String.format(
             Locale.ROOT,
-            "too many nodes share a slow channel, so they ping only every %.0f s, and suspect a silent"
-                + " node after %.0f s; start the vehicles with --leaf, or raise ping-interval,"
-                + " suspect-after and down-after",
+            "too many nodes share a slow channel, so they ping only every %.0f s, and"
+                + " suspect a silent node after %.0f s; "
+                + ProblemCause.CHANNEL_CROWDED.advice(),
             slowest.intervalNanos / 1e9,
             slowest.suspectAfterNanos / 1e9);
-    problems.report(now.epochMillis(), CROWDED, SUBJECT, text);
+    problems.report(now.epochMillis(), ProblemCause.CHANNEL_CROWDED, SUBJECT, text);
   }
 }

@@ -1,9 +1,9 @@
 package dev.starling.core.monitor;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.config.HealthConfig;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.SlownessView;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.function.Predicate;
 
@@ -15,15 +15,13 @@ import java.util.function.Predicate;
  * <p>Source: the local health of Lifeguard (Dadgar et al. 2018). Not thread-safe.
  */
 public final class Punctuality implements SlownessView {
-  private static final Problems.Cause LATE =
-      new Problems.Cause(Problem.Kind.PROCESS, "timers-late");
 
   private static final String SUBJECT = "event loop";
 
   private static final String TEXT =
-      "the timers of this node keep running %s ms late or more, so it may lose its leases, and"
-          + " leaves new work to nodes that are on time; give the process more CPU or heap, or"
-          + " raise suspect-after";
+      "the timers of this node keep running %s ms late or more, so it may lose its"
+          + " leases, and leaves new work to nodes that are on time; "
+          + ProblemCause.TIMERS_LATE.advice();
 
   /** Shorter delays are normal on any shared machine, whatever the settings are. */
   private static final long MIN_LATE_NANOS = 250_000_000;
@@ -145,7 +143,7 @@ public final class Punctuality implements SlownessView {
   public void handleTimer(Now now) {
     if (isLagging() && untilEndNanos(now) <= 0) {
       lagNanos = 0;
-      problems.solved(LATE, SUBJECT);
+      problems.solved(ProblemCause.TIMERS_LATE, SUBJECT);
     }
     // Provisional, so that a delay within this turn of the loop counts, too.
     wake.expect(now, intervalNanos);
@@ -156,7 +154,11 @@ public final class Punctuality implements SlownessView {
     lastLateNanos = now.nanos();
     lagNanos = isLagging() ? (lagNanos + delayNanos) / 2 : delayNanos;
     if (lastLateNanos - firstLateNanos >= lastingNanos) {
-      problems.report(now.epochMillis(), LATE, SUBJECT, TEXT.formatted(lateNanos / 1_000_000));
+      problems.report(
+          now.epochMillis(),
+          ProblemCause.TIMERS_LATE,
+          SUBJECT,
+          TEXT.formatted(lateNanos / 1_000_000));
     }
   }
 

@@ -2,10 +2,10 @@ package dev.starling.core.outbox;
 
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.PeerKind;
-import dev.starling.core.api.Problem;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,20 +17,16 @@ import java.util.Optional;
  * On any node, it does the same for a pattern that no reachable node matches.
  */
 final class AbsentBases {
-  private static final Problems.Cause ABSENT =
-      new Problems.Cause(Problem.Kind.PEER, "outbox-base-absent");
 
-  private static final Problems.Cause NO_MATCH =
-      new Problems.Cause(Problem.Kind.PEER, "outbox-no-match");
   private static final String ABSENT_TEXT =
-      "stored messages wait for %s, which is absent, while the base %s works; no other node takes"
-          + " them, so bring it back under this name, or send them to another node, or to a"
-          + " pattern such as base@*"
+      "stored messages wait for %s, which is absent, while the base %s works; no"
+          + " other node takes them, so "
+          + ProblemCause.OUTBOX_BASE_ABSENT.advice()
           + OutboxProblems.CANCEL_LAST;
   private static final String NO_MATCH_TEXT =
-      "stored messages wait for %s, but no node in reach, such as %s, can take them; leaves and"
-          + " BEAM nodes match no pattern, so start an ordinary node that matches, or send them to"
-          + " another receiver"
+      "stored messages wait for %s, but no node in reach, such as %s, can take"
+          + " them; leaves and BEAM nodes match no pattern, so "
+          + ProblemCause.OUTBOX_NO_MATCH.advice()
           + OutboxProblems.CANCEL_LAST;
 
   /** Long enough for a restart. */
@@ -55,7 +51,7 @@ final class AbsentBases {
     boolean waits =
         (pattern || (peers.isLeaf() && !peers.isLeaf(to) && !to.equals(self)))
             && sender.waitsForPath();
-    Problems.Cause cause = pattern ? NO_MATCH : ABSENT;
+    ProblemCause cause = pattern ? ProblemCause.OUTBOX_NO_MATCH : ProblemCause.OUTBOX_BASE_ABSENT;
     Optional<String> other = waits ? workingBase(now, to) : Optional.empty();
     if (other.isEmpty()) {
       if (sinceNanos.remove(to) != null) {

@@ -1,7 +1,7 @@
 package dev.starling.core.outbox;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.HashMap;
 import java.util.Map;
@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Shows the messages on which their receivers keep failing, at most one for each receiver. */
 final class BlockedMessages {
-  private static final Problems.Cause BLOCKED =
-      new Problems.Cause(Problem.Kind.PEER, "outbox-blocked");
 
   private final Problems problems;
   private final Map<String, LetterId> byReceiver = new HashMap<>();
@@ -27,7 +25,7 @@ final class BlockedMessages {
     if (before != null && (blocker == null || !blocker.message().id().equals(before))) {
       byReceiver.remove(sender.to);
       reasons.remove(before);
-      problems.solved(BLOCKED, sender.to);
+      problems.solved(ProblemCause.OUTBOX_BLOCKED, sender.to);
     }
     if (blocker != null) {
       LetterId id = blocker.message().id();
@@ -37,7 +35,7 @@ final class BlockedMessages {
           ("the stored message " + id + " holds up the later ones on " + sender.to)
               + (", where " + blocker.reason() + "; remove the cause there, or cancel it with")
               + (" Outbox.cancel or \"starling outbox cancel " + id + "\", which erases it");
-      problems.report(now.epochMillis(), BLOCKED, sender.to, text);
+      problems.report(now.epochMillis(), ProblemCause.OUTBOX_BLOCKED, sender.to, text);
     }
   }
 

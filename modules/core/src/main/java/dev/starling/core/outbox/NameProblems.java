@@ -1,9 +1,9 @@
 package dev.starling.core.outbox;
 
 import dev.starling.core.api.NodeHealth;
-import dev.starling.core.api.Problem;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports messages that wait for an unknown node whose name is nearly that of a member. */
 final class NameProblems {
-  private static final Problems.Cause NAME = new Problems.Cause(Problem.Kind.PEER, "outbox-name");
   private static final long PAUSE_PER_MEMBER_NANOS = 10_000_000;
 
   private final String self;
@@ -52,16 +51,16 @@ final class NameProblems {
     } else if (reported.size() < OutboxProblems.MAX_NAMED || reported.contains(to)) {
       reported.add(to);
       String text =
-          ("stored messages wait for " + to + ", which is not known, but " + meant.get() + " is;")
-              + " if you meant that node, send them again"
+          ("stored messages wait for " + to + ", which is not known, but " + meant.get() + " is; ")
+              + ProblemCause.OUTBOX_NAME.advice()
               + OutboxProblems.CANCEL_LAST;
-      problems.report(now.epochMillis(), NAME, to, text);
+      problems.report(now.epochMillis(), ProblemCause.OUTBOX_NAME, to, text);
     }
   }
 
   private void solved(String to) {
     if (reported.remove(to)) {
-      problems.solved(NAME, to);
+      problems.solved(ProblemCause.OUTBOX_NAME, to);
     }
   }
 

@@ -4,7 +4,6 @@ import dev.starling.core.api.OutboxException;
 import dev.starling.core.api.OutboxException.Reason;
 import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.OverlayException;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Value;
 import dev.starling.core.comms.OutboxChannel;
 import dev.starling.core.comms.OutboxChannel.Path;
@@ -37,9 +36,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends the stored messages of this node, and receives those of others. Not thread-safe. */
 public final class OutboxManager implements PeerListener, Timed, OutboxChannel.Endpoint {
-  public static final Problems.Cause EXPIRED =
-      new Problems.Cause(Problem.Kind.PEER, "outbox-expired");
-  public static final Problems.Cause DISK = new Problems.Cause(Problem.Kind.DISK, "outbox-disk");
 
   /** The memory for waiting messages also tells how many receivers the heap can afford. */
   private static final int BYTES_FOR_RECEIVER = 1_024;

@@ -1,11 +1,11 @@
 package dev.starling.core.outbox;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.monitor.MembershipView;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.problem.DiskWatch;
 import dev.starling.core.problem.Plural;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.HashMap;
 import java.util.Map;
@@ -20,12 +20,6 @@ final class OutboxProblems {
   static final int MAX_NAMED = 32;
 
   private static final String OTHERS = "other receivers";
-  private static final Problems.Cause CLOCK =
-      new Problems.Cause(Problem.Kind.CLOCK, "outbox-clock");
-  private static final Problems.Cause AGE =
-      new Problems.Cause(Problem.Kind.CLOCK, "outbox-age-unknown");
-  private static final Problems.Cause STALLED =
-      new Problems.Cause(Problem.Kind.PEER, "outbox-stalled");
 
   /** Follows the advice to send pending messages elsewhere. */
   static final String CANCEL_LAST =
@@ -33,13 +27,13 @@ final class OutboxProblems {
           + " have sent it again, because that erases its body";
 
   private static final String HELD =
-      "stored messages for this node are held, because the clock is unset or earlier than before the"
-          + " restart and their age is unknown; set the clock, let a node with the right time"
-          + " connect, or cancel them, which erases them";
+      "stored messages for this node are held, because the clock is unset or"
+          + " earlier than before the restart and their age is unknown; "
+          + ProblemCause.OUTBOX_CLOCK.advice();
   private static final String AGE_UNKNOWN =
-      "stored messages for this node are sent although they may be older than their lifetimes,"
-          + " because the clocks do not tell for how long the sender was off; check the clocks of"
-          + " both nodes";
+      "stored messages for this node are sent although they may be older than their"
+          + " lifetimes, because the clocks do not tell for how long the sender was off; "
+          + ProblemCause.OUTBOX_AGE_UNKNOWN.advice();
   private static final String UNHANDLED =
       "the message %1$s waits: this node was reachable, but has confirmed no stored message for 5"
           + " minutes. Check that it has a message handler that returns, and that its rights let the"
@@ -70,7 +64,7 @@ final class OutboxProblems {
 
   void checkDisk(Now now, OutboxStore store) {
     disk.update(now, store.isBusy(), store.attempts());
-    show(now, OutboxManager.DISK, "data directory", disk.isSilent() ? SILENT_DISK : null);
+    show(now, ProblemCause.OUTBOX_DISK, "data directory", disk.isSilent() ? SILENT_DISK : null);
   }
 
   /** Returns whether {@link #checkDisk} must be called again. */
@@ -87,7 +81,11 @@ final class OutboxProblems {
   void update(Now now, Destination sender, boolean maySend) {
     Pending overdue = sender.stall.overdue();
     String stalled = overdue == null ? null : UNHANDLED.formatted(overdue.id());
-    show(now, STALLED, sender.to, sender.backlog.isEmpty() ? null : maySend ? stalled : FORBIDDEN);
+    show(
+        now,
+        ProblemCause.OUTBOX_STALLED,
+        sender.to,
+        sender.backlog.isEmpty() ? null : maySend ? stalled : FORBIDDEN);
     checkClock(now, sender);
     checkName(now, sender);
     absentBases.update(now, sender);
@@ -98,9 +96,9 @@ final class OutboxProblems {
   }
 
   void checkClock(Now now, Destination sender) {
-    show(now, CLOCK, sender.to, sender.backlog.isHeld() ? HELD : null);
+    show(now, ProblemCause.OUTBOX_CLOCK, sender.to, sender.backlog.isHeld() ? HELD : null);
     if (sender.backlog.takeDoubt()) {
-      problems.occurred(now, AGE, sender.to, 1, AGE_UNKNOWN);
+      problems.occurred(now, ProblemCause.OUTBOX_AGE_UNKNOWN, sender.to, 1, AGE_UNKNOWN);
     }
   }
 
@@ -109,7 +107,7 @@ final class OutboxProblems {
     if (count == 0) {
       return;
     }
-    expired.keySet().removeIf(subject -> !problems.has(OutboxManager.EXPIRED, subject));
+    expired.keySet().removeIf(subject -> !problems.has(ProblemCause.OUTBOX_EXPIRED, subject));
     boolean named = expired.containsKey(sender.to) || expired.size() < MAX_NAMED;
     String subject = named ? sender.to : OTHERS;
     long total = expired.merge(subject, count, Long::sum);
@@ -117,12 +115,13 @@ final class OutboxProblems {
         Plural.of(total, "stored message has", "stored messages have")
             + " expired without a confirmation from "
             + (named ? sender.to : "further nodes, such as " + sender.to)
-            + "; list the outbox by the outcome \"expired\", and send again what is still needed,"
-            + " with a new idempotency key if it had one. The outbox no longer has their bodies";
-    problems.occurred(now, OutboxManager.EXPIRED, subject, 1, text);
+            + "; "
+            + ProblemCause.OUTBOX_EXPIRED.advice()
+            + ". The outbox no longer has their bodies";
+    problems.occurred(now, ProblemCause.OUTBOX_EXPIRED, subject, 1, text);
   }
 
-  private void show(Now now, Problems.Cause cause, String to, @Nullable String text) {
+  private void show(Now now, ProblemCause cause, String to, @Nullable String text) {
     if (text != null) {
       problems.report(now.epochMillis(), cause, to, text);
     } else {

@@ -1,8 +1,8 @@
 package dev.starling.core.overlay;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.config.OverlayMemory;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +26,6 @@ public final class MemoryWarning {
 
   private static final int MIN_WRITERS = 20_000;
   private static final int MAX_WRITERS = 250_000;
-
-  private static final Problems.Cause UNRETIRED =
-      new Problems.Cause(Problem.Kind.STATE, "unretired-starts");
 
   private final Problems problems;
   private @Nullable String startsWarning;
@@ -71,7 +68,7 @@ public final class MemoryWarning {
     level = next;
     shownTenths = tenths;
     if (next == Level.ENOUGH) {
-      problems.solved(Problem.Kind.STATE, SUBJECT);
+      problems.solved(ProblemCause.STATE_MEMORY, SUBJECT);
       return;
     }
     String effect =
@@ -80,12 +77,12 @@ public final class MemoryWarning {
             : "; writes that need more than that are refused;";
     problems.report(
         now.epochMillis(),
-        Problem.Kind.STATE,
+        ProblemCause.STATE_MEMORY,
         SUBJECT,
         memory.limits().describe(memory.usedBytes())
             + effect
-            + " remove entries, or start the nodes with more store-memory;"
-            + " \"starling inspect\" lists the largest maps");
+            + " "
+            + ProblemCause.STATE_MEMORY.advice());
   }
 
   /** Shows a problem while the version vector has this many entries, if they are too many. */
@@ -97,28 +94,27 @@ public final class MemoryWarning {
     }
     manyWriters = !manyWriters;
     if (!manyWriters) {
-      problems.solved(Problem.Kind.STATE, WRITERS);
+      problems.solved(ProblemCause.STATE_WRITERS, WRITERS);
       return;
     }
     problems.report(
         now.epochMillis(),
-        Problem.Kind.STATE,
+        ProblemCause.STATE_WRITERS,
         WRITERS,
         "more than "
             + most
-            + " node names have written shared data, and each stays in its history; writes become"
-            + " slower, and nodes cannot join once the history exceeds one message; reuse names,"
-            + " or move the data to a new swarm with \"starling restore --values-only\", after"
-            + " all writers have stopped and the outboxes are empty. Each restart"
-            + " counts as a name, too, until it is retired");
+            + " node names have written shared data, and each stays in its history; writes"
+            + " become slower, and nodes cannot join once the history exceeds one message; "
+            + ProblemCause.STATE_WRITERS.advice()
+            + ". Each restart counts as a name, too, until it is retired");
   }
 
   /** Shows a problem while there is a warning about old incarnations. */
   public void updateStarts(Now now, @Nullable String warning) {
     if (warning != null && !warning.equals(startsWarning)) {
-      problems.report(now.epochMillis(), UNRETIRED, WRITERS, warning);
+      problems.report(now.epochMillis(), ProblemCause.UNRETIRED_STARTS, WRITERS, warning);
     } else if (warning == null && startsWarning != null) {
-      problems.solved(UNRETIRED, WRITERS);
+      problems.solved(ProblemCause.UNRETIRED_STARTS, WRITERS);
     }
     startsWarning = warning;
   }

@@ -1,6 +1,5 @@
 package dev.starling.core.problem;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.port.EventSink;
@@ -40,7 +39,7 @@ public final class DiscoveryStatus {
   public void handleSucceeded(Now now, String strategy) {
     searching.remove(strategy);
     strategies.put(strategy, new StrategyStatus(strategy, now.epochMillis(), null));
-    problems.solved(Problem.Kind.DISCOVERY, strategy);
+    problems.solved(ProblemCause.DISCOVERY, strategy);
   }
 
   /** A strategy failed. It counts as failing until it succeeds. */
@@ -52,7 +51,7 @@ public final class DiscoveryStatus {
         strategy,
         new StrategyStatus(
             strategy, before == null ? now.epochMillis() : before.lastSuccessMillis(), detail));
-    problems.report(now.epochMillis(), Problem.Kind.DISCOVERY, strategy, detail);
+    problems.report(now.epochMillis(), ProblemCause.DISCOVERY, strategy, detail);
     events.emit(new SwarmEvent.DiscoveryFailed(now.epochMillis(), strategy, null, detail));
   }
 
@@ -64,7 +63,7 @@ public final class DiscoveryStatus {
   /** Returns whether a strategy cannot look for nodes now. */
   public boolean isFailing() {
     return strategies.keySet().stream()
-        .anyMatch(name -> problems.has(Problem.Kind.DISCOVERY, name));
+        .anyMatch(name -> problems.has(ProblemCause.DISCOVERY, name));
   }
 
   /** Returns how often a strategy has failed. */

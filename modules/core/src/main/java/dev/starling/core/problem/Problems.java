@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /**
  * The lasting problems of a node. A component that detects a problem calls {@link #report}, and
@@ -21,13 +20,12 @@ import java.util.regex.Pattern;
  * restart. Report each of them with {@link #occurred}. Such a problem ends when it has not occurred
  * again for {@link #QUIET}.
  *
- * <p>Leaves send the {@link Kind} to their bases, so it gets no new constants. Declare a new cause
- * as a constant {@link Cause}, pass that in place of the kind, and add its code to {@code
- * docs/reference/problems.md}.
+ * <p>{@link ProblemCause} lists all that can be reported. The problems of different codes begin and
+ * end independently, also if they have the same kind and subject.
  *
  * <p>Not thread-safe: like the rest of the core, it belongs to the event loop. Other threads report
  * through an input: {@code loop.input((core, now) -> core.problems().report(now.epochMillis(),
- * kind, subject, text))}.
+ * cause, subject, text))}.
  *
  * <p>Holds at most {@value #MAX_OF_A_KIND} problems of each kind and code. Further ones are ignored
  * until there is room.
@@ -35,36 +33,15 @@ import java.util.regex.Pattern;
 public final class Problems implements Timed {
   static final int MAX_OF_A_KIND = 64;
 
-  private static final Pattern CODE = Pattern.compile("[a-z][a-z0-9-]*");
-
   /** How long a problem reported by {@link #occurred} remains after its last occurrence. */
   static final Duration QUIET = Duration.ofMinutes(2);
 
   /** Maximum number of subjects with recent occurrences. */
   private static final int MAX_OCCURRENCES = 1_024;
 
-  /**
-   * A cause with a {@linkplain Problem#code code} of its own. Its problems begin and end
-   * independently of others with the same kind and subject.
-   *
-   * @param kind the nearest kind
-   * @param code lower-case letters, digits and hyphens, beginning with a letter
-   */
-  public record Cause(Kind kind, String code) {
-    public Cause {
-      if (!CODE.matcher(code).matches()) {
-        throw new IllegalArgumentException("not a code of a problem: " + code);
-      }
-    }
-  }
-
   private record Key(Kind kind, String code, String about) implements Comparable<Key> {
-    static Key of(Cause cause, String subject) {
+    static Key of(ProblemCause cause, String subject) {
       return new Key(cause.kind(), cause.code(), subject);
-    }
-
-    static Key of(Kind kind, String subject) {
-      return new Key(kind, kind.code(), subject);
     }
 
     @Override
@@ -105,38 +82,22 @@ public final class Problems implements Timed {
    * @param nowMillis wall clock, in milliseconds since the epoch
    * @param text the cause, and how to fix it, in one line
    */
-  public void report(long nowMillis, Kind kind, String subject, String text) {
-    report(nowMillis, Key.of(kind, subject), text);
-  }
-
-  /** Like {@link #report(long, Kind, String, String)}, for a cause with a code. */
-  public void report(long nowMillis, Cause cause, String subject, String text) {
-    report(nowMillis, Key.of(cause, subject), text);
-  }
-
-  private void report(long nowMillis, Key key, String text) {
+  public void report(long nowMillis, ProblemCause cause, String subject, String text) {
+    Key key = Key.of(cause, subject);
     occurrences.remove(key);
     put(nowMillis, key, text);
   }
 
   /**
    * Counts a single failure, which becomes a problem after {@code times} of them. Has no effect
-   * while {@link #report} has reported a problem with the same kind and subject.
+   * while {@link #report} has reported a problem with the same code and subject.
    *
    * @param times number of occurrences that make a problem, each within {@link #QUIET} of the
    *     previous one
    * @param text the cause, and how to fix it, in one line
    */
-  public void occurred(Now now, Kind kind, String subject, int times, String text) {
-    occurred(now, Key.of(kind, subject), times, text);
-  }
-
-  /** Like {@link #occurred(Now, Kind, String, int, String)}, for a cause with a code. */
-  public void occurred(Now now, Cause cause, String subject, int times, String text) {
-    occurred(now, Key.of(cause, subject), times, text);
-  }
-
-  private void occurred(Now now, Key key, int times, String text) {
+  public void occurred(Now now, ProblemCause cause, String subject, int times, String text) {
+    Key key = Key.of(cause, subject);
     Occurrences before = occurrences.get(key);
     if (before == null && (problems.containsKey(key) || occurrences.size() >= MAX_OCCURRENCES)) {
       return;
@@ -188,13 +149,8 @@ public final class Problems implements Timed {
     }
   }
 
-  /** Removes a problem, if there is one with that kind and subject. */
-  public void solved(Kind kind, String subject) {
-    solved(Key.of(kind, subject));
-  }
-
   /** Removes a problem, if there is one with that cause and subject. */
-  public void solved(Cause cause, String subject) {
+  public void solved(ProblemCause cause, String subject) {
     if (!problems.isEmpty() || !occurrences.isEmpty()) {
       solved(Key.of(cause, subject));
     }
@@ -207,13 +163,8 @@ public final class Problems implements Timed {
     }
   }
 
-  /** Returns whether there is a problem with that kind and subject. */
-  public boolean has(Kind kind, String subject) {
-    return problems.containsKey(Key.of(kind, subject));
-  }
-
   /** Returns whether there is a problem with that cause and subject. */
-  public boolean has(Cause cause, String subject) {
+  public boolean has(ProblemCause cause, String subject) {
     return problems.containsKey(Key.of(cause, subject));
   }
 

@@ -18,7 +18,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerListener;
 import dev.starling.core.port.SwarmSize;
 import dev.starling.core.port.Timed;
-import dev.starling.core.problem.Problems;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.slice.Agenda;
 import dev.starling.core.slice.Slices;
@@ -57,9 +57,6 @@ public final class Register implements PeerListener, Timed {
 
   /** A write costs more than other work for a leaf, so a step takes half the usual number. */
   private static final Slices SLICES = new Slices(32, 32);
-
-  private static final Problems.Cause UNWRITTEN =
-      new Problems.Cause(Problem.Kind.STATE, "register-unwritten");
 
   private final String map;
   private final FeedParts parts;
@@ -246,7 +243,7 @@ public final class Register implements PeerListener, Timed {
         }
       } catch (OverlayException e) {
         String text = "the entry of " + node + " cannot be written: " + e.getMessage();
-        parts.problems().occurred(now, UNWRITTEN, "map " + map, 1, text);
+        parts.problems().occurred(now, ProblemCause.REGISTER_UNWRITTEN, "map " + map, 1, text);
         postpone(now, node);
       }
     }

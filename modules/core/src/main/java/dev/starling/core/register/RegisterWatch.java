@@ -1,12 +1,12 @@
 package dev.starling.core.register;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.core.leaf.PlainLine;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.SwarmSize;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.slice.Walk;
@@ -42,11 +42,6 @@ final class RegisterWatch {
 
   /** A node shows 64 problems of one cause, and the last of them counts the rest. */
   private static final int MAX_NAMED = 63;
-
-  private static final Problems.Cause DUE =
-      new Problems.Cause(Problem.Kind.CERTIFICATE, "leaf-certificate");
-  private static final Problems.Cause FOREIGN =
-      new Problems.Cause(Problem.Kind.STATE, "register-foreign-value");
 
   /** Has the last word on a certificate that is due by its dates. */
   interface Judge {
@@ -192,8 +187,10 @@ final class RegisterWatch {
     // Those that have ended make room for the others.
     reported.stream()
         .filter(about -> !texts.containsKey(about))
-        .forEach(about -> problems.solved(DUE, about));
-    texts.forEach((about, text) -> problems.report(now.epochMillis(), DUE, about, text));
+        .forEach(about -> problems.solved(ProblemCause.LEAF_CERTIFICATE, about));
+    texts.forEach(
+        (about, text) ->
+            problems.report(now.epochMillis(), ProblemCause.LEAF_CERTIFICATE, about, text));
     reported = texts.keySet();
     certificatesDue = found;
   }
@@ -205,24 +202,22 @@ final class RegisterWatch {
     return due.expiresMillis < now.epochMillis()
         ? (what + " has expired at " + end)
             + ", so this leaf cannot connect any more; bring it a new one, or revoke this one"
-        : (what + " expires at " + end)
-            + "; renew it before, or this leaf cannot connect any more. A new one is seen here"
-            + " when the leaf connects again";
+        : (what + " expires at " + end) + "; " + ProblemCause.LEAF_CERTIFICATE.advice();
   }
 
   private void reportForeign(Now now) {
     if (foreignKeys.isEmpty()) {
-      problems.solved(FOREIGN, subject);
+      problems.solved(ProblemCause.REGISTER_FOREIGN_VALUE, subject);
       return;
     }
     String others = foreignKeys.size() > 1 ? " and " + (foreignKeys.size() - 1) + " more" : "";
     problems.report(
         now.epochMillis(),
-        FOREIGN,
+        ProblemCause.REGISTER_FOREIGN_VALUE,
         subject,
         "this map is the register, but has other values under the key \""
             + (PlainLine.of(foreignKeys.first(), SharedKey.MAX_KEY_BYTES) + "\"" + others)
-            + ". They are kept, and a leaf of that name gets no entry; remove them, or give the"
-            + " register another map");
+            + ". They are kept, and a leaf of that name gets no entry; "
+            + ProblemCause.REGISTER_FOREIGN_VALUE.advice());
   }
 }

@@ -1,6 +1,5 @@
 package dev.starling.core.session;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Role;
 import dev.starling.core.message.CommsMessage;
@@ -11,6 +10,7 @@ import dev.starling.core.message.SessionMessage;
 import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import org.jspecify.annotations.Nullable;
 
@@ -74,7 +74,7 @@ final class Admission {
     if (message instanceof CommsMessage.Relayed relayed
         && !relayed.origin().equals(session.node())) {
       refusals++;
-      problems.occurred(now, Problem.Kind.RIGHTS, session.node(), 1, MAY_NOT_RELAY);
+      problems.occurred(now, ProblemCause.RIGHTS, session.node(), 1, MAY_NOT_RELAY);
       return false;
     }
     return !(message instanceof CommsMessage.Links
@@ -124,13 +124,14 @@ final class Admission {
         };
     problems.occurred(
         now,
-        Problem.Kind.RIGHTS,
+        ProblemCause.RIGHTS,
         node,
         1,
         refused
             + ", because the rights of this node do not grant it \""
             + right.text()
-            + "\"; grant it, or stop what needs it there"
+            + "\"; "
+            + ProblemCause.RIGHTS.advice()
             + warning);
   }
 }

@@ -1,6 +1,5 @@
 package dev.starling.core.session;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Rights;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.grant.RightsAccess;
@@ -9,6 +8,7 @@ import dev.starling.core.label.RestrictedLabels;
 import dev.starling.core.message.LabelRecord;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -19,13 +19,11 @@ import org.jspecify.annotations.Nullable;
  * have.
  */
 final class GrantProblems implements Timed {
-  private static final Problems.Cause NOT_GRANTED = cause("not-granted");
-  private static final Problems.Cause BETWEEN_LEAVES = cause("between-leaves");
-  private static final Problems.Cause UNLISTED_READ = cause("unlisted-read");
-  private static final Problems.Cause RESTART = cause("restart-to-convert");
 
   private static final String NO_PATH =
-      ", because a restricted leaf exchanges messages only with nodes that are no leaves; let a program on a base pass them on, or use shared data";
+      ", because a restricted leaf exchanges messages only with nodes that are no"
+          + " leaves; "
+          + ProblemCause.BETWEEN_LEAVES.advice();
   private static final int MAX_GRANT_CHARACTERS = 300;
 
   /** A review reads the labels of all leaves, so many changes share one. */
@@ -33,7 +31,7 @@ final class GrantProblems implements Timed {
 
   private static final long SLICE_PAUSE_NANOS = 2_000_000;
 
-  private record Key(Problems.Cause cause, String subject) {}
+  private record Key(ProblemCause cause, String subject) {}
 
   private final String self;
   private final Sessions sessions;
@@ -57,10 +55,6 @@ final class GrantProblems implements Timed {
     labels.listen(snapshot -> handleChanged());
   }
 
-  private static Problems.Cause cause(String code) {
-    return new Problems.Cause(Problem.Kind.RIGHTS, code);
-  }
-
   long drops() {
     return drops;
   }
@@ -72,7 +66,7 @@ final class GrantProblems implements Timed {
 
   void lacks(String leaf, String grant) {
     note(
-        NOT_GRANTED,
+        ProblemCause.NOT_GRANTED,
         leaf,
         "messages of this restricted leaf are dropped, because it lacks the grant "
             + grant.substring(0, Math.min(grant.length(), MAX_GRANT_CHARACTERS))
@@ -81,7 +75,7 @@ final class GrantProblems implements Timed {
 
   void dropped(String leaf, String what) {
     note(
-        NOT_GRANTED,
+        ProblemCause.NOT_GRANTED,
         leaf,
         "this restricted leaf has sent "
             + what
@@ -89,10 +83,10 @@ final class GrantProblems implements Timed {
   }
 
   void betweenLeaves(String from, String to) {
-    note(BETWEEN_LEAVES, from, "its messages do not reach " + to + NO_PATH);
+    note(ProblemCause.BETWEEN_LEAVES, from, "its messages do not reach " + to + NO_PATH);
   }
 
-  private void note(Problems.Cause cause, String subject, String text) {
+  private void note(ProblemCause cause, String subject, String text) {
     drops++;
     untold.put(new Key(cause, subject), text);
   }
@@ -131,22 +125,25 @@ final class GrantProblems implements Timed {
     Grants own = sessions.ownGrants();
     show(
         now,
-        UNLISTED_READ,
+        ProblemCause.UNLISTED_READ,
         "rights",
         RightsAccess.of(rights).hasRestricted()
                 && !RightsAccess.of(rights).refusesUnlisted()
                 && !sessions.isLeaf()
-            ? "some leaves are restricted, but a name without a line still reads all shared data; give each node a line, and remove \"unlisted allow\""
+            ? "some leaves are restricted, but a name without a line still reads all shared"
+                + " data; "
+                + ProblemCause.UNLISTED_READ.advice()
             : null);
     show(
         now,
-        RESTART,
+        ProblemCause.RESTART_TO_CONVERT,
         "rights",
         RightsAccess.of(rights).isRestricted(self) == (own == null)
-            ? "the new rights change whether this node is a restricted leaf; restart it to apply that"
+            ? "the new rights change whether this node is a restricted leaf; "
+                + ProblemCause.RESTART_TO_CONVERT.advice()
             : null);
     if (own != null) {
-      show(now, NOT_GRANTED, "tags and topics", idleLabel(own));
+      show(now, ProblemCause.NOT_GRANTED, "tags and topics", idleLabel(own));
     } else if (!sessions.isLeaf()) {
       running = new LabelReview(sessions, labels);
     }
@@ -157,10 +154,10 @@ final class GrantProblems implements Timed {
     if (review != null && review.advance()) {
       running = null;
       String topic = review.topicBetweenLeaves();
-      show(now, NOT_GRANTED, "tags and topics", review.grantedElsewhere());
+      show(now, ProblemCause.NOT_GRANTED, "tags and topics", review.grantedElsewhere());
       show(
           now,
-          BETWEEN_LEAVES,
+          ProblemCause.BETWEEN_LEAVES,
           "topics",
           topic == null
               ? null
@@ -182,7 +179,7 @@ final class GrantProblems implements Timed {
         : "some have no effect, because " + RestrictedLabels.LIMITS;
   }
 
-  private void show(Now now, Problems.Cause cause, String subject, @Nullable String text) {
+  private void show(Now now, ProblemCause cause, String subject, @Nullable String text) {
     if (text == null) {
       problems.solved(cause, subject);
     } else {

@@ -1,18 +1,14 @@
 package dev.starling.core.session;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.monitor.MemberPlaces;
 import dev.starling.core.port.LeafRoom;
 import dev.starling.core.port.SwarmSize;
-import dev.starling.core.problem.Problems;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a base has room for a leaf that connects. Those that it serves always stay. */
 final class LeafPlaces {
-  /** Reported by the base about all leaves together, and by each leaf about that base. */
-  static final Problems.Cause NO_ROOM = new Problems.Cause(Problem.Kind.PEER, "no-room");
 
   /** Part of the protocol: a leaf recognizes the reason by it. */
   static final String FULL = "it is full: ";

@@ -1,6 +1,5 @@
 package dev.starling.core.session;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.Feature;
@@ -10,6 +9,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerListener;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.Timed;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,15 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides which peers are kept out, tells them why, and closes their connections. */
 public final class Refusals implements Timed {
-  /** Reported by both ends, about the other one. */
-  public static final Problems.Cause REFUSED = new Problems.Cause(Problem.Kind.RIGHTS, "refused");
-
-  /** An operator wants this refusal, so it must fire no alert on the node that has the line. */
-  public static final Problems.Cause SUSPENDED =
-      new Problems.Cause(Problem.Kind.CANDIDATE, "suspended");
-
-  /** About a peer whose protocol this node does not speak. */
-  public static final Problems.Cause TOO_OLD = new Problems.Cause(Problem.Kind.PEER, "too-old");
 
   /** Part of the protocol, like {@link LeafPlaces#FULL}. */
   static final String SUSPENSION = "that name is suspended: ";
@@ -40,7 +31,7 @@ public final class Refusals implements Timed {
   private static final String NOT_RESTRICTED =
       "that node is a restricted leaf, but the rights of the base do not restrict it; add a line with \"restricted\" and its grants there";
   private static final String OLD_RELEASE =
-      "its release (%s) is too old for this one; upgrade the swarm to 0.10 first, or stop all nodes and start them with the new release";
+      "its release (%s) is too old for this one; " + ProblemCause.TOO_OLD.advice();
   private static final String NO_BASE = "a restricted leaf needs a Starling node as its base";
 
   /** Closing at once could reset the connection before the reason is read. */
@@ -115,9 +106,10 @@ public final class Refusals implements Timed {
     boolean wasTolerated = tolerated.remove(node) != null;
     if (reason.startsWith(LeafPlaces.FULL)) {
       problems.occurred(
-          now, LeafPlaces.NO_ROOM, "leaves", 1, self + " refuses further leaves: " + reason);
+          now, ProblemCause.NO_ROOM, "leaves", 1, self + " refuses further leaves: " + reason);
     } else if (!wasTolerated || !isDoctor(node)) {
-      Problems.Cause cause = reason.startsWith(SUSPENSION) ? SUSPENDED : REFUSED;
+      ProblemCause cause =
+          reason.startsWith(SUSPENSION) ? ProblemCause.SUSPENDED : ProblemCause.REFUSED;
       problems.occurred(now, cause, node, 1, self + " refuses " + node + ": " + reason);
     }
     protocols.handleIncompatible(node, "the rights of this node do not admit it");
@@ -127,7 +119,8 @@ public final class Refusals implements Timed {
   void refuseAsTooOld(Now now, String node, String release) {
     String reason = OLD_RELEASE.formatted(release);
     tolerated.remove(node);
-    problems.occurred(now, TOO_OLD, node, 1, self + " refuses " + node + ": " + reason);
+    problems.occurred(
+        now, ProblemCause.TOO_OLD, node, 1, self + " refuses " + node + ": " + reason);
     protocols.handleIncompatible(node, "its release is too old");
     tell(now, node, reason);
   }
@@ -141,7 +134,8 @@ public final class Refusals implements Timed {
   }
 
   void handleRefusedBy(Now now, String node, String reason) {
-    Problems.Cause cause = reason.startsWith(LeafPlaces.FULL) ? LeafPlaces.NO_ROOM : REFUSED;
+    ProblemCause cause =
+        reason.startsWith(LeafPlaces.FULL) ? ProblemCause.NO_ROOM : ProblemCause.REFUSED;
     problems.occurred(now, cause, node, 1, node + " refuses " + self + ": " + reason);
     protocols.handleIncompatible(node, "its rights do not admit this node");
   }

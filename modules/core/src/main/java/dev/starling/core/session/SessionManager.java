@@ -1,7 +1,6 @@
 package dev.starling.core.session;
 
 import dev.starling.core.api.PeerKind;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.config.HealthConfig;
@@ -24,6 +23,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.Pace;
 import dev.starling.core.port.Timed;
 import dev.starling.core.port.Transport;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
@@ -38,11 +38,9 @@ import org.jspecify.annotations.Nullable;
 public final class SessionManager implements Timed, HealthListener {
   private static final int MAX_NAME_BYTES = 255;
 
-  private static final Problems.Cause SILENT = new Problems.Cause(Problem.Kind.CANDIDATE, "silent");
-
   private static final String SILENT_TEXT =
-      "it has connected, but has sent nothing for down-after, and was disconnected; it may be"
-          + " suspended, or lack processor time";
+      "it has connected, but has sent nothing for down-after, and was disconnected; "
+          + ProblemCause.SILENT.advice();
 
   /**
    * Sequence number of the ping that is sent before a peer is a member. The monitor counts from
@@ -151,7 +149,7 @@ public final class SessionManager implements Timed, HealthListener {
     if (closeIfOutdated(now, session)) {
       return;
     }
-    problems.solved(Problem.Kind.CANDIDATE, peer.node());
+    problems.solved(ProblemCause.CANDIDATE, peer.node());
     monitor.handleIncarnation(now, peer.node(), peer.creation());
     if (peer.takesFirstMessage()) {
       incarnation.sendHello(peer.node());
@@ -184,7 +182,7 @@ public final class SessionManager implements Timed, HealthListener {
     } else if (refused) {
       refusals.tolerate(now, peer.node());
     } else {
-      problems.solved(Refusals.SUSPENDED, peer.node());
+      problems.solved(ProblemCause.SUSPENDED, peer.node());
     }
     return refused;
   }
@@ -255,8 +253,8 @@ public final class SessionManager implements Timed, HealthListener {
    * @param text the cause, and how to fix it, in one line
    */
   public void handleTurnedAway(Now now, String node, String text) {
-    if (!sessions.isConnected(node) && !problems.has(Problem.Kind.PEER, node)) {
-      problems.occurred(now, Problem.Kind.CANDIDATE, node, 1, text);
+    if (!sessions.isConnected(node) && !problems.has(ProblemCause.PEER, node)) {
+      problems.occurred(now, ProblemCause.CANDIDATE, node, 1, text);
     }
   }
 
@@ -382,9 +380,9 @@ public final class SessionManager implements Timed, HealthListener {
 
     @Override
     public void handle(SessionMessage.Started started) {
-      problems.solved(Refusals.REFUSED, from); // It has accepted the hello of this node.
+      problems.solved(ProblemCause.REFUSED, from); // It has accepted the hello of this node.
       if (sessions.isLeaf()) {
-        problems.solved(LeafPlaces.NO_ROOM, from);
+        problems.solved(ProblemCause.NO_ROOM, from);
       }
       sessions.setToldToWait(false);
       twins.handleIncarnation(session, started.incarnation());
@@ -442,7 +440,7 @@ public final class SessionManager implements Timed, HealthListener {
       return;
     }
     refusals.cancel(node);
-    problems.solved(Refusals.TOO_OLD, node);
+    problems.solved(ProblemCause.TOO_OLD, node);
     if (swarm.refuses(now, node, hello.swarm())) {
       protocols.handleIncompatible(node, "the swarm names differ");
       close(now, node);
@@ -532,13 +530,14 @@ public final class SessionManager implements Timed, HealthListener {
     if (monitor.handleConnected(now, session.peer, session.kind, silentSinceNanos)) {
       sessions.joined(session);
       protocols.handleJoined(session.node());
-      problems.solved(SILENT, session.node());
+      problems.solved(ProblemCause.SILENT, session.node());
     } else {
       String text =
           "the list of members is full, so "
               + session.node()
-              + " was refused and may follow another commander; divide the nodes into several swarms";
-      problems.occurred(now, Problem.Kind.PEER, "members", 1, text);
+              + " was refused and may follow another commander; "
+              + ProblemCause.PEER_MEMBERS.advice();
+      problems.occurred(now, ProblemCause.PEER_MEMBERS, "members", 1, text);
       close(now, session.node());
     }
   }
@@ -574,7 +573,7 @@ public final class SessionManager implements Timed, HealthListener {
    * @param text what was refused, why, and how to fix it, in one line
    */
   public void handleRefused(Now now, String from, boolean lostState, String text) {
-    problems.occurred(now, Problem.Kind.STATE, from, 1, text);
+    problems.occurred(now, ProblemCause.STATE_NODE, from, 1, text);
     Session session = sessions.get(from);
     if (lostState && session != null && session.rights.contains(Right.WRITE)) {
       protocols.handleLost(now, from);
@@ -674,7 +673,7 @@ public final class SessionManager implements Timed, HealthListener {
     }
     first = sessions.firstOverdue();
     while (first != null && now.nanos() - first.joinNanos >= 0) {
-      problems.occurred(now, SILENT, first.node(), 1, SILENT_TEXT);
+      problems.occurred(now, ProblemCause.SILENT, first.node(), 1, SILENT_TEXT);
       close(now, first.node());
       first = sessions.firstOverdue();
     }

@@ -1,6 +1,5 @@
 package dev.starling.core.session;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.OverlayMessage;
@@ -17,6 +16,7 @@ import dev.starling.core.port.LastReady;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Protocol;
 import dev.starling.core.port.StateJournal;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.topology.TopologyManager;
 import java.util.LinkedHashMap;
@@ -33,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SwarmMove implements Protocol {
   private static final String SUBJECT = "data directory";
-  private static final Problems.Cause CHANGED =
-      new Problems.Cause(Problem.Kind.SWARM, "swarm-changed");
-  private static final Problems.Cause MOVED = new Problems.Cause(Problem.Kind.SWARM, "swarm-moved");
 
   private static final String HOLDING_TEXT =
       "this leaf sends no shared data or stored messages until a base with the right to write has"
@@ -118,10 +115,11 @@ public final class SwarmMove implements Protocol {
       // The first name of a leaf may be mistyped, so it counts only when a base accepts it.
       remember(home.named(sessions.isLeaf() ? formerName : name));
     } else if (hasShared) {
-      problems.occurred(now, CHANGED, SUBJECT, 1, difference + MERGING_TEXT);
+      problems.occurred(now, ProblemCause.SWARM_CHANGED, SUBJECT, 1, difference + MERGING_TEXT);
     } else {
       holding = true;
-      problems.report(now.epochMillis(), CHANGED, SUBJECT, difference + HOLDING_TEXT);
+      problems.report(
+          now.epochMillis(), ProblemCause.SWARM_CHANGED, SUBJECT, difference + HOLDING_TEXT);
       if (home.awaySince() == 0) {
         remember(
             new Home(
@@ -233,7 +231,7 @@ public final class SwarmMove implements Protocol {
   /** The states that the bases have sent so far show an old time, so each is asked again. */
   private void release() {
     holding = false;
-    problems.solved(CHANGED, SUBJECT);
+    problems.solved(ProblemCause.SWARM_CHANGED, SUBJECT);
     waiting.values().forEach(WaitingBase::requestState);
   }
 
@@ -267,7 +265,7 @@ public final class SwarmMove implements Protocol {
           ("this leaf has moved from the swarm \"%s\" to \"%s\", and has set aside %s;"
                   + " \"starling recover\" shows them")
               .formatted(formerName, swarm.get(), running.summary());
-      problems.occurred(now, MOVED, SUBJECT, 1, text);
+      problems.occurred(now, ProblemCause.SWARM_MOVED, SUBJECT, 1, text);
     }
   }
 

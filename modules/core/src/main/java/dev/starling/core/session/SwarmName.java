@@ -1,7 +1,7 @@
 package dev.starling.core.session;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 
 /**
@@ -33,16 +33,16 @@ public final class SwarmName {
   /** Returns whether a peer belongs to another swarm, and reports that. */
   boolean refuses(Now now, String node, String theirs) {
     if (theirs.isEmpty() || name.isEmpty() || theirs.equals(name)) {
-      problems.solved(Problem.Kind.SWARM, node);
+      problems.solved(ProblemCause.SWARM, node);
       return false;
     }
     problems.occurred(
         now,
-        Problem.Kind.SWARM,
+        ProblemCause.SWARM,
         node,
         1,
-        ("it belongs to the swarm \"%s\" and this node to \"%s\", so they stay apart; if they should"
-                + " be one swarm, give both the same swarm name")
+        ("it belongs to the swarm \"%s\" and this node to \"%s\", so they stay apart; "
+                + ProblemCause.SWARM.advice())
             .formatted(theirs, name));
     return true;
   }

@@ -2,13 +2,13 @@ package dev.starling.core.session;
 
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
-import dev.starling.core.api.Problem;
 import dev.starling.core.link.LinkScheduler;
 import dev.starling.core.message.SessionMessage;
 import dev.starling.core.monitor.Membership;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -104,7 +104,7 @@ final class Twins implements Timed {
     }
     problems.occurred(
         now,
-        Problem.Kind.PEER,
+        ProblemCause.PEER_TWIN,
         "twin of " + node,
         1,
         "two running processes are named "
@@ -123,7 +123,7 @@ final class Twins implements Timed {
     }
     refusedUntilNanos = now.nanos() + REFUSED_NANOS;
     sessions.setTwinRefusal(refusal());
-    problems.report(now.epochMillis(), Problem.Kind.PEER, self, refusal());
+    problems.report(now.epochMillis(), ProblemCause.PEER_TWIN, self, refusal());
   }
 
   /** A member has greeted this process, which it does not do while it refuses it. */
@@ -136,7 +136,7 @@ final class Twins implements Timed {
   private void admitted() {
     refusers.clear();
     sessions.setTwinRefusal(null);
-    problems.solved(Problem.Kind.PEER, self);
+    problems.solved(ProblemCause.PEER_TWIN, self);
   }
 
   boolean isRefused() {

@@ -1,7 +1,7 @@
 package dev.starling.core.time;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.util.List;
 import java.util.Map;
@@ -10,8 +10,6 @@ import java.util.Map;
 public final class ClockProblems {
   private static final String OWN = "wall clock";
   private static final String OTHERS = "other clocks";
-  private static final Problems.Cause DIFFER =
-      new Problems.Cause(Problem.Kind.CLOCK, "clocks-differ");
   private static final int MAX_NAMED = 3;
 
   /** The offset that the listed problem tells; its text does not follow each small change. */
@@ -21,21 +19,22 @@ public final class ClockProblems {
   public void update(Now now, SwarmTime time, Problems problems) {
     long offset = time.millis(now) - now.epochMillis();
     if (offset == 0) {
-      problems.solved(Problem.Kind.CLOCK, OWN);
+      problems.solved(ProblemCause.CLOCK, OWN);
       toldMillis = 0;
     } else if (!SwarmTime.agree(offset, toldMillis)) {
-      problems.report(now.epochMillis(), Problem.Kind.CLOCK, OWN, overruled(now, time, offset));
+      problems.report(now.epochMillis(), ProblemCause.CLOCK, OWN, overruled(now, time, offset));
       toldMillis = offset;
     }
     boolean undecided = offset == 0 && time.certainty(now) == SwarmTime.Certainty.ASSUMED;
     List<String> others = undecided ? differing(time.peerOffsetsMillis(now)) : List.of();
     if (others.isEmpty()) {
-      problems.solved(DIFFER, OTHERS);
+      problems.solved(ProblemCause.CLOCKS_DIFFER, OTHERS);
     } else {
       String text =
           String.join(", ", others)
-              + "; this node keeps its own time; compare these clocks, and set the wrong one";
-      problems.report(now.epochMillis(), DIFFER, OTHERS, text);
+              + "; this node keeps its own time; "
+              + ProblemCause.CLOCKS_DIFFER.advice();
+      problems.report(now.epochMillis(), ProblemCause.CLOCKS_DIFFER, OTHERS, text);
     }
   }
 
@@ -62,7 +61,8 @@ public final class ClockProblems {
         + lead(-offsetMillis)
         + " the time of "
         + (sources.isEmpty() ? "the swarm" : String.join(", ", sources))
-        + ", which it uses instead; set the clock that is wrong, or run NTP there";
+        + ", which it uses instead; "
+        + ProblemCause.CLOCK.advice();
   }
 
   private static String lead(long millis) {

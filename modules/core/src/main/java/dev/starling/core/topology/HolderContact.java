@@ -1,6 +1,7 @@
 package dev.starling.core.topology;
 
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,8 +60,9 @@ final class HolderContact {
   }
 
   private String why() {
-    return ("this node cannot reach the commander %s, and so gets neither its data nor locks; check"
-            + " that discovery finds it, that its name resolves, and the cookie")
+    return ("this node cannot reach the commander %s, and so gets neither its data nor"
+            + " locks; "
+            + ProblemCause.COMMANDER_UNREACHABLE.advice())
         .formatted(missing);
   }
 }

@@ -4,6 +4,7 @@ import dev.starling.core.api.Commander;
 import dev.starling.core.api.Role;
 import dev.starling.core.message.RoleAssignment;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -120,8 +121,8 @@ final class Jobs {
       lackedSinceNanos = now.nanos();
     } else if (now.nanos() - lackedSinceNanos >= PATIENCE_NANOS) {
       problem =
-          ("the commander %s does not have the job of %s, so it runs nowhere. Start it with"
-                  + " swarm.singleton, or give nodes without it the role observer")
+          ("the commander %s does not have the job of %s, so it runs nowhere. "
+                  + ProblemCause.COMMANDER_LACKS_JOB.advice())
               .formatted(peer.node, String.join(", ", lacked));
     }
   }

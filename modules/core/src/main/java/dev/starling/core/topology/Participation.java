@@ -5,6 +5,7 @@ import dev.starling.core.api.Role;
 import dev.starling.core.message.Profile;
 import dev.starling.core.message.Profile.Stage;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -52,8 +53,8 @@ public final class Participation {
           && theirs != null
           && (theirs.mode() != own.mode() || theirs.number() != own.number())) {
         difference =
-            ("%s is configured with %s, this node with %s; unless a deployment is changing that"
-                    + " setting, give all nodes the same")
+            ("%s is configured with %s, this node with %s; "
+                    + ProblemCause.QUORUM_SETTINGS.advice())
                 .formatted(peer.node, theirs.setting(), own.setting());
         return;
       }

@@ -1,5 +1,6 @@
 package dev.starling.server.internal;
 
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.restricted.base.HistoryWait;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
@@ -79,7 +80,8 @@ public final class BackupGuard {
    */
   private static boolean awaitsHistory(Swarm swarm, RestoredStore store) {
     boolean isReported =
-        swarm.problems().stream().anyMatch(each -> each.code().equals("history-awaited"));
+        swarm.problems().stream()
+            .anyMatch(each -> each.code().equals(ProblemCause.HISTORY_AWAITED.code()));
     if (!isReported
         && !HistoryWait.hasNotedHistory(swarm.overlay().snapshot().store(), swarm.self().name())) {
       return false;

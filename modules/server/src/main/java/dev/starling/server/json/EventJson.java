@@ -25,7 +25,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts events to the JSON of {@code /events}, which {@code docs/reference/http.md} specifies.
+ * Converts events to the JSON of {@code /events}, which {@code docs/reference/routes.md} specifies.
  * The field {@code peer} names the node that an event is about. The name {@code node} is reserved
  * for the node that reports the event, for clients that merge the events of several nodes.
  */

@@ -37,7 +37,9 @@ final class LinkMeters {
                 connections,
                 traffic -> traffic.sentBitsPerSecond() / 8.0),
             new PerNode<>(
-                gauges("rate.bytes.per.second", "What it carried when it was last full, or NaN"),
+                gauges(
+                    "rate.bytes.per.second",
+                    "What the connection carried when it was last full, or NaN"),
                 connections,
                 LinkMeters::rateBytesPerSecond),
             new PerNode<>(
@@ -49,7 +51,10 @@ final class LinkMeters {
                 connections,
                 traffic -> traffic.overloaded() ? 1 : 0),
             new PerNode<>(
-                gauges("relayed", "1 if a relay carries the messages to the node, otherwise 0"),
+                gauges(
+                    "relayed",
+                    "1 if a relay carries the messages to the node, otherwise 0; they then count for"
+                        + " the connection to the relay"),
                 links,
                 link -> link.via() == null ? 0 : 1));
   }

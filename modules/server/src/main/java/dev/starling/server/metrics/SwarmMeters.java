@@ -72,7 +72,10 @@ final class SwarmMeters {
     healthy = gauges("starling.node.healthy", "1 if the node is healthy, otherwise 0");
     ordinary = gauges("starling.node.ordinary", "1 for each Starling node that is no leaf");
     loss = gauges("starling.node.loss.ratio", "Share of recent pings without an answer, 0 to 1");
-    rtt = gauges("starling.node.rtt.seconds", "Round-trip time of recent pings");
+    rtt =
+        gauges(
+            "starling.node.rtt.seconds",
+            "Round-trip time of recent pings, by figure: last, average, p50 or p99");
     discoveryFailing =
         gauges("starling.discovery.failing", "1 if the discovery strategy is failing, otherwise 0");
     discoveryAge =
@@ -93,28 +96,28 @@ final class SwarmMeters {
     String commit = HostedNode.of(swarm).commitOf(swarm.self().name());
     gauge(
         "starling.build.info",
-        "Version and commit of Starling; always 1",
+        "Version and commit of Starling, which can be unknown; always 1",
         Tags.of("version", swarm.self().version(), "commit", commit == null ? "unknown" : commit),
         () -> 1);
     gauge(
         "starling.commander.known",
-        "1 if this node knows the commander, otherwise 0",
+        "1 if this node knows the leader, otherwise 0",
         Tags.empty(),
         () -> swarm.topology().commander().isPresent() ? 1 : 0);
     gauge(
         "starling.commander.self",
-        "1 if this node is the commander, otherwise 0",
+        "1 if this node is the leader, otherwise 0",
         Tags.empty(),
         () -> isCommander() ? 1 : 0);
     gauge(
         "starling.quorum.met",
-        "1 if this node reaches enough voters for a commander, otherwise 0",
+        "1 if this node reaches enough voters for a leader, otherwise 0",
         Tags.empty(),
         () -> swarm.topology().quorum().isMet() ? 1 : 0);
     for (NodeStatus status : NodeStatus.values()) {
       gauge(
           "starling.nodes",
-          "Number of other nodes, by status",
+          "Number of other nodes, by status: healthy, suspect or down",
           Tags.of("status", JsonNames.of(status)),
           () -> health.get().values().stream().filter(node -> node.status() == status).count());
     }
@@ -149,7 +152,9 @@ final class SwarmMeters {
   private void counter(Priority priority, Tags of, ToLongFunction<MessageCounts> count) {
     FunctionCounter.builder(
             "starling.messages", swarm, node -> count.applyAsLong(node.comms().counts(priority)))
-        .description("Number of messages that this node was asked to send, by outcome")
+        .description(
+            "Number of own messages, by outcome: sent (if critical, handled by the receiver),"
+                + " dropped or rejected")
         .tags(tags.and(of))
         .register(registry);
   }
@@ -159,12 +164,12 @@ final class SwarmMeters {
       Tags ofKind = Tags.of("kind", JsonNames.of(kind));
       gauge(
           "starling.overlay.keys",
-          "Number of entries in the overlay, by kind",
+          "Number of shared items, by kind; a counter has one for each node that has counted",
           ofKind,
           () -> overlay.of(kind).entries());
       gauge(
           "starling.overlay.bytes",
-          "Estimated memory of the entries in the overlay, by kind",
+          "Estimated memory of the shared items, by kind",
           ofKind,
           () -> overlay.of(kind).bytes());
     }

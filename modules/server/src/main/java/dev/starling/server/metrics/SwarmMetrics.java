@@ -16,7 +16,7 @@ import java.util.function.LongFunction;
 
 /**
  * Adds the metrics of a node to the Micrometer registries of a program. {@code
- * docs/reference/http.md} lists the metrics.
+ * docs/reference/routes.md} lists the metrics.
  *
  * <pre>{@code
  * new SwarmMetrics(swarm).bindTo(registry);

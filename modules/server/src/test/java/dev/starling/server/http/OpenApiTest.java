@@ -95,7 +95,7 @@ class OpenApiTest {
 
   @Test
   void describesAllEventsAndConstants() {
-    HttpPageTest.EVENTS.forEach(
+    RoutesPageTest.EVENTS.forEach(
         event -> api.assertValid(schema("Event"), Json.text(EventJson.of(event))));
     assertConstants("Priority", Priority.values());
     assertConstants("Quality", LinkQuality.values());

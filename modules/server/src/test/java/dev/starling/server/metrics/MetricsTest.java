@@ -6,12 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpServer;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.PeerKind;
-import dev.starling.core.api.Rights;
-import dev.starling.core.api.StrategyStatus;
 import dev.starling.core.api.SwarmEvent;
-import dev.starling.swarm.EpmdMode;
-import dev.starling.swarm.Swarm;
-import dev.starling.swarm.SwarmBuilder;
 import dev.starling.testkit.support.FakeSwarm;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -22,8 +17,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -34,32 +27,16 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class MetricsTest {
-  private static final Path PAGE = Path.of("..", "..", "docs", "reference", "http.md");
   private final FakeSwarm swarm = new FakeSwarm();
 
   @Test
-  void pageListsExactlyTheExistingMetricsAndEachHasHelp() throws Exception {
-    swarm.nodes = List.of(FakeSwarm.healthy("b@h"));
-    swarm.traffic = List.of(FakeSwarm.radio("b@h"));
-    swarm.strategies = List.of(new StrategyStatus("gossip", 1_000, null));
-    Set<String> actual = names("^# TYPE (starling_\\w+)", new PrometheusText(swarm).read());
-    SwarmBuilder restricted =
-        Swarm.builder().leaf(true).rights(Rights.parse("metrics@* restricted"));
-    for (SwarmBuilder builder : List.of(Swarm.builder().register("vehicles"), restricted)) {
-      try (Swarm node = builder.name("metrics@127.0.0.1").cookie("x").epmd(EpmdMode.NONE).start()) {
-        String text = new PrometheusText(node).read();
-        actual.addAll(names("^# TYPE (starling_\\w+)", text));
-        assertEquals(
-            names("^# TYPE (\\w+)", text),
-            names("^# HELP (\\w+) (?!" + MetricHelp.UNKNOWN + ")\\w", text),
-            "each metric needs a description, or a line in MetricHelp");
-      }
-    }
+  void eachMetricHasHelp() {
+    String text = AllMetrics.read();
 
-    String page = Files.readString(PAGE);
-    String table = page.substring(page.indexOf("\n## Metrics\n"));
-
-    assertEquals(actual, names("`(starling_\\w+)", table));
+    assertEquals(
+        names("^# TYPE (\\w+)", text),
+        names("^# HELP (\\w+) (?!" + MetricHelp.UNKNOWN + ")\\w", text),
+        "each metric needs a description, or a line in MetricHelp");
   }
 
   private static Set<String> names(String pattern, String text) {

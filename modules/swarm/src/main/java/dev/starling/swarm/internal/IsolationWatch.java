@@ -1,8 +1,8 @@
 package dev.starling.swarm.internal;
 
 import dev.starling.core.SwarmCore;
-import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.swarm.internal.host.NetworkDiagnosis;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import io.netty.util.concurrent.EventExecutor;
@@ -37,7 +37,7 @@ final class IsolationWatch {
             ? Optional.empty()
             : diagnoses.stream().flatMap(each -> each.whyIsolated().stream()).findFirst();
     why.ifPresentOrElse(
-        text -> core.problems().report(now.epochMillis(), Problem.Kind.CANDIDATE, SUBJECT, text),
-        () -> core.problems().solved(Problem.Kind.CANDIDATE, SUBJECT));
+        text -> core.problems().report(now.epochMillis(), ProblemCause.CANDIDATE, SUBJECT, text),
+        () -> core.problems().solved(ProblemCause.CANDIDATE, SUBJECT));
   }
 }

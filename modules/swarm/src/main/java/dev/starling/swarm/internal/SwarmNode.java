@@ -15,11 +15,9 @@ import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.core.grant.RightsAccess;
 import dev.starling.core.leaf.LeafProblems;
-import dev.starling.core.lifecycle.LastMessages;
 import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.core.message.LabelKind;
-import dev.starling.core.outbox.OutboxManager;
-import dev.starling.core.problem.Problems;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.erldist.callback.Advice;
 import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.erldist.connection.NodeName;
@@ -107,12 +105,9 @@ public final class SwarmNode implements Swarm, HostedNode {
 
   private static final String MISSED = "this node could not hand over ";
 
-  private static final Problems.Cause UNPROVEN =
-      new Problems.Cause(Problem.Kind.RIGHTS, "restricted-without-tls");
-
   /** The problems that the end of a handover can cause, when logging may have stopped. */
   private static final List<String> LAST_LOSSES =
-      List.of(LastMessages.ABANDONED.code(), OutboxManager.EXPIRED.code());
+      List.of(ProblemCause.CRITICAL_ABANDONED.code(), ProblemCause.OUTBOX_EXPIRED.code());
 
   private final SwarmSettings settings;
   private final NodeParts parts;
@@ -483,11 +478,13 @@ public final class SwarmNode implements Swarm, HostedNode {
             core.problems()
                 .report(
                     now.epochMillis(),
-                    UNPROVEN,
+                    ProblemCause.RESTRICTED_WITHOUT_TLS,
                     "rights",
-                    "some leaves are restricted, but without TLS each of them can take the name of a base; require TLS, with a certificate for each leaf");
+                    "some leaves are restricted, but without TLS each of them can take the name"
+                        + " of a base; "
+                        + ProblemCause.RESTRICTED_WITHOUT_TLS.advice());
           } else {
-            core.problems().solved(UNPROVEN, "rights");
+            core.problems().solved(ProblemCause.RESTRICTED_WITHOUT_TLS, "rights");
           }
         });
   }

@@ -12,12 +12,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.SwarmCore;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.leaf.LeafProblems.Reported;
 import dev.starling.core.message.ProblemMessage;
 import dev.starling.core.port.Now;
-import dev.starling.core.problem.Problems;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.slice.Slices;
 import dev.starling.swarm.internal.security.OwnPath;
 import dev.starling.swarm.internal.security.OwnPath.Dates;
@@ -93,7 +92,7 @@ class HealthyFleetTest {
     star.awaitAll();
     World world = worldOf(star.swarm);
     AlertWatch alerts = new AlertWatch(world, List.of("base"));
-    var withdrawn = new Problems.Cause(Problem.Kind.CANDIDATE, "authority-withdrawn");
+    var withdrawn = ProblemCause.AUTHORITY_WITHDRAWN;
     on(world, "base", (core, now) -> core.problems().report(0, withdrawn, "truck", "old"));
     on(world, "truck", (core, now) -> core.problems().report(0, withdrawn, "base", "old"));
     if (leavesReportIt) { // As one of 0.8 does, here with ten bases.

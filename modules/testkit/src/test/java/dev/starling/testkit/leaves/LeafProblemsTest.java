@@ -13,7 +13,7 @@ import dev.starling.core.api.Quorum;
 import dev.starling.core.leaf.LeafProblems;
 import dev.starling.core.message.ProblemMessage;
 import dev.starling.core.port.Now;
-import dev.starling.core.problem.Problems;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.testkit.VirtualSwarm;
 import dev.starling.testkit.support.Star;
 import dev.starling.testkit.world.CoreInput;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** What a base learns of the problems of its leaves, and what that costs. */
 @Tag("full")
 class LeafProblemsTest {
-  private static final Problems.Cause JAM = new Problems.Cause(Problem.Kind.PROCESS, "jam");
+  private static final ProblemCause JAM = ProblemCause.INBOX_STALLED;
 
   private final Star star = new Star(1);
   private final VirtualSwarm swarm = star.swarm;
@@ -75,7 +75,7 @@ class LeafProblemsTest {
 
   private List<String> jams(String base, String leaf) {
     return known(base, leaf).stream()
-        .filter(each -> each.code().equals("jam"))
+        .filter(each -> each.code().equals(JAM.code()))
         .map(Problem::text)
         .toList();
   }
@@ -124,7 +124,7 @@ class LeafProblemsTest {
       swarm.advance(ofMinutes(1));
       Problem jam =
           known("base", "t2").stream()
-              .filter(each -> each.code().equals("jam"))
+              .filter(each -> each.code().equals(JAM.code()))
               .findAny()
               .orElseThrow();
       assertTrue(Math.abs(jam.sinceMillis() - began) < 2_000, jam::toString);
@@ -147,7 +147,7 @@ class LeafProblemsTest {
 
   @Test
   void aCrowdedChannelCarriesNoReportOfThat() {
-    var crowded = new Problems.Cause(Problem.Kind.PEER, "channel-crowded");
+    var crowded = ProblemCause.CHANNEL_CROWDED;
     on("t2", (core, now) -> core.problems().report(0, crowded, "radio", "slow"));
     swarm.advance(ofMinutes(1));
     assertEquals(List.of(), sent);
@@ -188,7 +188,7 @@ class LeafProblemsTest {
           for (int i = 0; i < 20; i++) {
             core.problems().report(0, JAM, i + "ü".repeat(500), "🚚".repeat(500));
           }
-          core.problems().report(0, Problem.Kind.SHARDS, "jobs", "refused");
+          core.problems().report(0, ProblemCause.SHARDS, "jobs", "refused");
         });
     swarm.advance(ofSeconds(3));
 
@@ -200,7 +200,9 @@ class LeafProblemsTest {
   @Test
   void aBaseReadsOnlyTheLastOfAFloodAsPlainTextAndOnlyFromLeaves() {
     for (int i = 0; i < 100; i++) {
-      var entry = new ProblemMessage.Entry(0, Problem.Kind.DISK, "a [jam]", i + "\033[2J\n\u202ex");
+      var entry =
+          new ProblemMessage.Entry(
+              0, Problem.Kind.DISK, "a [" + JAM.code() + "]", i + "\033[2J\n\u202ex");
       for (String from : List.of("t2", "office")) {
         on(
             "base",
@@ -217,7 +219,7 @@ class LeafProblemsTest {
 
   @Test
   void aLeafThatStillJoinsThroughAJamDoesNotAddToIt() {
-    on("t2", (core, now) -> core.problems().report(0, Problem.Kind.QUORUM, "jam", "no base"));
+    on("t2", (core, now) -> core.problems().report(0, ProblemCause.QUORUM, "jam", "no base"));
     swarm.advance(ofMinutes(1));
     assertEquals(List.of(), sent);
     swarm.advance(ofMinutes(2));

@@ -1,6 +1,5 @@
 package dev.starling.core.lock.data;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.lock.table.Alarm;
 import dev.starling.core.message.Feature;
@@ -10,6 +9,7 @@ import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.Survey;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.topology.Mandate;
 import dev.starling.core.topology.SeatGuard;
@@ -51,8 +51,6 @@ import org.jspecify.annotations.Nullable;
  * itself, so it can replace a voter while its own store is full. No timeout ends the wait.
  */
 public final class VoterDisks implements SeatGuard {
-  private static final Problems.Cause WAITS =
-      new Problems.Cause(Problem.Kind.STATE, "voters-wait-for-data");
 
   /**
    * What one voter had when it knew the present set.
@@ -285,17 +283,17 @@ public final class VoterDisks implements SeatGuard {
     for (String node : awaited) {
       problems.report(
           now.epochMillis(),
-          WAITS,
+          ProblemCause.VOTERS_WAIT_FOR_DATA,
           node,
-          "the voters cannot change yet, because its disk may lack confirmed writes. Check its"
-              + " disk, its memory for shared data and its links, or start a further node as a spare");
+          "the voters cannot change yet, because its disk may lack confirmed writes. "
+              + ProblemCause.VOTERS_WAIT_FOR_DATA.advice());
     }
   }
 
   private void endReportsExcept(Set<String> awaited) {
     reported.stream()
         .filter(node -> !awaited.contains(node))
-        .forEach(node -> problems.solved(WAITS, node));
+        .forEach(node -> problems.solved(ProblemCause.VOTERS_WAIT_FOR_DATA, node));
     reported = awaited;
   }
 

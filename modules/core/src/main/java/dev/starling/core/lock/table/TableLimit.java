@@ -3,6 +3,7 @@ package dev.starling.core.lock.table;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.topology.Mandate;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -50,8 +51,8 @@ public final class TableLimit {
 
   private String whyCrowded(Mandate mandate) {
     String text =
-        "the table of locks is nearly full, and then refuses new locks; take fewer at once, or"
-            + " shorten their minimum holding times";
+        "the table of locks is nearly full, and then refuses new locks; "
+            + ProblemCause.LOCK_TABLE_NEARLY_FULL.advice();
     if (!mandate.hasVoters()) {
       return text + ". With voters (Quorum.majorityOf, --voters), it has 40 times the room";
     }

@@ -1,6 +1,7 @@
 package dev.starling.core.overlay.retirement;
 
 import dev.starling.core.overlay.peer.OverlayMembers;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.crdt.VersionVector;
 import org.jspecify.annotations.Nullable;
 
@@ -34,8 +35,9 @@ final class UnretiredStarts {
   private static String describe(int most) {
     return "more than "
         + most
-        + " earlier starts of nodes are not retired; they take memory and disk on every node, and are sent to each node that"
-        + " connects without data; connect all listed members to this node for half an hour, and again after replica-retention;"
-        + " a vehicle that shuts down cleanly is not listed";
+        + " earlier starts of nodes are not retired; they take memory and disk on every"
+        + " node, and are sent to each node that connects without data; "
+        + ProblemCause.UNRETIRED_STARTS.advice()
+        + "; a vehicle that shuts down cleanly is not listed";
   }
 }

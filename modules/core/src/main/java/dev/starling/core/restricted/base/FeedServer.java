@@ -2,7 +2,6 @@ package dev.starling.core.restricted.base;
 
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OutcomeUnknownException;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Right;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.message.Feature;
@@ -14,7 +13,7 @@ import dev.starling.core.port.Greeting;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerListener;
 import dev.starling.core.port.Timed;
-import dev.starling.core.problem.Problems;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.restricted.Scope;
 import java.time.Duration;
@@ -44,8 +43,6 @@ public final class FeedServer implements PeerListener, Timed {
   private static final long ENDED = -1;
 
   private static final String SUBJECT = "shared data";
-  private static final Problems.Cause AWAITED =
-      new Problems.Cause(Problem.Kind.STATE, "history-awaited");
 
   /** What a connected leaf was last told, and how many offers it has got. */
   private static final class Offered {
@@ -395,17 +392,18 @@ public final class FeedServer implements PeerListener, Timed {
 
   private void reportWait(Now now) {
     if (awaited == null) {
-      parts.problems().solved(AWAITED, SUBJECT);
+      parts.problems().solved(ProblemCause.HISTORY_AWAITED, SUBJECT);
     } else {
       parts
           .problems()
           .report(
               now.epochMillis(),
-              AWAITED,
+              ProblemCause.HISTORY_AWAITED,
               SUBJECT,
-              "this base has begun without data, and its restricted leaves have older data, which they keep for now. Start a node that still has"
-                  + " the data, run \"starling restore FILE\", or run \"starling restore --none\" if there is no backup. A restore brings back keys that were removed after"
-                  + " the backup, and after \"starling restore --none\" the leaves set aside what they may only read. Otherwise the wait ends after a day");
+              "this base has begun without data, and its restricted leaves have older data,"
+                  + " which they keep for now. "
+                  + ProblemCause.HISTORY_AWAITED.advice()
+                  + ". Otherwise the wait ends after a day");
     }
   }
 

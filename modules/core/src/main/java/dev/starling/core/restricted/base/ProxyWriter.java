@@ -2,14 +2,13 @@ package dev.starling.core.restricted.base;
 
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.Problem;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.FeedMessage.Standing;
 import dev.starling.core.message.MessageCheck;
 import dev.starling.core.message.Room;
 import dev.starling.core.port.Now;
-import dev.starling.core.problem.Problems;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.restricted.Scope;
 import dev.starling.core.value.SharedEntry;
@@ -23,8 +22,6 @@ import java.util.TreeMap;
 
 /** Decides on the writes of restricted leaves, and stages them as writes of this base. */
 record ProxyWriter(FeedParts parts) {
-  private static final Problems.Cause FORBIDDEN =
-      new Problems.Cause(Problem.Kind.RIGHTS, "write-forbidden");
 
   /** Returns the numbers of the writes that must wait, and the room that each needs. */
   Map<Long, Long> stage(Now now, ServedFeed feed, FeedMessage.Writes batch) {
@@ -116,7 +113,7 @@ record ProxyWriter(FeedParts parts) {
         .problems()
         .occurred(
             now,
-            FORBIDDEN,
+            ProblemCause.WRITE_FORBIDDEN,
             feed.node,
             1,
             "its write of "

@@ -1,8 +1,8 @@
 package dev.starling.core.restricted.leaf;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import java.time.Duration;
 import java.util.Map;
@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * succeed while another one hides its subscribers, or ignores a subscription.
  */
 final class DifferingGrants {
-  private static final Problems.Cause DIFFER =
-      new Problems.Cause(Problem.Kind.RIGHTS, "grants-differ");
   private static final String SUBJECT = "rights";
 
   /** Long enough to copy a file to all bases. */
@@ -34,11 +32,11 @@ final class DifferingGrants {
     String text = difference(byBase);
     if (text == null) {
       sinceNanos = null;
-      problems.solved(DIFFER, SUBJECT);
+      problems.solved(ProblemCause.GRANTS_DIFFER, SUBJECT);
     } else if (sinceNanos == null) {
       sinceNanos = now.nanos();
     } else if (now.nanos() - sinceNanos >= LASTING_NANOS) {
-      problems.report(now.epochMillis(), DIFFER, SUBJECT, text);
+      problems.report(now.epochMillis(), ProblemCause.GRANTS_DIFFER, SUBJECT, text);
     }
   }
 
@@ -49,7 +47,9 @@ final class DifferingGrants {
       NavigableSet<String> lacked = new TreeSet<>(all);
       base.getValue().words().forEach(lacked::remove);
       if (!lacked.isEmpty()) {
-        return "%s lacks the grant %s, which another base gives this leaf, so what needs it can be lost; give all bases the same rights"
+        return ("%s lacks the grant %s, which another base gives this leaf, so what needs it"
+                + " can be lost; "
+                + ProblemCause.GRANTS_DIFFER.advice())
             .formatted(base.getKey(), lacked.first());
       }
     }

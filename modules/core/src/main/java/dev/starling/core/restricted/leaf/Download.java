@@ -2,7 +2,6 @@ package dev.starling.core.restricted.leaf;
 
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Item;
@@ -11,7 +10,7 @@ import dev.starling.core.message.FeedMessage.Standing;
 import dev.starling.core.message.LongList;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.Now;
-import dev.starling.core.problem.Problems;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.restricted.EntryHash;
 import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.restricted.Scope;
@@ -32,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The leaf's end of one feed, downward: compares its entries with the base's, and takes values. */
 final class Download {
-  private static final Problems.Cause LOST = new Problems.Cause(Problem.Kind.STATE, "history-lost");
 
   /** Pages begin small, so that even a short contact on a narrow link completes one. */
   private static final int FIRST_PAGE_HASHES = 64;
@@ -293,7 +291,7 @@ final class Download {
                   + ") "
                   + store.describeAside(
                       "\"starling recover\" shows them; write them on a base, unless they were removed on purpose");
-      parts.problems().occurred(now, LOST, "shared data", 1, text + others);
+      parts.problems().occurred(now, ProblemCause.HISTORY_LOST, "shared data", 1, text + others);
     }
   }
 

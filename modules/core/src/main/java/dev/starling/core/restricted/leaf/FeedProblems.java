@@ -1,9 +1,9 @@
 package dev.starling.core.restricted.leaf;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.Problem;
 import dev.starling.core.message.FeedMessage.Standing;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.restricted.Scope;
 import dev.starling.core.restricted.leaf.Bases.Base;
@@ -13,10 +13,6 @@ import org.jspecify.annotations.Nullable;
 /** Reports what keeps the data of a leaf from flowing. */
 final class FeedProblems {
   private static final String SUBJECT = "shared data";
-  private static final Problems.Cause DELAYED =
-      new Problems.Cause(Problem.Kind.STATE, "writes-delayed");
-  private static final Problems.Cause STALLED =
-      new Problems.Cause(Problem.Kind.STATE, "feed-stalled");
 
   /** So long a large value may take on a narrow link. */
   private static final long UNANSWERED_NANOS = Duration.ofMinutes(30).toNanos();
@@ -47,22 +43,26 @@ final class FeedProblems {
   void update(Now now, Scope scope, @Nullable Base chosen, @Nullable Download download) {
     String before = stall;
     stall = chosen == null ? null : findStall(chosen, download);
-    report(now, STALLED, before == null ? null : stall); // A rollout causes short ones.
     report(
         now,
-        DELAYED,
+        ProblemCause.FEED_STALLED,
+        before == null ? null : stall); // A rollout causes short ones.
+    report(
+        now,
+        ProblemCause.WRITES_DELAYED,
         store.delayed.values().stream()
             .filter(write -> write.neededBytes() > 0)
             .findFirst()
             .map(
                 write ->
-                    ("writes such as that of %s wait on this leaf, because its quota of %s bytes or the store of its base is full;"
-                            + " remove entries, or raise \"quota:\" in the rights of the bases")
+                    ("writes such as that of %s wait on this leaf, because its quota of %s bytes"
+                            + " or the store of its base is full; "
+                            + ProblemCause.WRITES_DELAYED.advice())
                         .formatted(Scope.describe(write.key()), scope.grants.quotaBytes()))
             .orElse(null));
   }
 
-  private void report(Now now, Problems.Cause cause, @Nullable String text) {
+  private void report(Now now, ProblemCause cause, @Nullable String text) {
     if (text == null) {
       problems.solved(cause, SUBJECT);
     } else {

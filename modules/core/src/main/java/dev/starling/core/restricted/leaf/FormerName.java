@@ -1,12 +1,11 @@
 package dev.starling.core.restricted.leaf;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Plural;
-import dev.starling.core.problem.Problems;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.restricted.Notes;
 import java.util.ArrayList;
@@ -19,11 +18,9 @@ import org.jspecify.annotations.Nullable;
  * moved to another vehicle. Their receivers would take them for reports of the new one.
  */
 final class FormerName {
-  private static final Problems.Cause MESSAGES =
-      new Problems.Cause(Problem.Kind.STATE, "messages-of-old-name");
   private static final String TEXT =
-      "this leaf was %s, and has %s of that name, which receivers get as from %s; \"starling outbox"
-          + " list\" shows them, and \"starling outbox cancel\" stops those that must not arrive";
+      "this leaf was %s, and has %s of that name, which receivers get as from %s; "
+          + ProblemCause.MESSAGES_OF_OLD_NAME.advice();
 
   /** Has the former name, and the series of its messages, for as long as any is pending. */
   private static final OverlayKey NOTE = Notes.FORMAT.part("name");
@@ -72,7 +69,7 @@ final class FormerName {
       // Unlike a report, this outlasts a quick delivery, so that the bases hear of it.
       String count = Plural.of(pending, "pending message");
       String text = TEXT.formatted(Notes.text(fields, 0), count, parts.self());
-      parts.problems().occurred(now, MESSAGES, "outbox", 1, text);
+      parts.problems().occurred(now, ProblemCause.MESSAGES_OF_OLD_NAME, "outbox", 1, text);
     } else if (!fields.isEmpty()) {
       store.change(Item.removal(NOTE, 0));
       store.flush(now);

@@ -1,12 +1,12 @@
 package dev.starling.core.restricted.leaf;
 
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.overlay.store.GapNotes;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.problem.Plural;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.restricted.Scope;
 import dev.starling.crdt.CausalStore;
@@ -29,12 +29,10 @@ import org.jspecify.annotations.Nullable;
  * the replica differs from it only by what this node's program has done.
  */
 public final class FormerStore {
-  private static final Problems.Cause LOST =
-      new Problems.Cause(Problem.Kind.STATE, "removals-lost");
   private static final String LOST_TEXT =
-      "this node is no longer a restricted leaf, and no base had confirmed %s, such as that of %s;"
-          + " repeat them. If its rights are wrong and no base has accepted it since, correct them"
-          + " and restart it instead";
+      "this node is no longer a restricted leaf, and no base had confirmed %s, such"
+          + " as that of %s; "
+          + ProblemCause.REMOVALS_LOST.advice();
 
   private final Replica self;
   private CausalStore<OverlayKey, Value.Dictionary> store;
@@ -62,7 +60,7 @@ public final class FormerStore {
     if (!removed.isEmpty()) {
       problems.report(
           self.incarnation() / 1_000,
-          LOST,
+          ProblemCause.REMOVALS_LOST,
           "shared data",
           LOST_TEXT.formatted(
               Plural.of(removed.size(), "removal"), Scope.describe(removed.get(0))));

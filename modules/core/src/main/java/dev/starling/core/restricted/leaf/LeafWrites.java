@@ -2,7 +2,6 @@ package dev.starling.core.restricted.leaf;
 
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Value;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.message.FeedMessage.Item;
@@ -11,7 +10,7 @@ import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.overlay.store.GapNotes;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.Plural;
-import dev.starling.core.problem.Problems;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.restricted.FeedParts;
 import dev.starling.core.restricted.Notes;
 import dev.starling.core.restricted.Scope;
@@ -33,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * Accepts the writes of a restricted leaf's program under its grants, and gives them their time.
  */
 final class LeafWrites {
-  private static final Problems.Cause FORBIDDEN =
-      new Problems.Cause(Problem.Kind.RIGHTS, "write-forbidden");
 
   private final FeedParts parts;
   private final LeafStore store;
@@ -235,7 +232,7 @@ final class LeafWrites {
           .problems()
           .occurred(
               now,
-              FORBIDDEN,
+              ProblemCause.WRITE_FORBIDDEN,
               "shared data",
               1,
               ("the rights of its base forbid %s of this leaf, such as that of %s. Correct the grants, and repeat"

@@ -4,6 +4,7 @@ import dev.starling.core.api.OutboxException;
 import dev.starling.core.api.OutboxMessage.State;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Value;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
@@ -56,7 +57,7 @@ record OutboxEndpoint(NodeHandle node) {
       swarm.outbox().outcome(id).ifPresent(first -> warnIfEnded(exchange, first.state()));
     }
     for (Problem problem : swarm.problems()) {
-      if (problem.code().equals("outbox-name") && problem.about().equals(to)) {
+      if (problem.code().equals(ProblemCause.OUTBOX_NAME.code()) && problem.about().equals(to)) {
         exchange.warn("Check the receiver: " + problem.text().replaceAll("[^ -~]", "?") + ".");
       }
     }

@@ -3,6 +3,7 @@ package dev.starling.server.http.view;
 import dev.starling.core.api.NodeHealth;
 import dev.starling.core.api.NodeStatus;
 import dev.starling.core.api.Problem;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.HostedNode;
@@ -52,7 +53,7 @@ record FleetRow(
     Map<String, Long> pending = NodeView.pendingByReceiver(swarm);
     Set<String> blocked =
         swarm.problems().stream()
-            .filter(problem -> problem.code().equals("outbox-blocked"))
+            .filter(problem -> problem.code().equals(ProblemCause.OUTBOX_BLOCKED.code()))
             .map(Problem::about)
             .collect(Collectors.toSet());
     HostedNode host = HostedNode.of(swarm);

@@ -8,7 +8,7 @@ import dev.starling.core.api.Token;
 import dev.starling.core.lock.client.Ownership;
 import dev.starling.core.lock.client.ShardClaim;
 import dev.starling.core.port.Now;
-import dev.starling.core.problem.Problems;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.LocalProcess;
 import dev.starling.erldist.node.ProcessHandler;
@@ -45,9 +45,6 @@ public final class ShardRequests implements ProcessHandler {
 
   /** A process that has no lease to keep must ask again within this time. */
   private static final long MIN_SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
-
-  private static final Problems.Cause FAILING =
-      new Problems.Cause(Problem.Kind.PROCESS, "task-failing");
 
   private final LocalSwarm swarm;
   private final CoreAccess loop;
@@ -205,7 +202,7 @@ public final class ShardRequests implements ProcessHandler {
       }
       if (rest.endIfDue(now.nanos())) {
         core.locks().shards(now).decline(now, claim, Map.of(), false);
-        core.problems().solved(FAILING, subject());
+        core.problems().solved(ProblemCause.TASK_FAILING, subject());
       }
       Map<Integer, Token> stopped = new HashMap<>(ownership.stopping());
       stopped.keySet().removeIf(shard -> running.get(number(shard)) != null);
@@ -230,7 +227,7 @@ public final class ShardRequests implements ProcessHandler {
         rest.begin(now.nanos());
         core.locks().shards(now).decline(now, claim, ownership.owned(), true);
         String text = "all shards of " + subject() + " keep failing; see the log of that node";
-        core.problems().report(now.epochMillis(), FAILING, subject(), text);
+        core.problems().report(now.epochMillis(), ProblemCause.TASK_FAILING, subject(), text);
       }
     }
 
@@ -272,7 +269,7 @@ public final class ShardRequests implements ProcessHandler {
         return;
       }
       process.demonitor(monitor);
-      core.problems().solved(FAILING, subject());
+      core.problems().solved(ProblemCause.TASK_FAILING, subject());
       if (own != null) {
         core.locks().shards(now).leave(now, own);
         core.locks().shards(now).stopped(now, own, stopped ? ownership.stopping() : Map.of());

@@ -1,9 +1,9 @@
 package dev.starling.swarm.internal.beam;
 
 import dev.starling.core.api.Priority;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
+import dev.starling.core.problem.ProblemCause;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +64,7 @@ public final class Speakers {
             .formatted(caller, swarm.self(), advice);
     swarm
         .loop()
-        .input((core, now) -> core.problems().occurred(now, Problem.Kind.RIGHTS, caller, 1, text));
+        .input((core, now) -> core.problems().occurred(now, ProblemCause.RIGHTS, caller, 1, text));
     return new IllegalArgumentException(text);
   }
 }

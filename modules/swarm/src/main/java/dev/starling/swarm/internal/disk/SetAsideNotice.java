@@ -1,8 +1,8 @@
 package dev.starling.swarm.internal.disk;
 
 import dev.starling.core.SwarmCore;
-import dev.starling.core.api.Problem.Kind;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.crdt.VersionVector;
 import dev.starling.erldist.input.ShellWord;
 import dev.starling.journal.DirectoryStorage;
@@ -110,7 +110,9 @@ final class SetAsideNotice {
     if (end != null) {
       lostEnd = null;
       inputs.accept(
-          (core, now) -> core.problems().occurred(now, Kind.DISK, "the end of the log", 1, end));
+          (core, now) ->
+              core.problems()
+                  .occurred(now, ProblemCause.DISK_SET_ASIDE, "the end of the log", 1, end));
     }
     List<String> texts = new ArrayList<>();
     if (!untraced.isEmpty()) {
@@ -159,9 +161,11 @@ final class SetAsideNotice {
     reported = text;
     if (!text.isEmpty()) {
       inputs.accept(
-          (core, now) -> core.problems().report(now.epochMillis(), Kind.DISK, SUBJECT, text));
+          (core, now) ->
+              core.problems()
+                  .report(now.epochMillis(), ProblemCause.DISK_SET_ASIDE, SUBJECT, text));
     } else {
-      inputs.accept((core, now) -> core.problems().solved(Kind.DISK, SUBJECT));
+      inputs.accept((core, now) -> core.problems().solved(ProblemCause.DISK_SET_ASIDE, SUBJECT));
     }
   }
 

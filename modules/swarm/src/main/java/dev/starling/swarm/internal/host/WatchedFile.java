@@ -1,6 +1,6 @@
 package dev.starling.swarm.internal.host;
 
-import dev.starling.core.api.Problem.Kind;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import org.jspecify.annotations.Nullable;
 
@@ -9,20 +9,18 @@ import org.jspecify.annotations.Nullable;
  * what it has read before, so nothing fails until its next start. That is why it shows a problem.
  */
 public enum WatchedFile {
-  CERTIFICATES(Kind.CERTIFICATE, "unusable-certificate", "TLS between nodes"),
-  HTTPS(Kind.CERTIFICATE, "unusable-certificate", "HTTPS"),
-  RIGHTS(Kind.RIGHTS, "unusable-file", "rights"),
-  COOKIE(Kind.RIGHTS, "unusable-file", "cookie"),
-  TOKENS(Kind.RIGHTS, "unusable-file", "tokens"),
-  READ_TOKENS(Kind.RIGHTS, "unusable-file", "read tokens");
+  CERTIFICATES(ProblemCause.UNUSABLE_CERTIFICATE, "TLS between nodes"),
+  HTTPS(ProblemCause.UNUSABLE_CERTIFICATE, "HTTPS"),
+  RIGHTS(ProblemCause.UNUSABLE_FILE, "rights"),
+  COOKIE(ProblemCause.UNUSABLE_FILE, "cookie"),
+  TOKENS(ProblemCause.UNUSABLE_FILE, "tokens"),
+  READ_TOKENS(ProblemCause.UNUSABLE_FILE, "read tokens");
 
-  private final Kind kind;
-  private final String code;
+  private final ProblemCause cause;
   private final String subject;
 
-  WatchedFile(Kind kind, String code, String subject) {
-    this.kind = kind;
-    this.code = code;
+  WatchedFile(ProblemCause cause, String subject) {
+    this.cause = cause;
     this.subject = subject;
   }
 
@@ -32,12 +30,10 @@ public enum WatchedFile {
    * @param failure null if the file is usable
    */
   public void show(Problems problems, long nowMillis, @Nullable String failure) {
-    Problems.Cause cause = new Problems.Cause(kind, code);
     if (failure == null) {
       problems.solved(cause, subject);
     } else {
-      problems.report(
-          nowMillis, cause, subject, failure + "; correct that before this node restarts");
+      problems.report(nowMillis, cause, subject, failure + "; " + cause.advice());
     }
   }
 }

@@ -1,9 +1,8 @@
 package dev.starling.swarm.internal.leader;
 
 import dev.starling.core.SwarmCore;
-import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
-import dev.starling.core.problem.Problems;
+import dev.starling.core.problem.ProblemCause;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,14 +12,9 @@ import java.util.function.Consumer;
 
 /** Tells the core which tasks this node has, and what is wrong with them. Thread-safe. */
 final class TaskReports {
-  static final Problems.Cause STUCK = new Problems.Cause(Problem.Kind.PROCESS, "task-stuck");
-  static final Problems.Cause FAILING = new Problems.Cause(Problem.Kind.PROCESS, "task-failing");
-
-  static final Problems.Cause LACKED =
-      new Problems.Cause(Problem.Kind.QUORUM, "commander-lacks-job");
 
   /** Identifies a problem. The shards of a group have one subject. */
-  record Key(Problems.Cause cause, String subject) {}
+  record Key(ProblemCause cause, String subject) {}
 
   /**
    * All that is reported.

@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.leader;
 
 import dev.starling.core.api.Token;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.swarm.CommanderTask;
 import dev.starling.swarm.CommanderTerm;
@@ -260,17 +261,17 @@ public final class TaskSlot {
   synchronized void addProblems(long nowNanos, Map<TaskReports.Key, String> problems) {
     if (isFailing(nowNanos)) {
       problems.putIfAbsent(
-          new TaskReports.Key(TaskReports.FAILING, subject),
+          new TaskReports.Key(ProblemCause.TASK_FAILING, subject),
           what + " keeps failing on this node, last with " + failures.last());
     }
     if (stuck != null) {
       problems.putIfAbsent(
-          new TaskReports.Key(TaskReports.STUCK, subject),
+          new TaskReports.Key(ProblemCause.TASK_STUCK, subject),
           what
               + " has not returned after the end of its term"
               + (ofCommander ? ", and cannot run on this node before it does" : "")
-              + "; the log shows where it is. Give its blocking calls a time limit, or pass their"
-              + " sockets to closeAtEnd");
+              + "; "
+              + ProblemCause.TASK_STUCK.advice());
     }
   }
 

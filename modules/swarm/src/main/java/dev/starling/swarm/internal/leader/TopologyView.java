@@ -8,7 +8,7 @@ import dev.starling.core.api.TopologyNode;
 import dev.starling.core.api.Voters;
 import dev.starling.core.lock.data.JobData;
 import dev.starling.core.overlay.store.WriteGuard;
-import dev.starling.core.problem.Problems;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.topology.KnownJobs;
 import dev.starling.core.topology.VoterAdmin;
 import dev.starling.erldist.callback.Advice;
@@ -175,15 +175,15 @@ public final class TopologyView implements Topology, JobBoard {
 
   @Override
   public void reportLacked(String job, @Nullable String text) {
-    report(TaskReports.LACKED, job, text);
+    report(ProblemCause.COMMANDER_LACKS_JOB, job, text);
   }
 
   @Override
   public void reportStuck(String job, @Nullable String text) {
-    report(TaskReports.STUCK, job, text);
+    report(ProblemCause.TASK_STUCK, job, text);
   }
 
-  private void report(Problems.Cause cause, String job, @Nullable String text) {
+  private void report(ProblemCause cause, String job, @Nullable String text) {
     loop.input(
         (core, now) -> {
           if (text == null) {

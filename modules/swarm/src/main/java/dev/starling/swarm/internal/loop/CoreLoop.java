@@ -18,6 +18,7 @@ import dev.starling.core.monitor.Membership;
 import dev.starling.core.outbox.OutboxManager;
 import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.time.ClockProblems;
 import dev.starling.core.topic.TopicManager;
 import dev.starling.core.topology.TopologySnapshot;
@@ -516,11 +517,11 @@ public final class CoreLoop implements CoreAccess {
       core.problems()
           .occurred(
               now,
-              Problem.Kind.PROCESS,
+              ProblemCause.PROCESS_LOOP,
               "event loop",
               1,
-              "a part of the work of this node failed, and is done again later; the log has the"
-                  + " error; restart the node if this goes on");
+              "a part of the work of this node failed, and is done again later; "
+                  + ProblemCause.PROCESS_LOOP.advice());
     }
   }
 

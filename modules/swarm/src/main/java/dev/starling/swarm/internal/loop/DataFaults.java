@@ -1,8 +1,8 @@
 package dev.starling.swarm.internal.loop;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.ValueException;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.erldist.internal.LogLimiter;
@@ -103,7 +103,7 @@ public final class DataFaults {
             if (due && !failure.outcome.isRead()) {
               String text = failure.text + "; the program has not read this result";
               unread.logFailure(text, failure.why);
-              problems.occurred(now, Problem.Kind.STATE, "writes", 1, text);
+              problems.occurred(now, ProblemCause.STATE_WRITES, "writes", 1, text);
             }
             return due || failure.outcome.isRead();
           });
@@ -132,13 +132,14 @@ public final class DataFaults {
     String text =
         "an entry does not fit the type of this program and is left out: "
             + String.valueOf(why.getMessage()).replaceAll("\\p{Cntrl}", " ")
-            + "; replace or remove it, or update this program";
+            + "; "
+            + ProblemCause.STATE_COLLECTION.advice();
     unreadable.logFailure(text, why);
     if (reporting.size() < MAX_REPORTING && reporting.add(collection)) {
       loop.input(
           (core, now) -> {
             reporting.remove(collection);
-            core.problems().occurred(now, Problem.Kind.STATE, collection, 1, text);
+            core.problems().occurred(now, ProblemCause.STATE_COLLECTION, collection, 1, text);
           });
     }
   }

@@ -1,7 +1,7 @@
 package dev.starling.swarm.internal.messaging;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import dev.starling.erldist.connection.contract.CloseReason;
 import dev.starling.erldist.connection.contract.PeerInfo;
@@ -18,10 +18,10 @@ import java.util.function.LongSupplier;
 
 /** Reports the callers and messages for which this node had no time, as problems if that lasts. */
 public final class BusyReports implements NodeListener, BusyListener {
-  private static final Problems.Cause BUSY = new Problems.Cause(Problem.Kind.PROCESS, "busy");
   private static final String TEXT =
-      "more nodes dial than this one has processor time for their TLS handshakes, so some have to"
-          + " dial again. This ends when all are connected; more CPU shortens it";
+      "more nodes dial than this one has processor time for their TLS handshakes,"
+          + " so some have to dial again. "
+          + ProblemCause.BUSY.advice();
 
   /** Callers must be turned away for half a minute, as a short rush harms nobody. */
   private static final int INTERVALS = 4;
@@ -53,7 +53,9 @@ public final class BusyReports implements NodeListener, BusyListener {
   public void callerTurnedAway() {
     turnedAway.increment();
     if (intervals.take()) {
-      onLoop.accept((problems, now) -> problems.occurred(now, BUSY, "handshakes", INTERVALS, TEXT));
+      onLoop.accept(
+          (problems, now) ->
+              problems.occurred(now, ProblemCause.BUSY, "handshakes", INTERVALS, TEXT));
     }
   }
 

@@ -6,13 +6,12 @@ import dev.starling.core.api.LinkQuality;
 import dev.starling.core.api.LinkTraffic;
 import dev.starling.core.api.MessageCounts;
 import dev.starling.core.api.Priority;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
 import dev.starling.core.comms.CommsManager;
 import dev.starling.core.port.Now;
-import dev.starling.core.problem.Problems;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.value.ValueMemory;
 import dev.starling.swarm.Comms;
 import dev.starling.swarm.Dispatch;
@@ -33,8 +32,6 @@ import java.util.function.Consumer;
 
 /** Implements {@link Comms}: passes messages to the core, and reads its latest snapshot. */
 public final class CommsView implements Comms, ClientInbox.Source {
-  private static final Problems.Cause INBOX_STALLED =
-      new Problems.Cause(Problem.Kind.PROCESS, "inbox-stalled");
 
   /** The heap of the messages of one input, which the event loop cannot interrupt. */
   private static final long BATCH_BYTES = 64 << 10;
@@ -226,9 +223,9 @@ public final class CommsView implements Comms, ClientInbox.Source {
               + HeldMessages.STALL.toSeconds()
               + " s; either the client is still working off a backlog, or no client reads"
               + " GET /api/v1/inbox and deletes what it has handled";
-      core.problems().report(now.epochMillis(), INBOX_STALLED, "inbox", text);
+      core.problems().report(now.epochMillis(), ProblemCause.INBOX_STALLED, "inbox", text);
     } else {
-      core.problems().solved(INBOX_STALLED, "inbox");
+      core.problems().solved(ProblemCause.INBOX_STALLED, "inbox");
     }
   }
 }

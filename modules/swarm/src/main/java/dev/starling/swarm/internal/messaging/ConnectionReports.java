@@ -1,9 +1,9 @@
 package dev.starling.swarm.internal.messaging;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.port.ConnectedPeer;
 import dev.starling.core.port.EventSink;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.contract.CloseReason;
 import dev.starling.erldist.connection.contract.ConnectFailure;
@@ -80,11 +80,11 @@ public final class ConnectionReports implements NodeListener {
   /** Lists the nodes that would not connect if TLS were required. */
   private void reportPlain(String peer, boolean plain) {
     if (plain) {
-      String text = "connected without TLS; give it a certificate, or see the log of both nodes";
+      String text = "connected without TLS; " + ProblemCause.PLAIN.advice();
       loop.input(
-          (core, now) -> core.problems().report(now.epochMillis(), Problem.Kind.PLAIN, peer, text));
+          (core, now) -> core.problems().report(now.epochMillis(), ProblemCause.PLAIN, peer, text));
     } else if (preferTls) {
-      loop.input((core, now) -> core.problems().solved(Problem.Kind.PLAIN, peer));
+      loop.input((core, now) -> core.problems().solved(ProblemCause.PLAIN, peer));
     }
   }
 
@@ -115,11 +115,12 @@ public final class ConnectionReports implements NodeListener {
             core.problems()
                 .occurred(
                     now,
-                    Problem.Kind.PROCESS,
+                    ProblemCause.PROCESS_ERLANG,
                     process,
                     RESTARTS_OF_A_PROBLEM,
                     "this process ends again and again and is restarted, last by "
                         + reason
-                        + "; find the node that ends it, or the error, in the log"));
+                        + "; "
+                        + ProblemCause.PROCESS_ERLANG.advice()));
   }
 }

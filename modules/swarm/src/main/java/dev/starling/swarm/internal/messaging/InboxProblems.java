@@ -1,11 +1,10 @@
 package dev.starling.swarm.internal.messaging;
 
 import dev.starling.core.SwarmCore;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.outbox.LetterId;
 import dev.starling.core.port.Now;
-import dev.starling.core.problem.Problems;
+import dev.starling.core.problem.ProblemCause;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,10 +14,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reports what keeps received messages from the program. Thread-safe. */
 public final class InboxProblems {
-  private static final Problems.Cause FAILED = cause("handler-failed");
-  private static final Problems.Cause RETRYING = cause("handler-retrying");
-  private static final Problems.Cause STALLED = cause("handler-stalled");
-  private static final Problems.Cause FLOODS = cause("sender-floods");
 
   private final Consumer<BiConsumer<SwarmCore, Now>> inputs;
 
@@ -32,18 +27,15 @@ public final class InboxProblems {
     this.inputs = inputs;
   }
 
-  private static Problems.Cause cause(String code) {
-    return new Problems.Cause(Problem.Kind.PROCESS, code);
-  }
-
   /** A handler has thrown, and its critical message is confirmed nevertheless. */
   void failed(MessageReceived message, Throwable thrown) {
     String text =
         ("a handler has thrown " + thrown.getClass().getName())
-            + " for a critical message from it, which counts as delivered. A message comes again"
-            + " only if it is sent through the outbox, and this node has redeliverOnFailure"
-            + " (redeliver-on-failure)";
-    inputs.accept((core, now) -> core.problems().occurred(now, FAILED, message.from(), 1, text));
+            + " for a critical message from it, which counts as delivered. "
+            + ProblemCause.HANDLER_FAILED.advice();
+    inputs.accept(
+        (core, now) ->
+            core.problems().occurred(now, ProblemCause.HANDLER_FAILED, message.from(), 1, text));
   }
 
   /** A handler keeps throwing for a stored message. */
@@ -59,9 +51,10 @@ public final class InboxProblems {
             String text =
                 reason
                     + (" for its stored message " + id)
-                    + ", which is tried again while its later ones wait; remove the cause, or"
-                    + " cancel the message on its sender, which erases it";
-            core.problems().report(now.epochMillis(), RETRYING, message.from(), text);
+                    + ", which is tried again while its later ones wait; "
+                    + ProblemCause.HANDLER_RETRYING.advice();
+            core.problems()
+                .report(now.epochMillis(), ProblemCause.HANDLER_RETRYING, message.from(), text);
           }
         });
   }
@@ -75,7 +68,8 @@ public final class InboxProblems {
   /** A stored message has its verdict. */
   void concluded(MessageReceived message) {
     if (retried.remove(message.from(), message.number())) {
-      inputs.accept((core, now) -> core.problems().solved(RETRYING, message.from()));
+      inputs.accept(
+          (core, now) -> core.problems().solved(ProblemCause.HANDLER_RETRYING, message.from()));
     }
   }
 
@@ -83,9 +77,12 @@ public final class InboxProblems {
   void stalled(@Nullable String why) {
     if (why != null) {
       inputs.accept(
-          (core, now) -> core.problems().report(now.epochMillis(), STALLED, "messages", why));
+          (core, now) ->
+              core.problems()
+                  .report(now.epochMillis(), ProblemCause.HANDLER_STALLED, "messages", why));
     } else if (stalled) {
-      inputs.accept((core, now) -> core.problems().solved(STALLED, "messages"));
+      inputs.accept(
+          (core, now) -> core.problems().solved(ProblemCause.HANDLER_STALLED, "messages"));
     }
     stalled = why != null;
   }
@@ -99,10 +96,13 @@ public final class InboxProblems {
     if (!senders.isEmpty()) {
       String text =
           ("it sends " + what + " faster than the program of this node handles them")
-              + ", so they are late or lost; check that sender, or make the program faster";
+              + ", so they are late or lost; "
+              + ProblemCause.SENDER_FLOODS.advice();
       inputs.accept(
           (core, now) ->
-              senders.forEach(from -> core.problems().occurred(now, FLOODS, from, 1, text)));
+              senders.forEach(
+                  from ->
+                      core.problems().occurred(now, ProblemCause.SENDER_FLOODS, from, 1, text)));
     }
   }
 }

@@ -4,7 +4,7 @@ import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Problem;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.port.Now;
-import dev.starling.core.session.Refusals;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.erldist.connection.NodeName;
 import dev.starling.erldist.connection.contract.DistFlags;
 import dev.starling.erldist.node.ErlNode;
@@ -163,7 +163,7 @@ public final class UserConnector {
         .filter(
             problem ->
                 (problem.kind() == Problem.Kind.SWARM
-                        || problem.code().equals(Refusals.REFUSED.code()))
+                        || problem.code().equals(ProblemCause.REFUSED.code()))
                     && problem.about().equals(other))
         .map(problem -> ": " + problem.text())
         .findAny()

@@ -4,7 +4,6 @@ import dev.starling.core.SwarmCore;
 import dev.starling.core.api.OutboxException;
 import dev.starling.core.api.OutboxException.Reason;
 import dev.starling.core.api.OutboxMessage.State;
-import dev.starling.core.api.Problem;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.LockMessage.Stored;
 import dev.starling.core.outbox.Handled;
@@ -16,7 +15,7 @@ import dev.starling.core.outbox.OutboxManager;
 import dev.starling.core.outbox.OutboxStore;
 import dev.starling.core.outbox.OutboxStore.ClockMark;
 import dev.starling.core.port.Now;
-import dev.starling.core.problem.Problems;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.journal.Storage;
 import dev.starling.swarm.internal.outbox.Change.Place;
 import dev.starling.swarm.internal.outbox.Change.Row;
@@ -47,11 +46,6 @@ import org.jspecify.annotations.Nullable;
  * no thread or clock of its own, so the simulator runs it, too.
  */
 public final class OutboxDisk implements OutboxStore {
-  private static final Problems.Cause FAILING = OutboxManager.DISK;
-  private static final Problems.Cause REFUSING =
-      new Problems.Cause(Problem.Kind.DISK, "outbox-full");
-  private static final Problems.Cause DAMAGED =
-      new Problems.Cause(Problem.Kind.DISK, "outbox-damaged");
   private static final String ENDS_SOON = ". This problem ends after two minutes";
   private static final Duration RETRY = Duration.ofSeconds(1);
 
@@ -154,21 +148,26 @@ public final class OutboxDisk implements OutboxStore {
             + ENDS_SOON;
     inputs.accept(
         (core, now) ->
-            core.problems().occurred(now, DAMAGED, "the end of the outbox's log", 1, text));
+            core.problems()
+                .occurred(
+                    now, ProblemCause.OUTBOX_DAMAGED, "the end of the outbox's log", 1, text));
   }
 
   private void reportDamage(String text) {
     var unused = attempt(() -> damaged = files.hasDamagedFiles());
     if (damaged && !files.isUsable()) {
       unrepaired = text;
-      lasts(DAMAGED, directory, text + "; the outbox needs all its files until it can write again");
+      lasts(
+          ProblemCause.OUTBOX_DAMAGED,
+          directory,
+          text + "; the outbox needs all its files until it can write again");
     } else if (damaged) {
       String advice =
           "; check your orders with \"starling recover\" and by the outcome \"damaged\","
               + " and then move the files *.damaged* away, which ends this problem";
-      lasts(DAMAGED, directory, text + advice);
+      lasts(ProblemCause.OUTBOX_DAMAGED, directory, text + advice);
     } else {
-      occurred(DAMAGED, text + ENDS_SOON);
+      occurred(ProblemCause.OUTBOX_DAMAGED, text + ENDS_SOON);
     }
   }
 
@@ -176,7 +175,7 @@ public final class OutboxDisk implements OutboxStore {
   void inspect() {
     index.follow(usableBytes.getAsLong());
     if (damaged && attempt(() -> damaged = files.hasDamagedFiles()) == null && !damaged) {
-      inputs.accept((core, now) -> core.problems().solved(DAMAGED, directory));
+      inputs.accept((core, now) -> core.problems().solved(ProblemCause.OUTBOX_DAMAGED, directory));
     }
   }
 
@@ -456,7 +455,10 @@ public final class OutboxDisk implements OutboxStore {
     refusals.values().stream()
         .filter(refusal -> refusal.reason() != Reason.TOO_LARGE)
         .findAny()
-        .ifPresent(refusal -> occurred(REFUSING, "a message was refused: " + refusal.getMessage()));
+        .ifPresent(
+            refusal ->
+                occurred(
+                    ProblemCause.OUTBOX_FULL, "a message was refused: " + refusal.getMessage()));
     if (round.additions().isEmpty() && round.syncs().isEmpty()) {
       return;
     }
@@ -474,11 +476,11 @@ public final class OutboxDisk implements OutboxStore {
     return new OutboxException(reason, "the outbox cannot write: " + failure + doubt);
   }
 
-  private void lasts(Problems.Cause cause, String subject, String text) {
+  private void lasts(ProblemCause cause, String subject, String text) {
     inputs.accept((core, now) -> core.problems().report(now.epochMillis(), cause, subject, text));
   }
 
-  private void occurred(Problems.Cause cause, String text) {
+  private void occurred(ProblemCause cause, String text) {
     inputs.accept((core, now) -> core.problems().occurred(now, cause, directory, 1, text));
   }
 
@@ -486,9 +488,9 @@ public final class OutboxDisk implements OutboxStore {
   private boolean report(@Nullable String failure) {
     if (failure != null) {
       String text = "the outbox waits for its disk; free space or repair " + failure;
-      lasts(FAILING, directory, text);
+      lasts(ProblemCause.OUTBOX_DISK, directory, text);
     } else if (failing) {
-      inputs.accept((core, now) -> core.problems().solved(FAILING, directory));
+      inputs.accept((core, now) -> core.problems().solved(ProblemCause.OUTBOX_DISK, directory));
     }
     failing = failure != null;
     return !failing;
@@ -497,7 +499,7 @@ public final class OutboxDisk implements OutboxStore {
   /** A task has ended with an unexpected error, so some requests will get no answer. */
   void handleError(Throwable error) {
     String text = "the outbox has stopped some of its work; restart the node: " + error;
-    lasts(FAILING, "outbox", text);
+    lasts(ProblemCause.OUTBOX_DISK, "outbox", text);
   }
 
   /** Writes the outcomes that wait, and unlocks the directory. The worker's last task. */

@@ -1,9 +1,8 @@
 package dev.starling.swarm.internal.security;
 
 import dev.starling.core.SwarmCore;
-import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
-import dev.starling.core.problem.Problems;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.swarm.internal.host.WatchedFile;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import io.netty.util.concurrent.EventExecutor;
@@ -29,9 +28,6 @@ public final class CertificateWatch {
 
   /** No more problems of one cause are shown, and a whole fleet may be due on the same day. */
   private static final int MAX_REPORTED = 64;
-
-  private static final Problems.Cause OF_LEAF =
-      new Problems.Cause(Problem.Kind.CERTIFICATE, "leaf-certificate");
 
   private final WatchedIdentity certificates;
   private final CoreLoop loop;
@@ -112,9 +108,9 @@ public final class CertificateWatch {
         String text =
             (shown.ending == null ? "" : "an intermediate authority of ")
                 + ("its certificate expires at " + shown.endOfChain())
-                + "; renew it before, or this leaf cannot connect any more. A new one is seen"
-                + " here when the leaf connects again";
-        core.problems().report(now.epochMillis(), OF_LEAF, node, text);
+                + "; "
+                + ProblemCause.LEAF_CERTIFICATE.advice();
+        core.problems().report(now.epochMillis(), ProblemCause.LEAF_CERTIFICATE, node, text);
       }
     }
     if (!unchecked.isEmpty()) {
@@ -124,7 +120,7 @@ public final class CertificateWatch {
     }
     reported.stream()
         .filter(node -> !due.contains(node))
-        .forEach(node -> core.problems().solved(OF_LEAF, node));
+        .forEach(node -> core.problems().solved(ProblemCause.LEAF_CERTIFICATE, node));
     reported.retainAll(due);
     UnboundLeaves.showAdmitted(core.problems(), now.epochMillis(), unboundNames);
   }

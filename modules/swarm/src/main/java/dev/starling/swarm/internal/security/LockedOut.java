@@ -2,10 +2,8 @@ package dev.starling.swarm.internal.security;
 
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.NodeHealth;
-import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
-import dev.starling.core.problem.Problems;
-import dev.starling.core.session.Refusals;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.erldist.certificate.CertifiedNames;
 import dev.starling.erldist.internal.RefusedCertificate;
 import dev.starling.swarm.internal.security.WatchedIdentity.Shown;
@@ -24,22 +22,12 @@ import org.jspecify.annotations.Nullable;
  * one. Only for the event loop.
  */
 final class LockedOut {
-  private static final Problems.Cause LOCKED_OUT =
-      new Problems.Cause(Problem.Kind.CERTIFICATE, "locked-out");
-  private static final Problems.Cause REVOKED =
-      new Problems.Cause(Problem.Kind.CANDIDATE, "revoked");
-
-  /**
-   * Fires no alert. A connection outlasts new files, so after a correct change of the authority all
-   * nodes that have not connected since look like one that was missed.
-   */
-  private static final Problems.Cause WITHDRAWN =
-      new Problems.Cause(Problem.Kind.CANDIDATE, "authority-withdrawn");
 
   private static final String WITHDRAWN_TEXT =
-      "it has connected with a certificate whose authority is no longer trusted here; unless its"
-          + " files were replaced since, it is locked out at its next connection. Replace them, or"
-          + " trust that authority again";
+      "it has connected with a certificate whose authority is no longer trusted"
+          + " here; unless its files were replaced since, it is locked out at its next"
+          + " connection. "
+          + ProblemCause.AUTHORITY_WITHDRAWN.advice();
 
   /** No more problems of one cause are shown. */
   private static final int MAX_REPORTED = 64;
@@ -66,10 +54,15 @@ final class LockedOut {
       }
       case REVOKED -> {
         if (!core.peers().isConnected(node)) {
-          core.problems().solved(LOCKED_OUT, node);
+          core.problems().solved(ProblemCause.LOCKED_OUT, node);
         }
         core.problems()
-            .occurred(now, REVOKED, node, 1, "it dials with a revoked certificate, and is refused");
+            .occurred(
+                now,
+                ProblemCause.REVOKED,
+                node,
+                1,
+                "it dials with a revoked certificate, and is refused");
       }
       case OTHER -> {
         if (last != null && isSame(last, refusal.certificate()) && isWithdrawn(last)) {
@@ -117,9 +110,10 @@ final class LockedOut {
   }
 
   private void lockOut(SwarmCore core, Now now, String node, String why) {
-    Problems.Cause cause = core.peers().isSuspended(node) ? Refusals.SUSPENDED : LOCKED_OUT;
+    ProblemCause cause =
+        core.peers().isSuspended(node) ? ProblemCause.SUSPENDED : ProblemCause.LOCKED_OUT;
     core.problems().occurred(now, cause, node, 1, "it dials in vain, because " + why);
-    if (core.problems().has(LOCKED_OUT, node)) {
+    if (core.problems().has(ProblemCause.LOCKED_OUT, node)) {
       refused.put(node, certificates.peers.get(node));
     }
   }
@@ -129,7 +123,8 @@ final class LockedOut {
     if (withdrawn.size() < MAX_REPORTED
         && isAtRisk(core, now, node, shown)
         && withdrawn.add(node)) {
-      core.problems().report(now.epochMillis(), WITHDRAWN, node, WITHDRAWN_TEXT);
+      core.problems()
+          .report(now.epochMillis(), ProblemCause.AUTHORITY_WITHDRAWN, node, WITHDRAWN_TEXT);
     }
   }
 
@@ -146,15 +141,15 @@ final class LockedOut {
     for (String node : Set.copyOf(withdrawn)) {
       if (!isAtRisk(core, now, node, certificates.peers.get(node))) {
         withdrawn.remove(node);
-        core.problems().solved(WITHDRAWN, node);
+        core.problems().solved(ProblemCause.AUTHORITY_WITHDRAWN, node);
       }
     }
     refused.forEach(
         (node, before) -> {
           if (!Objects.equals(before, certificates.peers.get(node))) {
-            core.problems().solved(LOCKED_OUT, node);
+            core.problems().solved(ProblemCause.LOCKED_OUT, node);
           }
         });
-    refused.keySet().removeIf(node -> !core.problems().has(LOCKED_OUT, node));
+    refused.keySet().removeIf(node -> !core.problems().has(ProblemCause.LOCKED_OUT, node));
   }
 }

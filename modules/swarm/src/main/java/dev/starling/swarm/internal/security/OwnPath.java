@@ -1,6 +1,6 @@
 package dev.starling.swarm.internal.security;
 
-import dev.starling.core.api.Problem;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import dev.starling.erldist.certificate.CertifiedNames;
 import dev.starling.erldist.internal.NominalStart;
@@ -63,9 +63,9 @@ public final class OwnPath {
   private static void show(
       Problems problems, long nowMillis, String subject, @Nullable String text) {
     if (text == null) {
-      problems.solved(Problem.Kind.CERTIFICATE, subject);
+      problems.solved(ProblemCause.CERTIFICATE, subject);
     } else {
-      problems.report(nowMillis, Problem.Kind.CERTIFICATE, subject, text);
+      problems.report(nowMillis, ProblemCause.CERTIFICATE, subject, text);
     }
   }
 

@@ -1,7 +1,7 @@
 package dev.starling.swarm.internal.security;
 
-import dev.starling.core.api.Problem;
 import dev.starling.core.port.Now;
+import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import dev.starling.erldist.input.ShellWord;
 import java.util.SortedSet;
@@ -13,8 +13,6 @@ import java.util.stream.Collectors;
  * them. One that only prefers TLS admits them, so that they can fetch new certificates.
  */
 final class UnboundLeaves {
-  private static final Problems.Cause CAUSE =
-      new Problems.Cause(Problem.Kind.RIGHTS, "certificate-binds-no-name");
   private static final String SUBJECT = "restricted leaves";
   private static final int MAX_NAMED = 5;
 
@@ -31,19 +29,24 @@ final class UnboundLeaves {
   }
 
   static void showRefused(Problems problems, Now now, String leaf) {
-    problems.occurred(now, CAUSE, leaf, 1, "this leaf is refused: " + refusal(leaf));
+    problems.occurred(
+        now,
+        ProblemCause.CERTIFICATE_BINDS_NO_NAME,
+        leaf,
+        1,
+        "this leaf is refused: " + refusal(leaf));
   }
 
   static void showRenewed(Problems problems, String leaf) {
-    problems.solved(CAUSE, leaf);
+    problems.solved(ProblemCause.CERTIFICATE_BINDS_NO_NAME, leaf);
   }
 
   /** Shows one problem for all that are admitted. */
   static void showAdmitted(Problems problems, long nowMillis, SortedSet<String> leaves) {
     if (leaves.isEmpty()) {
-      problems.solved(CAUSE, SUBJECT);
+      problems.solved(ProblemCause.CERTIFICATE_BINDS_NO_NAME, SUBJECT);
     } else {
-      problems.report(nowMillis, CAUSE, SUBJECT, describe(leaves));
+      problems.report(nowMillis, ProblemCause.CERTIFICATE_BINDS_NO_NAME, SUBJECT, describe(leaves));
     }
   }
 
