@@ -104,8 +104,9 @@ public enum ProblemCause {
       **Subject: `memory`.** Shared data take 90 % of `--store-memory`, or the changes of other
       nodes no longer fit.
 
-      - **Data at risk?** Nothing is lost. At the limit, the node refuses writes that need more
-        memory. If the changes of others do not fit, it shows old data.
+      - **Data at risk?** Nothing is lost. The largest collection gets no new keys. At the limit,
+        the node refuses all writes that need more memory. If the changes of others do not fit, it
+        shows old data.
       - **What to do:** {Advice}. See [what fills the
         store](docs/operations/backups.md#see-what-fills-the-store), and [the memory for shared
         data](docs/reference/limits.md#memory-for-shared-data).
