@@ -24,16 +24,8 @@ class PropertiesPageTest {
       same as an [option of `starling node`](docs/reference/cli.md#starling-node) or a method of
       `SwarmBuilder`. For settings that take an object, define a bean of type `SwarmBuilderCustomizer`.
 
-      - An unknown property under `starling` fails the start, and so does an unknown environment
-        variable that begins with `STARLING_`. Exempt are names that a placeholder in another property
-        uses, the variables that Kubernetes sets for services, and those with which commands reach a
-        node, such as `STARLING_URL`.
-      - A property without effect causes a warning.
-      - An empty value counts as absent, except for a cookie or token. An empty variable for TLS, the
-        rights or a token stops the start, also behind a placeholder such as `${RIGHTS:}`.
-      - Spring passes a placeholder that it cannot resolve on as text, so `${shop.token}` would become
-        the token. The start refuses a secret that is only a placeholder. For any other value with one,
-        it logs a warning that names the property, but not the value.
+      An unknown property [fails the start](docs/guides/spring-boot.md#properties). A warning about an
+      unresolved placeholder names the property, but not its value.
 
       | property | type | meaning |
       | --- | --- | --- |
