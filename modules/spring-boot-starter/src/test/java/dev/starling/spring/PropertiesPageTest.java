@@ -22,7 +22,7 @@ class PropertiesPageTest {
       """
       These are the properties of the [Spring Boot starter](docs/guides/spring-boot.md). Most mean the
       same as an [option of `starling node`](docs/reference/cli.md#starling-node) or a method of
-      `SwarmBuilder`. For settings that take an object, define a bean of type `SwarmBuilderCustomizer`.
+      `SwarmBuilder`.
 
       An unknown property [fails the start](docs/guides/spring-boot.md#properties). A warning about an
       unresolved placeholder names the property, but not its value.
