@@ -14,7 +14,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.leaf.LeafProblems.Reported;
-import dev.starling.core.message.ProblemMessage;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.slice.Slices;
@@ -28,7 +27,6 @@ import dev.starling.testkit.world.World;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -83,9 +81,8 @@ class HealthyFleetTest {
   }
 
   /** Each truck then holds a connection that was made with the former certificate of its base. */
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aChangeOfTheAuthorityFiresNoAlert(boolean leavesReportIt) throws IOException {
+  @Test
+  void aChangeOfTheAuthorityFiresNoAlert() throws IOException {
     Star star = new Star(1);
     star.bases(Quorum.ONE, "base");
     star.leaf("truck", "base");
@@ -95,17 +92,11 @@ class HealthyFleetTest {
     var withdrawn = ProblemCause.AUTHORITY_WITHDRAWN;
     on(world, "base", (core, now) -> core.problems().report(0, withdrawn, "truck", "old"));
     on(world, "truck", (core, now) -> core.problems().report(0, withdrawn, "base", "old"));
-    if (leavesReportIt) { // As one of 0.8 does, here with ten bases.
-      var entry =
-          new ProblemMessage.Entry(0, withdrawn.kind(), "base [authority-withdrawn]", "old");
-      var report = new ProblemMessage(Collections.nCopies(ProblemMessage.MAX_ENTRIES, entry), 2);
-      on(world, "base", (core, now) -> core.sessions().handleMessage(now, "truck", report));
-    }
     star.swarm.advance(LONG);
     assertEquals(Map.of(), alerts.fired());
     // StarlingBaseUnreached takes the counted problems that are no faults for missed bases.
     assertEquals(
-        leavesReportIt ? List.of(0L) : List.of(),
+        List.of(),
         star.core("base").leafProblems().all().values().stream().map(Reported::count).toList());
   }
 

@@ -11,7 +11,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LastTenth {
   private static final int SAMPLES = 2_048;
-  private static final long SAMPLE_LIFE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long SAMPLE_LIFE_NANOS = 1_000_000_000L;
 
   /** A collection with less than a twentieth is not what fills the store, whatever the rest is. */
   private static final int SMALL = 20;
