@@ -185,7 +185,8 @@ class LateWritesTest extends ThreeVoters {
     map("b").take("n");
 
     await(swarm.node("d").overlay().raw().merge(swarm.node("b").overlay().snapshot()));
-    heal();
+    swarm.heal("b", "d");
+    swarm.advance(ofSeconds(45));
 
     assertEquals(1, hidden().markers().size());
   }
