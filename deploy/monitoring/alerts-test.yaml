@@ -51,7 +51,7 @@ tests:
               summary: a has given up critical messages.
               runbook: docs/operations/alerts.md#starlingcriticallost
               description: &criticalLost |
-                A node has [given up a critical message](docs/reference/messages.md#when-a-critical-message-is-lost) in the
+                A node has [given up a critical message](docs/guides/messages.md#when-a-critical-message-is-lost) in the
                 last ten minutes. Search its log for `critical-lost`: that line names the receiver, the cause and the fix.
           - exp_labels: {severity: critical, job: fleet, instance: b}
             exp_annotations:

@@ -167,7 +167,7 @@ groups:
           summary: "{{ $labels.instance }} has given up critical messages."
           runbook: docs/operations/alerts.md#starlingcriticallost
           description: |
-            A node has [given up a critical message](docs/reference/messages.md#when-a-critical-message-is-lost) in the
+            A node has [given up a critical message](docs/guides/messages.md#when-a-critical-message-is-lost) in the
             last ten minutes. Search its log for `critical-lost`: that line names the receiver, the cause and the fix.
 
       # Messages of low priority, and those that end by their chosen lifetime, are dropped on purpose.

@@ -135,7 +135,7 @@ public enum ProblemCause {
         listeners leave it out.
       - **What to do:** Find the entry. {Advice}. A replacement or removal counts for all nodes. If
         another version of the program has written the value, [change this program's
-        type](docs/reference/shared-state.md#change-the-type-of-values).
+        type](docs/guides/shared-state.md#several-versions-of-a-program).
       """),
 
   STATE_NODE(
@@ -186,7 +186,7 @@ public enum ProblemCause {
       "swarm-changed",
       """
       **Subject: `data directory`.** The data directory of a leaf was last used under another swarm
-      name. Other nodes [refuse such a start](docs/guides/leadership.md#keep-swarms-apart).
+      name. Other nodes [refuse such a start](docs/guides/start-and-stop.md#keep-swarms-apart).
 
       - **Data at risk?** No, the leaf holds its old data and stored messages back. Only a leaf
         without a name, which has already met a base without one, brings them into the new swarm.
@@ -224,7 +224,7 @@ public enum ProblemCause {
       - **Data at risk?** No. This node cannot lead meanwhile. If no node reaches the store, jobs
         and locks pause.
       - **What to do:** Check the Kubernetes API, and the pod's [permission for the `Lease`
-        object](docs/guides/discovery-cloud.md#keep-the-leaders-lease-in-kubernetes).
+        object](docs/guides/discovery.md#keep-the-leaders-lease-in-kubernetes).
       - **If the node has `--join-only`, and the `Lease` does not exist:** Check `--lease-name`. For
         a new swarm, start one node without `--join-only`.
       """),
@@ -252,7 +252,7 @@ public enum ProblemCause {
       - **Data at risk?** Yes. Confirmed writes are kept on fewer nodes, perhaps on one. If that one
         is lost, a reset of the voters cannot bring them back.
       - **What to do:** Start more nodes. If the smaller swarm is intended, [lower the number of
-        voters](docs/reference/leadership.md#voters).
+        voters](docs/guides/leadership.md#voters).
       """),
 
   COMMANDER_UNREACHABLE(
@@ -277,7 +277,7 @@ public enum ProblemCause {
 
       - **Data at risk?** No. It gets no locks or shards.
       - **What to do:** Open the way to the leader. If the leader is behind NAT, [make it a
-        leaf](docs/guides/full-leaves.md#if-a-vehicle-leads). If this node is a leaf, list each node
+        leaf](docs/guides/fleet-programs.md#if-a-vehicle-leads). If this node is a leaf, list each node
         that may lead among its bases.
       """),
 
@@ -286,7 +286,7 @@ public enum ProblemCause {
       "jobs-need-quorum",
       """
       **Subject: `jobs`.** This node has jobs, but [no quorum is
-      chosen](docs/reference/leadership.md#without-a-quorum).
+      chosen](docs/reference/errors.md#calls-that-a-setting-refuses).
 
       - **Data at risk?** No. The jobs do not run.
       - **What to do:** Set `--voters 3`, or `--quorum-size 1` if two leaders do no harm.
@@ -299,7 +299,7 @@ public enum ProblemCause {
       """
       **Subject: `jobs`, or in Spring the name of the job.** This node has a job that the leader
       does not have. In Spring, it can also mean that the lock of the job's
-      [deputy](docs/reference/spring.md#deputies) cannot be taken.
+      [deputy](docs/guides/spring-boot.md#several-services-in-one-swarm) cannot be taken.
 
       - **Data at risk?** No. The job runs nowhere.
       - **What to do:** {Advice}. See [jobs that only some instances
@@ -313,8 +313,8 @@ public enum ProblemCause {
       """
       **Subject: the name or class of a job, or the group of shards.** The task keeps throwing, and
       the node restarts it. A leader [lets another node
-      try](docs/reference/leadership.md#when-the-job-cannot-run). Shards move only if [the tasks of
-      all this node's shards fail](docs/reference/locks.md#when-a-task-or-a-node-cannot-work).
+      try](docs/guides/leadership.md#when-the-job-cannot-run). Shards move only if [the tasks of
+      all this node's shards fail](docs/guides/spreading-work.md#when-a-task-or-a-node-cannot-work).
 
       - **Data at risk?** No, but its work is not done.
       - **What to do:** Find the exception in the log, and fix its cause. If the subject is
@@ -346,7 +346,7 @@ public enum ProblemCause {
 
       - **Data at risk?** No. The other nodes of the group, if there are any, own its shards.
       - **What to do:** If a deployment is changing the number, let it finish. Otherwise give all
-        nodes the same number, or [use fewer groups](docs/reference/locks.md#limits-of-shards). The
+        nodes the same number, or [use fewer groups](docs/guides/spreading-work.md#limits-of-shards). The
         text names any other cause, such as a missing right `write`, or a quorum that is not chosen.
       """),
 
@@ -372,7 +372,7 @@ public enum ProblemCause {
       **Subject: the lock, the shard, or `the command` for the leader's job.** The holder's lease
       ended before a majority had its writes.
 
-      - **Data at risk?** Yes. Those writes [may be lost](docs/reference/locks.md#guarded-writes),
+      - **Data at risk?** Yes. Those writes [may be lost](docs/guides/locks.md#guard-your-writes),
         or may still take effect.
       - **What to do:** Look at the values that the holder has written. {Advice}.
       """),
@@ -399,7 +399,7 @@ public enum ProblemCause {
           + " a spare",
       """
       **Subject: the node that lags.** The leader confirms writes from its disk, and a [change of
-      the voters](docs/reference/shared-state.md#when-the-voters-change) has waited for twice the
+      the voters](docs/guides/shared-state.md#when-the-voters-change) has waited for twice the
       lease time (10 s). The disk of that node may lack confirmed writes.
 
       - **Data at risk?** No. The wait protects those writes.
@@ -412,7 +412,7 @@ public enum ProblemCause {
       "take fewer at once, or shorten their minimum holding times",
       """
       **Subject: `locks`.** On the leader, 80 % of the [room for
-      locks](docs/reference/locks.md#how-many-locks-fit) is taken. The problem ends below 70 %.
+      locks](docs/guides/locks.md#how-many-locks-fit) is taken. The problem ends below 70 %.
 
       - **Data at risk?** No. When the table is full, requests for locks fail.
       - **What to do:** List the locks with `starling locks`. {Advice} (`atLeast`) or their names. A
@@ -495,7 +495,7 @@ public enum ProblemCause {
 
       - **Data at risk?** Its writes stay on this node meanwhile.
       - **What to do:** Fix what the text names in the host's
-        [Tailscale](docs/guides/discovery-cloud.md#tailscale).
+        [Tailscale](docs/guides/discovery.md#tailscale).
       """),
 
   SILENT(
@@ -519,7 +519,7 @@ public enum ProblemCause {
 
       - **Data at risk?** No, but the two nodes share nothing.
       - **What to do:** {Advice}. See [Keep swarms
-        apart](docs/guides/leadership.md#keep-swarms-apart).
+        apart](docs/guides/start-and-stop.md#keep-swarms-apart).
       """),
 
   TOO_OLD(
@@ -723,7 +723,7 @@ public enum ProblemCause {
       "critical-lost",
       """
       **Subject: the node, or `unknown nodes`.** A [critical message for it was given
-      up](docs/reference/messages.md#when-a-critical-message-is-lost). The text says whether it
+      up](docs/guides/messages.md#when-a-critical-message-is-lost). The text says whether it
       expired or was rejected, and why.
 
       - **Data at risk?** Yes. A rejected message has not arrived, and an expired one may not have.
@@ -1205,7 +1205,7 @@ public enum ProblemCause {
         data that it may no longer read, and sets aside unsent writes that its grants forbid. One
         that stops being restricted loses its unsent removals.
       - **What to do:** If you mean to [convert the
-        node](docs/guides/full-leaves.md#convert-a-running-fleet), {advice}. Otherwise correct the
+        node](docs/guides/fleet-programs.md#convert-a-running-fleet), {advice}. Otherwise correct the
         file.
       """),
 
@@ -1294,7 +1294,7 @@ public enum ProblemCause {
 
       - **Data at risk?** Yes. The removed keys are back.
       - **What to do:** Find out which removals the node had made; then {advice}. See [the
-        steps](docs/guides/full-leaves.md#go-back-to-a-full-leaf). The problem stays until the node
+        steps](docs/guides/fleet-programs.md#go-back-to-a-full-leaf). The problem stays until the node
         restarts.
       """),
 
