@@ -77,7 +77,7 @@ defmodule Starling.Map do
     do: Starling.Map.Update.call(nodes, {:put_new, name, key, value}, options)
 
   @doc """
-  Removes a key atomically, so that exactly one caller gets its value. The others get `:error`.
+  Removes a key atomically, so that at most one caller gets its value. The others get `:error`.
   It waits and fails as `put_new/5` does. After an unknown outcome, the key may be gone although no
   caller has got its value.
   """
