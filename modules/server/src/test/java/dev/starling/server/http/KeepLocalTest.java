@@ -34,6 +34,19 @@ class KeepLocalTest {
   }
 
   @Test
+  void leavesTheLastTenthOfTheStoreToOtherMaps() {
+    try (var node = new ServedNode(it -> it.storeMemory(1 << 20))) {
+      String value = '"' + "x".repeat(10_000) + '"';
+      int status = 204;
+      for (int i = 0; i < 200 && status == 204; i++) {
+        status = node.start("PUT maps/m/" + i + "?keepLocal=true", value).join().statusCode();
+      }
+      assertEquals(507, status);
+      node.call(204, "PUT maps/flags/stop", value);
+    }
+  }
+
+  @Test
   void refusesWhatItCannotDo() {
     try (var node = new ServedNode(it -> it)) {
       node.assertRefused(422, "keepLocal", PUT + "&ack=all", "1");

@@ -15,7 +15,6 @@ import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.HostedNode;
 import dev.starling.swarm.internal.host.RestoredStore;
 import dev.starling.swarm.internal.host.RestoredStore.Put;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,7 +49,7 @@ record KeepLocal(Swarm swarm, RestoredStore store) {
   void write(OverlayKey key, Value.Dictionary value) {
     var expired = WriteRequests.checked(() -> expiredWrite(key));
     Put put = new Put(key, value, present -> present == null || present.equals(expired));
-    if (WriteRequests.await(WriteRequests.checked(() -> store.putAll(List.of(put)))) == 0) {
+    if (WriteRequests.await(WriteRequests.checked(() -> store.put(put))) == 0) {
       throw new ApiError(
           HttpStatus.PRECONDITION_FAILED, "This node has the key. Nothing was written.");
     }

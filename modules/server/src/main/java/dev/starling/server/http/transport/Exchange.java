@@ -239,7 +239,9 @@ public final class Exchange {
     try {
       endpoint.handle(this);
     } finally {
-      memory.reduceTo(0);
+      CompletableFuture<?> end =
+          later == null ? CompletableFuture.completedFuture(null) : later.call;
+      var unused = end.whenComplete((result, failure) -> memory.reduceTo(0));
     }
     if (ignoresBody && output == null) {
       warn("The body is ignored, because this call takes none.");
@@ -321,7 +323,9 @@ public final class Exchange {
     return body;
   }
 
-  /** Returns the memory that the body takes. It is given back when the endpoint returns. */
+  /**
+   * Returns the memory that the body takes. It is given back when the endpoint and its call end.
+   */
   public BodyBudget.Share memory() {
     return memory;
   }

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 
 /**
@@ -46,7 +47,9 @@ public final class AtomicRequests implements ProcessHandler {
   private final LocalSwarm swarm;
   private final UpdateRequests updates;
   private final LocalProcess watcher;
-  private final FairPlaces<Place> places = new FairPlaces<>(UpdateRequests.PLACES);
+  private final Executor loop;
+  private final FairPlaces<Place> ofWriters = new FairPlaces<>(UpdateRequests.PLACES);
+  private final FairPlaces<Place> ofReaders = new FairPlaces<>(UpdateRequests.PLACES);
   private final Map<Reference, Open> byMonitor = new HashMap<>();
 
   /**
@@ -57,6 +60,7 @@ public final class AtomicRequests implements ProcessHandler {
   public AtomicRequests(ErlNode node, LocalSwarm swarm, UpdateRequests updates) {
     this.swarm = swarm;
     this.updates = updates;
+    this.loop = node.eventLoop();
     this.watcher = node.spawn(this).permanent();
   }
 
@@ -119,6 +123,8 @@ public final class AtomicRequests implements ProcessHandler {
             .shared()
             .map(place.map(), String.class, Value.class)
             .withAck(options.ack(), options.ackTimeout());
+    boolean mayWrite = mayWrite(args.node());
+    FairPlaces<Place> places = mayWrite ? ofWriters : ofReaders;
     Reference monitor = watcher.monitor(args.caller());
     if (!places.tryTake(place, bytes)) {
       watcher.demonitor(monitor);
@@ -137,12 +143,13 @@ public final class AtomicRequests implements ProcessHandler {
       end.run();
       throw e;
     }
-    byMonitor.put(monitor, new Open(args.node(), mayWrite(args.node()), call));
-    return call.handle(
+    byMonitor.put(monitor, new Open(args.node(), mayWrite, call));
+    return call.handleAsync(
         (answer, failure) -> {
           end.run();
           return failure == null ? answer : error(failure);
-        });
+        },
+        loop);
   }
 
   private static Term error(Throwable failure) {

@@ -40,6 +40,9 @@ public interface RestoredStore extends RawStore {
    */
   CompletionStage<Integer> putAll(List<Put> puts);
 
+  /** The same for one write that is no part of a restore, and so has the usual limits. */
+  CompletionStage<Integer> put(Put put);
+
   /** The same for one write with an earlier timestamp. It leaves a value with a later one. */
   CompletionStage<Integer> putSaved(Put put, long stamp);
 }

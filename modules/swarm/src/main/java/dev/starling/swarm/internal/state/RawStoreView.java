@@ -62,6 +62,10 @@ record RawStoreView(OverlayWrites writes, CoreAccess loop) implements RestoredSt
 
   @Override
   public CompletionStage<Integer> putAll(List<Put> puts) {
+    return putAll(puts, true);
+  }
+
+  private CompletionStage<Integer> putAll(List<Put> puts, boolean restores) {
     return writes.write(
         puts.stream().mapToLong(put -> put.value().heapBytes()).sum(),
         (overlay, now, outcome) -> {
@@ -71,9 +75,18 @@ record RawStoreView(OverlayWrites writes, CoreAccess loop) implements RestoredSt
               values.put(put.key(), put.value());
             }
           }
-          overlay.restoreAll(now, values, outcome);
+          if (restores) {
+            overlay.restoreAll(now, values, outcome);
+          } else {
+            overlay.putAll(now, values, outcome);
+          }
           return values.size();
         });
+  }
+
+  @Override
+  public CompletionStage<Integer> put(Put put) {
+    return putAll(List.of(put), false);
   }
 
   @Override
