@@ -61,6 +61,38 @@ class AtomicOverloadTest extends ThreeVoters {
     assertThrows(LockException.class, () -> map(dead).update("n", crash));
   }
 
+  /** The pause of a garbage collection can begin at any point of the wait for a turn. */
+  @Test
+  void aTurnThatHasEndedDuringAPauseFailsNoCall() {
+    map("c").update("n", AtomicOverloadTest::plusOne);
+    int pausedWhileWaiting = 0;
+    for (int micros = 0; micros < 10_000; micros += 250) {
+      boolean[] ran = {false};
+      CompletableFuture<Integer> paused =
+          map("b")
+              .async()
+              .update(
+                  "n",
+                  old -> {
+                    ran[0] = true;
+                    return plusOne(old);
+                  })
+              .toCompletableFuture();
+      swarm.advance(Duration.ofNanos(micros * 1_000L));
+      if (!ran[0]) {
+        pausedWhileWaiting++;
+        swarm.stop("b");
+        swarm.advance(ofMillis(100));
+        int meanwhile = map("c").update("n", AtomicOverloadTest::plusOne);
+        swarm.resume("b");
+        swarm.advance(ofSeconds(2));
+        assertEquals(meanwhile + 1, paused.getNow(0), "paused after " + micros + " µs");
+      }
+      swarm.advance(ofSeconds(1));
+    }
+    assertTrue(pausedWhileWaiting > 1 && pausedWhileWaiting < 40, "" + pausedWhileWaiting);
+  }
+
   private void keepUpdating(String node, Duration until, Map<String, Integer> counts) {
     var unused =
         map(node)

@@ -350,6 +350,10 @@ public final class AtomicClient {
     if (reply.result() == Result.TURN) {
       if (line != null && waits) {
         line.begin(now, reply, mandate.leaseNanos() / 50);
+        if (line.paused || hasPaused(now)) {
+          line.doubtTurn(); // A function runs only once, so it waits for a new turn.
+        }
+        line.paused = false;
         passOn(now, line);
       } else {
         sender.add(new Step(Ask.FREE, 0, key, reply.turn()), null);
@@ -496,8 +500,16 @@ public final class AtomicClient {
     }
   }
 
+  /** Returns whether this node has been silent for about as long as a leader waits for a holder. */
+  private boolean hasPaused(Now now) {
+    return now.nanos() - repeatedNanos > mandate.leaseNanos() / 3;
+  }
+
   /** Repeated requests are also signs of life. */
   private void repeat(Now now, boolean changed) {
+    if (hasPaused(now)) {
+      lines.values().forEach(line -> line.paused = line.placed && line.running == null);
+    }
     repeatedNanos = now.nanos();
     for (AtomicCall call : List.copyOf(byDeadline)) {
       boolean waits =

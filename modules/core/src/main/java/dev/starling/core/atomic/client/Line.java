@@ -25,6 +25,9 @@ final class Line {
   /** Whether the leader has said that another node has the turn. */
   boolean taken;
 
+  /** Whether this node has paused since it asked, so that the next turn may have ended already. */
+  boolean paused;
+
   long turn;
 
   /** The number of writes in this turn. */
