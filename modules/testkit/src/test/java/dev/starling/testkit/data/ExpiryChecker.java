@@ -33,6 +33,7 @@ final class ExpiryChecker {
 
     private int stopsAtEnd;
     private boolean refused;
+    private boolean hasTurn;
 
     /** The number that the key had afterwards. */
     private int winner;
@@ -46,6 +47,11 @@ final class ExpiryChecker {
       ended = clock.get();
       stopsAtEnd = stops;
       counts.merge(winner == number ? "claim won" : "claim lost", 1, Integer::sum);
+    }
+
+    /** Its function runs, with the value that the leader has decided on. */
+    void noteTurn() {
+      hasTurn = true;
     }
 
     void refuse() {
@@ -97,7 +103,9 @@ final class ExpiryChecker {
       }
       Duration deadline = writer.wrote.plus(TTL).minus(PRECISION);
       for (Call later : calls) {
-        Duration decided = later.wrote == null ? later.ended : later.wrote;
+        // A putIfAbsent encodes its value at once, and the leader decides at any time before its
+        // end.
+        Duration decided = later.wrote == null || !later.hasTurn ? later.ended : later.wrote;
         Duration since = later.wrote == null ? later.began : later.wrote;
         if (later.ended != null
             && later.key.equals(first.key)

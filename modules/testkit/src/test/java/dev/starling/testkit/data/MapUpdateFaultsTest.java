@@ -102,7 +102,7 @@ class MapUpdateFaultsTest {
     return swarm.node(node).map("lists", String.class, new TypeRef<List<Integer>>() {});
   }
 
-  /** The writer returns last, and the disks of the others were too slow for its update. */
+  /** The leader returns last, and the disks of the others were too slow for its update. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void theCheckerFindsWhatAPowerCutLosesWithoutDurableAcks(boolean durableAcks) {
@@ -116,16 +116,16 @@ class MapUpdateFaultsTest {
                   .update(
                       "x",
                       old -> {
-                        List.of(A, C).forEach(other -> fleet.disks.stall(other, ofSeconds(1)));
+                        List.of(B, C).forEach(other -> fleet.disks.stall(other, ofSeconds(1)));
                         return call.append(old);
                       }));
         };
 
     append.accept(B);
     DurableFleet.VOTERS.forEach(fleet.swarm::cutPower);
-    fleet.start(A, C);
-    append.accept(A);
-    fleet.start(B);
+    fleet.start(B, C);
+    append.accept(C);
+    fleet.start(A);
 
     assertEquals(
         durableAcks ? List.of() : List.of(LOST), checker.judge(lists(fleet.swarm, C).entries()));

@@ -301,6 +301,7 @@ final class MapUpdateScenario {
         if (renews) {
           Function<Optional<Integer>, Integer> keep =
               old -> {
+                call.noteTurn();
                 expiry.noteWrite(call.number);
                 return old.orElse(call.number);
               };

@@ -22,7 +22,7 @@ final class AtomicAsMap<K, V> extends JavaViews.AsMap<K, V> implements Concurren
 
   @Override
   public @Nullable V putIfAbsent(K key, V value) {
-    return calls.block(key, calls.putIfAbsent(value)).orElse(null);
+    return calls.block(Objects.requireNonNull(key, "key"), calls.putIfAbsent(value)).orElse(null);
   }
 
   @Override
@@ -44,8 +44,8 @@ final class AtomicAsMap<K, V> extends JavaViews.AsMap<K, V> implements Concurren
   }
 
   @Override
-  public boolean replace(K key, V expected, V next) {
-    return calls.block(key, calls.replace(expected, next));
+  public boolean replace(K key, @Nullable V expected, V next) {
+    return expected != null && calls.block(key, calls.replace(expected, next));
   }
 
   @Override
@@ -98,6 +98,7 @@ final class AtomicAsMap<K, V> extends JavaViews.AsMap<K, V> implements Concurren
   }
 
   private @Nullable V once(K key, Function<Optional<V>, Verdict<V, Optional<V>>> verdict) {
+    Objects.requireNonNull(key, "key");
     return calls.block(key, new Rule<>(false, verdict)).orElse(null);
   }
 
