@@ -22,7 +22,6 @@ final class ExpiryChecker {
   final class Call {
     final int number = calls.size();
     private final String key;
-    private final Duration began = clock.get();
     private final int stopsBefore = stops;
 
     /** When it was about to write; null if it has not got that far. */
@@ -90,36 +89,47 @@ final class ExpiryChecker {
   /** Returns the violations. */
   List<String> judge() {
     List<String> violations = new ArrayList<>();
-    for (Call first : calls) {
-      if (first.ended == null) {
-        continue;
-      }
-      Call winner = calls.get(first.winner);
-      Call writer = first.wrote == null ? winner : first;
-      if (winner.refused || writer.wrote == null) {
+    List<Call> told = new ArrayList<>();
+    for (Call call : calls.stream().filter(it -> it.ended != null).toList()) {
+      if (calls.get(call.winner).refused || writerFor(call).wrote == null) {
         violations.add(
-            "claim %s was told of %s, which has not written".formatted(first.number, first.winner));
+            "claim %s was told of %s, which has not written".formatted(call.number, call.winner));
         continue;
       }
-      Duration deadline = writer.wrote.plus(TTL).minus(PRECISION);
-      for (Call later : calls) {
-        // A putIfAbsent encodes its value at once, and the leader decides at any time before its
-        // end.
-        Duration decided = later.wrote == null || !later.hasTurn ? later.ended : later.wrote;
-        Duration since = later.wrote == null ? later.began : later.wrote;
-        if (later.ended != null
-            && later.key.equals(first.key)
-            && later.winner != first.winner
-            && later.stopsAtEnd == writer.stopsBefore
-            && since.compareTo(first.wrote == null ? first.ended : first.wrote) >= 0
-            && decided.compareTo(deadline) < 0) {
+      for (Call first : told) {
+        if (first.key.equals(call.key)
+            && first.winner != call.winner
+            && !mayFollow(first, call)
+            && !mayFollow(call, first)) {
           violations.add(
               "%s belongs to %s until %s, but claim %s was told of %s at %s"
                   .formatted(
-                      first.key, first.winner, deadline, later.number, later.winner, decided));
+                      first.key,
+                      first.winner,
+                      deadline(first),
+                      call.number,
+                      call.winner,
+                      call.ended));
         }
       }
+      told.add(call);
     }
     return violations;
+  }
+
+  /** An update renews the entry that it finds. */
+  private Call writerFor(Call call) {
+    return call.hasTurn ? call : calls.get(call.winner);
+  }
+
+  private Duration deadline(Call call) {
+    return writerFor(call).wrote.plus(TTL).minus(PRECISION);
+  }
+
+  /** The leader decides a {@code putIfAbsent} at any time between its encoding and its end. */
+  private boolean mayFollow(Call first, Call later) {
+    Duration decided = later.hasTurn ? later.wrote : later.ended;
+    return later.stopsAtEnd > writerFor(first).stopsBefore
+        || decided.compareTo(deadline(first)) >= 0;
   }
 }

@@ -35,7 +35,7 @@ class LeafLabelsTest {
     swarm.node("busy").setTag("ballast", "x".repeat(1_000));
     swarm.advance(ofSeconds(70));
     worldOf(swarm)
-        .requireProcess("west")
+        .requireProcess("east")
         .lose(
             (to, message) -> {
               if (to.equals("quiet") && message instanceof LabelMessage labels) {

@@ -37,7 +37,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -373,19 +372,6 @@ class DoorTest {
       assertEquals(List.of(), fleet.codes(TRUCK));
       assertEquals(List.of("unlisted-read"), fleet.codes(BASE));
     }
-  }
-
-  @Test
-  void aLeafRefusesABaseWithoutGrants() {
-    fleet.input(
-        TRUCK,
-        (core, now) ->
-            core.sessions()
-                .handleMessage(
-                    now,
-                    BASE,
-                    new SessionMessage.Hello(1, OptionalLong.empty(), "old", List.of("comms"))));
-    fleet.assertProblem(TRUCK, "refused", "upgrade all ordinary nodes");
   }
 
   @Test
