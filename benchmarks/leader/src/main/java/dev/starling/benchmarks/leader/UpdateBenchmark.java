@@ -34,6 +34,10 @@ final class UpdateBenchmark {
     void increment(int key) throws Exception;
 
     long get(int key) throws Exception;
+
+    default void beforeSample() {}
+
+    default void afterSample() {}
   }
 
   /** Counts the additions to a system, to check its numbers in the end. */
@@ -49,7 +53,9 @@ final class UpdateBenchmark {
           () -> {
             numbers.increment(ThreadLocalRandom.current().nextInt(keys));
             added.increment();
-          });
+          },
+          numbers::beforeSample,
+          numbers::afterSample);
     }
 
     void check() throws Exception {
@@ -68,8 +74,6 @@ final class UpdateBenchmark {
   public static void main(String[] arguments) throws Exception {
     Runtime.getRuntime().addShutdownHook(new Thread(Processes::killAll));
     try (Swarm starling = LockBenchmark.startStarling(true);
-        Swarm second = LockBenchmark.startClient("second");
-        Swarm third = LockBenchmark.startClient("third");
         CuratorFramework curator = LockBenchmark.startCurator();
         EtcdClient etcd = new EtcdClient(new EtcdElection().leaderUrl())) {
       Contender update = new Contender("Starling, `update`", new Update(starling, "updated"));
@@ -77,8 +81,7 @@ final class UpdateBenchmark {
       Contender swapping = new Contender("etcd, compare-and-swap", new Etcd(etcd));
       Contender recipe = new Contender("Starling, under a lock", new Recipe(starling));
       Contender elixir = new Contender("Starling, from Elixir", new Elixir(starling));
-      Contender nodes =
-          new Contender("Starling, on three nodes", new Nodes(List.of(starling, second, third)));
+      Contender nodes = new Contender("Starling, on three nodes", new Nodes(starling));
       List<Contender> all = List.of(update, elixir, locking, swapping, recipe, nodes);
       List<Row> rows = new ArrayList<>();
       Stream.of(update, elixir, locking, swapping).forEach(it -> rows.add(it.row(KEYS, THREADS)));
@@ -113,26 +116,39 @@ final class UpdateBenchmark {
     }
   }
 
-  /** Gives each node the same number of threads. */
+  /** Two further nodes join for each sample, since they would get the writes of all rows, too. */
   private static final class Nodes implements Numbers {
-    private final List<Update> nodes;
+    private final List<Swarm> nodes = new ArrayList<>();
+    private List<Update> maps;
     private final AtomicInteger threads = new AtomicInteger();
 
     @SuppressWarnings("ThreadLocalUsage") // The threads end with each sample.
     private final ThreadLocal<Integer> number = ThreadLocal.withInitial(threads::getAndIncrement);
 
-    Nodes(List<Swarm> swarms) {
-      nodes = swarms.stream().map(swarm -> new Update(swarm, "hot")).toList();
+    Nodes(Swarm first) {
+      maps = List.of(new Update(first, "hot"));
+    }
+
+    @Override
+    public void beforeSample() {
+      Stream.of("second", "third").map(LockBenchmark::startClient).forEach(nodes::add);
+      maps = List.of(maps.get(0), new Update(nodes.get(0), "hot"), new Update(nodes.get(1), "hot"));
+    }
+
+    @Override
+    public void afterSample() {
+      nodes.forEach(Swarm::close);
+      nodes.clear();
     }
 
     @Override
     public void increment(int key) {
-      nodes.get(number.get() % nodes.size()).increment(key);
+      maps.get(number.get() % maps.size()).increment(key);
     }
 
     @Override
     public long get(int key) {
-      return nodes.get(0).get(key);
+      return maps.get(0).map().getLatest(key).orElse(0L);
     }
   }
 
