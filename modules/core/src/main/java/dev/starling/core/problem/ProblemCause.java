@@ -153,8 +153,8 @@ public enum ProblemCause {
   STATE_WRITERS(
       Kind.STATE,
       "state",
-      "reuse names, or move the data to a new swarm with \"starling restore"
-          + " --values-only\", after all writers have stopped and the outboxes are empty",
+      "reuse names, or move the data to a new swarm with \"starling restore --values-only\", after"
+          + " all writers have stopped and the outboxes are empty",
       """
       **Subject: `writers`.** [Very many node
       names](docs/reference/limits.md#writers-that-have-ended) have written shared data, and the
