@@ -16,7 +16,12 @@ INDEX = "docs/README.md"
 IMAGES = {".gif", ".jpg", ".png", ".svg"}
 GENERATED = {"_build", "__pycache__", "node_modules", "target"}
 # The search ranks these lower than the pages for users.
-BACKGROUND = ("docs/internals/protocols/", "docs/internals/decisions/", "benchmarks/", "CHANGELOG")
+BACKGROUND = (
+    "docs/internals/protocols/",
+    "docs/internals/decisions/",
+    "benchmarks/",
+    "CHANGELOG",
+)
 ENTRY = re.compile(r"(?:-|\d+\.) \[(.+?)\]\(([^)#]+\.md)\)")
 
 

@@ -55,7 +55,7 @@ class RecipesPageTest extends SimulatedBuckets {
   private static final Pattern PRINTED = Pattern.compile("System\\.out\\.println\\(.*\\); // (.*)");
   private static final String CLASS_PATH = System.getProperty("java.class.path");
   private static final String IN_PROGRESS = "409 in progress, try again";
-  private static final Supplier<String> FIRST = () -> "first";
+  private static final Supplier<String> FIRST = "first"::toString;
 
   private static final Map<String, String> sources = new LinkedHashMap<>();
   @TempDir static Path folder;

@@ -58,7 +58,9 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
   /** It has found the bug last time. The search begins there, which only saves time. */
   final int firstSeed;
 
+  @SuppressWarnings("ImmutableEnumChecker") // An unmodifiable list of records.
   final List<Patch> patches;
+
   private final Trouble trouble;
 
   AtomicBug(int firstSeed, Trouble trouble, Patch... patches) {

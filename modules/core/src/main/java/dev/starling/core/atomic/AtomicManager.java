@@ -51,6 +51,9 @@ public final class AtomicManager implements Protocol, LockManager.Atomics {
   private final long session;
   private boolean leaving;
 
+  /** Whether this node has made or got a call. A swarm without any pays nothing for them. */
+  private boolean used;
+
   /** Whether the server may order at the end of the last input. */
   private boolean commands;
 
@@ -78,6 +81,7 @@ public final class AtomicManager implements Protocol, LockManager.Atomics {
   /** Returns the calls of this node. */
   public AtomicClient client(Now now) {
     if (client == null) {
+      used = true;
       client =
           new AtomicClient(
               session, locks.link(now), locks.data(now), copies, store, peers, this::send);
@@ -97,6 +101,10 @@ public final class AtomicManager implements Protocol, LockManager.Atomics {
   }
 
   public void handleMessage(Now now, String from, AtomicMessage message) {
+    if (!used) {
+      used = true;
+      followTerm(now);
+    }
     if (message instanceof AtomicMessage.Requests requests) {
       if (server != null && server.term == requests.term()) {
         server.handleRequests(now, from, requests);
@@ -175,6 +183,9 @@ public final class AtomicManager implements Protocol, LockManager.Atomics {
 
   @Override
   public void settle(Now now) {
+    if (!used && store.atomicEntries().terms().isEmpty()) {
+      return;
+    }
     followTerm(now);
     do {
       for (AtomicMessage next = local.poll(); next != null; next = local.poll()) {

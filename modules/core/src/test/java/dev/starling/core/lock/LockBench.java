@@ -161,7 +161,7 @@ public final class LockBench implements ProtocolEffects {
         .orElse(null);
   }
 
-  private final class Members extends FakePeers {
+  private static final class Members extends FakePeers {
     @Override
     public boolean supports(String node, Feature feature) {
       return true;
