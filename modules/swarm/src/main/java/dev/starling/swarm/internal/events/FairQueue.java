@@ -51,7 +51,7 @@ public final class FairQueue<T extends FairQueue.Item> {
   }
 
   /** The items of one sender. Never empty. */
-  private final class Line extends PlaceOrder.Member {
+  private final class Line extends PlaceHeap.Member {
     final Deque<T> items = new ArrayDeque<>(2);
     int ownMessages;
     long ownBytes;
@@ -74,7 +74,7 @@ public final class FairQueue<T extends FairQueue.Item> {
       return other == null || dueAt <= turns || isBefore(other);
     }
 
-    PlaceOrder<Line> places() {
+    PlaceHeap<Line> heap() {
       return dueAt == 0 ? order : round;
     }
 
@@ -93,9 +93,9 @@ public final class FairQueue<T extends FairQueue.Item> {
   private final Map<String, Line> lines = new LinkedHashMap<>();
 
   /** The lines that wait for their place, and those that wait at most a round. None is paused. */
-  private final PlaceOrder<Line> order = new PlaceOrder<>();
+  private final PlaceHeap<Line> order = new PlaceHeap<>();
 
-  private final PlaceOrder<Line> round = new PlaceOrder<>();
+  private final PlaceHeap<Line> round = new PlaceHeap<>();
 
   private int messages;
   private long bytes;
@@ -180,7 +180,7 @@ public final class FairQueue<T extends FairQueue.Item> {
     }
     if (line.items.isEmpty()) {
       lines.remove(item.from());
-      line.places().remove(line);
+      line.heap().remove(line);
     } else if (line.yields()) {
       if (hadTurn || (wasFirst && !line.isPlaced())) {
         waitRound(line);
@@ -222,16 +222,16 @@ public final class FairQueue<T extends FairQueue.Item> {
 
   private void move(Line line, long place, long turn, long dueAt) {
     if (line.dueAt != dueAt) {
-      line.places().remove(line);
+      line.heap().remove(line);
       line.dueAt = dueAt;
     }
-    line.places().put(line, place, turn);
+    line.heap().put(line, place, turn);
   }
 
   /** Hides a sender from {@link #peek}, until it resumes or its first item is removed. */
   public void pause(String from) {
     Line line = Objects.requireNonNull(lines.get(from));
-    line.places().remove(line);
+    line.heap().remove(line);
   }
 
   /** Ends a pause after a round. Items that keep failing would starve the others otherwise. */
