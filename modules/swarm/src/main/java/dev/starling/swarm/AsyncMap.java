@@ -9,7 +9,8 @@ import java.util.function.Function;
  * event loop. Each returns at once, and a call that waits holds no thread.
  *
  * <pre>{@code
- * quotas.async().update(tenant, old -> old.orElse(0) + 1).thenAccept(calls -> respond(calls));
+ * AsyncMap<String, Integer> quotas = swarm.map("quotas", String.class, Integer.class).async();
+ * quotas.update("acme", old -> old.orElse(0) + 1).thenAccept(calls -> show(calls));
  * }</pre>
  *
  * <p>A stage has the result or the exception of the blocking call. Only an argument that is not
