@@ -7,11 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.starling.beam.support.Await;
 import dev.starling.beam.support.Beam;
 import dev.starling.beam.support.Epmd;
+import dev.starling.core.api.Priority;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Value;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.SwarmBuilder;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
@@ -86,24 +89,38 @@ class RightsBeamTest {
   @Tag("full")
   void aSubscriberCanAskForTheRelayOfEachMessage() throws Exception {
     try (Epmd epmd = Epmd.start();
-        Swarm jvm =
-            Swarm.builder().name("jvm@127.0.0.1").cookie(COOKIE).epmdPort(epmd.port()).start();
-        Beam relay = Beam.start("relay@127.0.0.1", COOKIE, epmd.port())) {
+        Swarm jvm = node("jvm", epmd).start();
+        Swarm relay = node("relay", epmd).start();
+        Beam beam = Beam.start("beam@127.0.0.1", COOKIE, epmd.port())) {
       String next = "receive {starling, {via, _, _} = %1$s} -> %1$s end";
-      relay.eval(
+      beam.eval(
           "S = {starling, 'jvm@127.0.0.1'}, ok = gen_server:call(S, {subscribe, {via, messages}, self()})");
-      relay.eval("ok = gen_server:call(S, {subscribe, {via, {topic, t}}, self()})");
+      beam.eval("ok = gen_server:call(S, {subscribe, {via, {topic, t}}, self()})");
 
       var unused = jvm.topic("t", Integer.class).publish(1);
-      assertEquals("{via,nil,{topic,t,'jvm@127.0.0.1',1}}", relay.eval(next.formatted("Direct")));
+      assertEquals("{via,nil,{topic,t,'jvm@127.0.0.1',1}}", beam.eval(next.formatted("Direct")));
 
-      relay.eval(
-          "S ! {starling, 1, hello, #{incarnation => 1, release => <<>>, versions => [1], features => [<<\"comms\">>]}},"
-              + " S ! {starling, 1, relayed, #{origin => <<\"far@h\">>, incarnation => 1, seq => 1, hops => 2,"
-              + " target => <<\"jvm@127.0.0.1\">>, kind => message, payload => #{priority => high, body => 2}}}");
-      assertEquals(
-          "{via,'relay@127.0.0.1',{message,far@h,high,2}}", relay.eval(next.formatted("Relayed")));
+      // A leaf reaches other nodes only through its base.
+      relay.connect("jvm@127.0.0.1").toCompletableFuture().join();
+      try (Swarm far =
+          node("far", epmd)
+              .leaf(true)
+              .discovery("epmd", Map.of("hosts", "relay@127.0.0.1"))
+              .start()) {
+        Await.until(
+            "the leaf knows the receiver",
+            Duration.ofMinutes(1),
+            () -> far.monitor().all().stream().anyMatch(it -> it.node().equals("jvm@127.0.0.1")));
+        far.comms().send("jvm@127.0.0.1", 2, Priority.CRITICAL);
+        assertEquals(
+            "{via,'relay@127.0.0.1',{message,'far@127.0.0.1',critical,2}}",
+            beam.eval(next.formatted("Relayed")));
+      }
     }
+  }
+
+  private static SwarmBuilder node(String name, Epmd epmd) {
+    return Swarm.builder().name(name + "@127.0.0.1").cookie(COOKIE).epmdPort(epmd.port());
   }
 
   private static void assertRefused(String right, String answer) {
