@@ -32,7 +32,7 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
       leader("Batches", "if (leader == null || leader.token().term() != term) {", "if (false) {")),
 
   NO_RESERVATION(
-      3,
+      7,
       Trouble.CUT,
       leader(
           "EarlierTerms", "terms.stream().mapToLong(TermEntry::reservation).max().orElse(0)", "0"),
