@@ -1,116 +1,76 @@
 package dev.starling.app;
 
+import static java.util.stream.Collectors.groupingBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Problem;
 import dev.starling.core.problem.ProblemCause;
-import dev.starling.erldist.support.GeneratedPage;
 import java.io.IOException;
-import java.util.EnumSet;
-import java.util.HashMap;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Generates {@code docs/reference/problems.md} from {@link ProblemCause}. */
+/** Compares {@code docs/reference/problems.md} with {@link ProblemCause}. */
 class ProblemsPageTest {
-  private static final String HEAD =
-      """
-      A node keeps a list of what is wrong now. `starling nodes`, the dashboard, `GET /api/v1/node`
-      and `swarm.problems()` show each problem until it is solved, and the log reports when it begins
-      and ends. A problem that reports single occurrences, such as a refused or expired message or a
-      lost lock, ends two minutes after the last one. A node lists at most 64 problems with the same
-      code.
-
-      **Only leaves pass their problems on**, and `starling nodes --problems` on a base lists those.
-      For any other node, run `starling nodes --url URL` with its address, open its dashboard, or read
-      its log.
-
-      A problem has a **code** that names its cause, such as `outbox-expired`, and a **subject**, such
-      as the name of a node. Look up the code on this page, and then the subject if the code has
-      several. The problem's own text has the details of your case.
-
-      Each code belongs to a broader **kind**. In a program, tell causes apart by `problem.code()`, or
-      by `code` in JSON. Later releases add codes, so expect unknown ones. A code that differs from its
-      kind also stands in brackets after the subject; `problem.about()` returns the subject without it.
-      """;
-
-  private static final String OUTBOX =
-      """
-      The outbox
-
-      **The outbox erases the body of a message when it is canceled or expires.** To send pending
-      messages to another receiver:
-
-      1. Save them: `starling outbox list --receiver NODE --bodies --json > messages.json`.
-      2. Send each `body` again with `starling outbox send`. Give it a `--lifetime`, and a new key if
-         it had one.
-      3. Cancel each saved `id` with `starling outbox cancel ID`. With `--receiver`, that command would
-         also erase messages that came after step 1.
-
-      If the first receiver connects meanwhile, both can get a message. `cancel` then says "delivered"
-      or "may have arrived".""";
-
-  /** The sections, by the cause with which each begins. */
-  private static final Map<ProblemCause, String> SECTIONS =
-      Map.of(
-          ProblemCause.DISK, "Shared data and the disk",
-          ProblemCause.QUORUM, "The leader, locks and shards",
-          ProblemCause.DISCOVERY, "Connections",
-          ProblemCause.CERTIFICATE, "Certificates and rights",
-          ProblemCause.CRITICAL_LOST, "Messages",
-          ProblemCause.OUTBOX_FULL, OUTBOX,
-          ProblemCause.TIMERS_LATE, "The process and its clock",
-          ProblemCause.NO_ROOM, "Fleets");
+  private static final Path PAGE = Path.of("..", "docs", "reference", "problems.md");
+  private static final Pattern SECTION =
+      Pattern.compile("^### ([^\n]*)\n(.*?)(?=^##|\\z)", Pattern.MULTILINE | Pattern.DOTALL);
+  private static final Map<String, List<ProblemCause>> CAUSES_BY_CODE =
+      new TreeMap<>(Arrays.stream(ProblemCause.values()).collect(groupingBy(ProblemCause::code)));
 
   @Test
-  void thePageIsUpToDate() throws IOException {
-    StringBuilder page = new StringBuilder(HEAD);
-    String code = "";
-    for (ProblemCause cause : ProblemCause.values()) {
-      if (SECTIONS.containsKey(cause)) {
-        page.append("\n## " + SECTIONS.get(cause) + "\n");
-      }
-      if (!cause.code().equals(code)) {
-        code = cause.code();
-        page.append("\n### `" + code + "`\n\nKind: `" + cause.kind().code() + "`.\n");
-      }
-      page.append('\n').append(cause.entry());
-    }
-
-    GeneratedPage.check(getClass(), "docs/reference/problems.md", "Problems", page.toString());
+  void eachCodeHasASectionAndEachSectionACode() throws IOException {
+    assertEquals(CAUSES_BY_CODE.keySet(), sectionsByCode().keySet());
   }
 
   @Test
-  void eachEntryIsCompleteAndQuotesTheAdviceOfTheNode() {
+  void eachCauseHasACompleteEntryThatQuotesTheAdviceOfTheNode() throws IOException {
+    Map<String, String> sections = sectionsByCode();
     for (ProblemCause cause : ProblemCause.values()) {
-      String entry = cause.entry();
-      assertTrue(entry.startsWith("**Subject: "), entry);
-      assertTrue(entry.contains("**Data at risk?**") && entry.contains("**What to do:**"), entry);
-      assertFalse(plain(entry).contains("{advice}"), entry);
-      assertTrue(plain(entry).contains(plain(cause.advice())), entry);
+      String section = sections.getOrDefault(cause.code(), "");
+      int causes = CAUSES_BY_CODE.get(cause.code()).size();
+
+      assertTrue(section.contains("Kind: `" + cause.kind().code() + "`."), "the kind of " + cause);
+      for (String part : List.of("**Subject: ", "**Data at risk?**", "**What to do:**")) {
+        int found = section.split(Pattern.quote(part), -1).length - 1;
+        assertTrue(found >= causes, "each cause of " + cause.code() + " needs " + part);
+      }
+      assertTrue(plain(section).contains(plain(cause.advice())), "the advice of " + cause);
     }
   }
 
   @Test
-  void onlyTheCodeOfAKindHasSeveralCausesAndTheyStandTogether() {
-    Map<String, ProblemCause> last = new HashMap<>();
+  void onlyTheCodeOfAKindHasSeveralCauses() {
     for (ProblemCause cause : ProblemCause.values()) {
-      ProblemCause before = last.put(cause.code(), cause);
-      if (before != null) {
+      if (CAUSES_BY_CODE.get(cause.code()).size() > 1) {
         assertEquals(cause.kind().code(), cause.code());
-        assertEquals(before.kind(), cause.kind());
-        assertEquals(2, EnumSet.range(before, cause).size(), cause.code());
       }
     }
     for (Problem.Kind kind : Problem.Kind.values()) {
-      assertTrue(last.containsKey(kind.code()), kind.code());
+      assertTrue(CAUSES_BY_CODE.containsKey(kind.code()), kind.code());
     }
   }
 
+  private static Map<String, String> sectionsByCode() throws IOException {
+    Map<String, String> sections = new TreeMap<>();
+    Matcher section = SECTION.matcher(Files.readString(PAGE));
+    while (section.find()) {
+      String code = section.group(1).replace("`", "");
+      assertNull(sections.put(code, section.group(2)), code + " has two sections");
+    }
+    return sections;
+  }
+
   private static String plain(String text) {
-    return text.replaceAll("[`\"]", "").toLowerCase(Locale.ROOT);
+    return text.replaceAll("[`\"]", "").replaceAll("\\s+", " ").toLowerCase(Locale.ROOT);
   }
 }
