@@ -14,7 +14,8 @@ module dev.starling.core {
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.atomic to
-      dev.starling.swarm;
+      dev.starling.swarm,
+      dev.starling.testkit;
   exports dev.starling.core.atomic.client to
       dev.starling.swarm;
   exports dev.starling.core.comms to
@@ -86,6 +87,9 @@ module dev.starling.core {
       dev.starling.testkit;
   exports dev.starling.core.problem to
       dev.starling.server,
+      dev.starling.swarm,
+      dev.starling.testkit;
+  exports dev.starling.core.quorum to
       dev.starling.swarm,
       dev.starling.testkit;
   exports dev.starling.core.register to

@@ -116,12 +116,12 @@ final class CoordinationLayer {
             self,
             start.incarnation(),
             topology::mandate,
-            locks,
+            locks::quorum,
+            new AtomicManager.Locks(locks::floor, locks::isPassingCommand),
             data.overlay,
             network.peers,
             config.health().forgetAfter(),
             network.output);
-    locks.setAtomics(atomics);
   }
 
   /** Returns the last vote that was given to the journal. */

@@ -107,6 +107,7 @@ final class MembershipLayer {
             data.overlay,
             coordination.topology,
             coordination.locks,
+            coordination.atomics,
             delivery.labels,
             new LastMessages(coordination.comms, delivery.topics),
             start.problems(),

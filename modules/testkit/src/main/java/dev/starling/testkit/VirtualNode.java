@@ -370,7 +370,8 @@ public final class VirtualNode implements Swarm {
         && !process.isPaused()
         && (process.isConfigured()
             || !process.core().topology().voterNames().isEmpty()
-            || !process.core().locks().isIdle())) {
+            || !process.core().locks().isIdle()
+            || !process.core().atomics().isIdle())) {
       leave();
     } else if (process != null) {
       hubs.tasksOf(process).end();

@@ -6,6 +6,7 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.SwarmEvent;
+import dev.starling.core.atomic.AtomicManager;
 import dev.starling.core.dial.Connector;
 import dev.starling.core.dial.Refusal;
 import dev.starling.core.label.LabelExchange;
@@ -68,6 +69,7 @@ public final class Lifecycle implements Protocol {
   private final TacticalOverlay overlay;
   private final TopologyManager topology;
   private final LockManager locks;
+  private final AtomicManager atomics;
   private final LabelExchange labels;
   private final LastMessages messages;
   private final StrandedWrites stranded;
@@ -128,6 +130,7 @@ public final class Lifecycle implements Protocol {
       TacticalOverlay overlay,
       TopologyManager topology,
       LockManager locks,
+      AtomicManager atomics,
       LabelExchange labels,
       LastMessages messages,
       Problems problems,
@@ -138,6 +141,7 @@ public final class Lifecycle implements Protocol {
     this.overlay = overlay;
     this.topology = topology;
     this.locks = locks;
+    this.atomics = atomics;
     this.labels = labels;
     this.messages = messages;
     this.stranded = new StrandedWrites(overlay);
@@ -428,15 +432,17 @@ public final class Lifecycle implements Protocol {
     leaving = topology.participation(now);
     leaving.beginLeaving(now, Collections.min(List.of(PATIENCE, timeout.dividedBy(8))));
     locks.handleLeaving(now);
+    atomics.handleLeaving(now);
     stranded.handleLeaving(now);
     messages.setPatience(timeout.dividedBy(8));
   }
 
   /**
-   * Returns whether locks and shards are back, and another node could command at once or none will.
+   * Returns whether locks and shards are back, atomic calls have ended, and another node could
+   * command at once or none will.
    */
   public boolean mayEndTasks() {
-    return leaving != null && !leaving.preparesSuccessor() && locks.isIdle();
+    return leaving != null && !leaving.preparesSuccessor() && locks.isIdle() && atomics.isIdle();
   }
 
   /**

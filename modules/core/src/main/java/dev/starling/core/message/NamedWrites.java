@@ -9,4 +9,7 @@ import dev.starling.crdt.VersionVector;
  *     stands for all before its term. The next holder must have caught up with a majority since
  * @param writes those that releases have named since then
  */
-public record NamedWrites(long failure, VersionVector writes) {}
+public record NamedWrites(long failure, VersionVector writes) {
+  /** A release names at most so many writers, which keeps each grant small. */
+  public static final int MAX_WRITERS = 16;
+}

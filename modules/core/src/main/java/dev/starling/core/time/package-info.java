@@ -1,2 +1,5 @@
-/** The one source of the date for timestamps, times to live, leases and stored messages. */
+/**
+ * The one source of the date for timestamps, times to live, leases and stored messages, and an
+ * {@code Alarm} for deadlines.
+ */
 package dev.starling.core.time;

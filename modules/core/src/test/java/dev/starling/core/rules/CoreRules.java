@@ -51,6 +51,7 @@ final class CoreRules {
           "dev.starling.core.restricted.leaf",
           "dev.starling.core.outbox",
           "dev.starling.core.topology",
+          "dev.starling.core.quorum",
           "dev.starling.core.lock.table",
           "dev.starling.core.lock.data",
           "dev.starling.core.lock.server",

@@ -2,6 +2,7 @@ package dev.starling.core.rules;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -71,6 +72,18 @@ class CoreRulesTest {
         List.of(CoreRules.NO_CLOCK, CoreRules.NO_RANDOM_SOURCE, CoreRules.NO_MONITOR_LOCK)
             .contains(rule);
     rule.check(hasException ? CRDT.that(not(name(CoreRules.SYSTEM_AUTHOR))) : CRDT);
+  }
+
+  @Test
+  void atomicCallsUseNoClassOfTheLocks() {
+    noClasses()
+        .that()
+        .resideInAPackage("dev.starling.core.atomic..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("dev.starling.core.lock..")
+        .because("what both need is in quorum")
+        .check(CORE);
   }
 
   @Test

@@ -2,12 +2,12 @@ package dev.starling.core.atomic.leader;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
-import dev.starling.core.lock.table.Alarm;
 import dev.starling.core.message.AtomicMessage;
 import dev.starling.core.message.AtomicMessage.Reply;
 import dev.starling.core.message.AtomicMessage.Result;
 import dev.starling.core.message.AtomicMessage.Step;
 import dev.starling.core.port.Now;
+import dev.starling.core.time.Alarm;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;

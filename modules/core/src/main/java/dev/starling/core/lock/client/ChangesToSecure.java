@@ -1,7 +1,7 @@
 package dev.starling.core.lock.client;
 
 import dev.starling.core.lock.data.GrantData;
-import dev.starling.core.lock.data.ReleasedWrites;
+import dev.starling.core.message.NamedWrites;
 import dev.starling.crdt.VersionVector;
 import org.jspecify.annotations.Nullable;
 
@@ -18,12 +18,12 @@ record ChangesToSecure(VersionVector news, boolean isWhole) {
    *
    * @param seen all that the next holder must have
    * @param known what it gets through the locks that were released before in the same slot of
-   *     {@link ReleasedWrites}
+   *     {@link dev.starling.core.lock.data.ReleasedWrites}
    */
   static ChangesToSecure of(VersionVector seen, VersionVector known, GrantData data) {
     if (known.coversRetired(seen)) {
       VersionVector news = seen.newerThan(known);
-      if (news.size() <= ReleasedWrites.MAX_WRITERS) {
+      if (news.size() <= NamedWrites.MAX_WRITERS) {
         return new ChangesToSecure(news, true);
       }
     }
@@ -32,8 +32,6 @@ record ChangesToSecure(VersionVector news, boolean isWhole) {
 
   /** Returns what to name of the secured news; null if the next holder must ask a majority. */
   @Nullable VersionVector toName(@Nullable VersionVector secured) {
-    return isWhole && secured != null && secured.size() <= ReleasedWrites.MAX_WRITERS
-        ? secured
-        : null;
+    return isWhole && secured != null && secured.size() <= NamedWrites.MAX_WRITERS ? secured : null;
   }
 }

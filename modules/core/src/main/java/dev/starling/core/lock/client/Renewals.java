@@ -1,12 +1,12 @@
 package dev.starling.core.lock.client;
 
 import dev.starling.core.api.Commander;
-import dev.starling.core.lock.data.CommanderLink;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Renew;
 import dev.starling.core.message.LockMessage.Renewed;
 import dev.starling.core.message.LockMessage.Subject;
 import dev.starling.core.port.Now;
+import dev.starling.core.quorum.CommanderLink;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

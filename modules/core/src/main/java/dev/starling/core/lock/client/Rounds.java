@@ -1,7 +1,6 @@
 package dev.starling.core.lock.client;
 
 import dev.starling.core.api.Commander;
-import dev.starling.core.lock.data.CommanderLink;
 import dev.starling.core.lock.table.LockTable;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockMessage.Answer;
@@ -12,6 +11,7 @@ import dev.starling.core.message.LockMessage.Subject;
 import dev.starling.core.message.LongList;
 import dev.starling.core.message.Stamps;
 import dev.starling.core.port.Now;
+import dev.starling.core.quorum.CommanderLink;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -74,7 +74,7 @@ final class Rounds {
    * @param patienceNanos the same after one that is not
    */
   boolean mayBegin(Now now, Commander commander, long pauseNanos, long patienceNanos) {
-    return link.renewsTogether(commander)
+    return link.reaches(commander)
         && (last == null
             || now.nanos() - sentNanos >= (pending.isEmpty() ? pauseNanos : patienceNanos));
   }

@@ -5,6 +5,8 @@ import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.store.Allowance;
 import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.port.Now;
+import dev.starling.core.quorum.CommanderLink;
+import dev.starling.core.quorum.PendingReleases;
 import dev.starling.core.topology.Mandate;
 import dev.starling.crdt.HybridClock;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package dev.starling.core.lock.data;
 
-import dev.starling.core.lock.table.Alarm;
 import dev.starling.core.port.Now;
+import dev.starling.core.time.Alarm;
 import java.util.HashMap;
 import java.util.Map;
 

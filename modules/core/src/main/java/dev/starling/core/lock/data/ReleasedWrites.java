@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
 public final class ReleasedWrites {
   private static final int SLOTS = 256;
 
-  /** Keeps each grant small. */
-  public static final int MAX_WRITERS = 16;
-
   private final NamedWrites[] slots = new NamedWrites[SLOTS];
 
   /** The locks whose last lease has not been released. */
@@ -61,16 +58,11 @@ public final class ReleasedWrites {
     open.remove(name);
     NamedWrites before = of(name);
     VersionVector writes = wrote == null ? null : before.writes().join(wrote);
-    if (writes == null || writes.size() > MAX_WRITERS) {
+    if (writes == null || writes.size() > NamedWrites.MAX_WRITERS) {
       forget(name);
     } else {
       slots[slot(name)] = new NamedWrites(before.failure(), writes);
     }
-  }
-
-  /** Makes all next holders catch up with a majority. */
-  public void forgetAll() {
-    Arrays.fill(slots, new NamedWrites(++failures, VersionVector.EMPTY));
   }
 
   private void forget(String name) {

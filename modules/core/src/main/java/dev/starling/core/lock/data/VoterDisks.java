@@ -1,7 +1,6 @@
 package dev.starling.core.lock.data;
 
 import dev.starling.core.api.Right;
-import dev.starling.core.lock.table.Alarm;
 import dev.starling.core.message.Feature;
 import dev.starling.core.message.VoterSet;
 import dev.starling.core.message.VoterSet.Seat;
@@ -11,6 +10,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
+import dev.starling.core.time.Alarm;
 import dev.starling.core.topology.Mandate;
 import dev.starling.core.topology.SeatGuard;
 import dev.starling.crdt.VersionVector;

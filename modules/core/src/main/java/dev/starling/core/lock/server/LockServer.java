@@ -5,7 +5,6 @@ import static dev.starling.core.lock.table.LockTable.NANOS_PER_MILLI;
 import dev.starling.core.api.Token;
 import dev.starling.core.lock.data.LeaseStamps;
 import dev.starling.core.lock.data.ReleasedWrites;
-import dev.starling.core.lock.table.Alarm;
 import dev.starling.core.lock.table.LockTable;
 import dev.starling.core.lock.table.Replication;
 import dev.starling.core.lock.table.Transfers;
@@ -19,6 +18,7 @@ import dev.starling.core.message.LockMessage.Result;
 import dev.starling.core.message.ShardSet;
 import dev.starling.core.message.Stamps;
 import dev.starling.core.port.Now;
+import dev.starling.core.time.Alarm;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -113,16 +113,6 @@ public final class LockServer {
 
   public long floor() {
     return stamps.nextFloor();
-  }
-
-  /** Keys have changed without their locks. */
-  public void forgetReleasedWrites() {
-    releasedWrites.forgetAll();
-  }
-
-  /** Returns whether the table shows all that was granted or asked for so far. */
-  public boolean isDecided() {
-    return replication.isRecovered() && received.isEmpty();
   }
 
   public void handleRenew(String from, LockMessage.Renew request) {

@@ -7,6 +7,7 @@ import dev.starling.core.message.LockMessage.Prolonged;
 import dev.starling.core.message.LockMessage.Store;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.ProtocolEffects;
+import dev.starling.core.time.Alarm;
 import dev.starling.core.topology.Mandate;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,8 +1,7 @@
-package dev.starling.core.lock.data;
+package dev.starling.core.quorum;
 
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Right;
-import dev.starling.core.lock.table.LockTable;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Request;
@@ -11,12 +10,16 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;
 import dev.starling.core.port.SlownessView;
 import dev.starling.core.topology.Mandate;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The way from the clients of this node to the commander, which may be this node itself. */
 public final class CommanderLink {
+  /** Why a node that leaves refuses requests, and takes leases back from the program. */
+  public static final String LEAVING = "this node is leaving the swarm";
+
   public final Mandate mandate;
   private final PeerView peers;
   private final SlownessView slowness;
@@ -96,7 +99,8 @@ public final class CommanderLink {
     }
   }
 
-  void handleCaughtUp() {
+  /** A survey for the holders of this node is complete. */
+  public void handleCaughtUp() {
     predecessor = predecessor() == null ? predecessor : null;
   }
 
@@ -140,7 +144,8 @@ public final class CommanderLink {
     send.accept(commander.node(), request);
   }
 
-  public boolean renewsTogether(Commander commander) {
+  /** Returns whether a message would go to the commander now. */
+  public boolean reaches(Commander commander) {
     return mandate.isSelf(commander.node()) || peers.isGreeted(commander.node());
   }
 
@@ -171,7 +176,7 @@ public final class CommanderLink {
     long nanos = slowness.pauseNanos(now);
     return nanos < minNanos
         ? null
-        : ("this node was paused for at least " + nanos / LockTable.NANOS_PER_MILLI + " ms")
+        : ("this node was paused for at least " + Duration.ofNanos(nanos).toMillis() + " ms")
             + ": its process was suspended, collected garbage, or lacked processor time";
   }
 

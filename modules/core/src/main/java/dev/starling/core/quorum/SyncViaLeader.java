@@ -1,6 +1,4 @@
-package dev.starling.core.lock.data;
-
-import static dev.starling.core.lock.table.LockTable.NANOS_PER_MILLI;
+package dev.starling.core.quorum;
 
 import dev.starling.core.api.Commander;
 import dev.starling.core.message.LockMessage.Action;
@@ -9,6 +7,7 @@ import dev.starling.core.message.LockMessage.Request;
 import dev.starling.core.message.NamedWrites;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.VersionVector;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** A request that the commander exchange data with the voters, which this node cannot reach. */
@@ -40,11 +39,11 @@ final class SyncViaLeader {
       sentNanos = now.nanos();
       Action action = writes == null ? Action.SURVEY : Action.SECURE;
       term = commander.token().term();
-      long millis = leaseNanos / NANOS_PER_MILLI;
+      long millis = Duration.ofNanos(leaseNanos).toMillis();
       // The commander has them all, and without a vector it secures all that it has.
       boolean isLong =
           writes != null
-              && writes.size() > ReleasedWrites.MAX_WRITERS
+              && writes.size() > NamedWrites.MAX_WRITERS
               && link.securesAll(commander.node());
       link.send(
           now,

@@ -1,4 +1,4 @@
-package dev.starling.core.lock.data;
+package dev.starling.core.quorum;
 
 import dev.starling.core.api.Commander;
 import dev.starling.core.overlay.Copies;

@@ -1,4 +1,4 @@
-package dev.starling.core.lock.data;
+package dev.starling.core.quorum;
 
 import dev.starling.core.message.Completeness;
 import dev.starling.core.overlay.Copies;
@@ -58,6 +58,11 @@ final class OwnCopy {
         : loading ? Completeness.LOADING : Completeness.PARTIAL;
   }
 
+  /** Returns whether this node has just started, and still looks or waits for shared data. */
+  boolean lacksData() {
+    return lacksData.getAsBoolean();
+  }
+
   private boolean isConnecting(Now now) {
     return now.nanos() - startNanos < mandate.leaseNanos();
   }
@@ -84,7 +89,7 @@ final class OwnCopy {
     if (!mandate.usesSeats()) {
       if (phase == Phase.STARTING
           && !isConnecting(now)
-          && !lacksData.getAsBoolean()
+          && !lacksData()
           && quorum.isAllHeard(copies::hasDataOf)) {
         become(Phase.WHOLE);
       }

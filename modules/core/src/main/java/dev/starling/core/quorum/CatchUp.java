@@ -1,7 +1,6 @@
-package dev.starling.core.lock.data;
+package dev.starling.core.quorum;
 
 import dev.starling.core.api.Commander;
-import dev.starling.core.lock.table.LockTable;
 import dev.starling.core.message.Completeness;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.overlay.Copies;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * is not loading any more: what only the unreachable voters have may be gone for good.
  */
 final class CatchUp {
-  private static final long FIRST_STEP_NANOS = 20 * LockTable.NANOS_PER_MILLI;
+  private static final long FIRST_STEP_NANOS = 20_000_000;
 
   private final CommanderLink link;
   private final Mandate mandate;

@@ -1,11 +1,11 @@
-package dev.starling.core.lock.data;
+package dev.starling.core.quorum;
 
 import dev.starling.core.api.Commander;
-import dev.starling.core.lock.table.Alarm;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.port.Now;
+import dev.starling.core.time.Alarm;
 import dev.starling.core.topology.Mandate;
 import dev.starling.crdt.VersionVector;
 import java.util.ArrayList;
@@ -16,7 +16,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The releases of this node that wait until a majority has what their holders have seen. */
+/**
+ * The releases of this node that wait until a majority has what their holders have seen. A batch of
+ * atomic calls waits in the same way.
+ */
 public final class PendingReleases {
   /** A release waits for at most this many leases of the commander. Then its holder has failed. */
   public static final int RELEASE_LEASES = 12;
@@ -36,23 +39,23 @@ public final class PendingReleases {
   private final Copies copies;
   private final DataQuorum quorum;
   private final LongSupplier ids;
-  private final Alarm alarm;
+  private final Alarm alarm = new Alarm();
   private final List<Release> releases = new ArrayList<>();
 
   /** What the commander has secured last, which may cover the releases that still wait. */
   private VersionVector secured = VersionVector.EMPTY;
 
-  PendingReleases(
-      CommanderLink link, Copies copies, DataQuorum quorum, LongSupplier ids, Alarm alarm) {
+  private long connectedNanos;
+
+  PendingReleases(CommanderLink link, Copies copies, DataQuorum quorum, LongSupplier ids) {
     this.link = link;
     this.mandate = link.mandate;
     this.copies = copies;
     this.quorum = quorum;
     this.ids = ids;
-    this.alarm = alarm;
   }
 
-  /** See {@link GrantData#secure}. */
+  /** See {@link QuorumClient#secure}. */
   boolean add(
       Now now,
       VersionVector changes,
@@ -65,7 +68,27 @@ public final class PendingReleases {
     }
     // Also if a majority has them, since the next holder may be on another node.
     release.hurryOwn(now);
-    return !(release.isComplete() && isKnownSafe(now, changes)) && releases.add(release);
+    if (release.isComplete() && isKnownSafe(now, changes)) {
+      return false;
+    }
+    releases.add(release);
+    connect(now);
+    return true;
+  }
+
+  private void connect(Now now) {
+    connectedNanos = now.nanos();
+    link.connectToVoters(now);
+  }
+
+  private long untilConnectingNanos(Now now) {
+    return connectedNanos + mandate.leaseNanos() / 2 - now.nanos();
+  }
+
+  long untilNextNanos(Now now) {
+    return releases.isEmpty()
+        ? Long.MAX_VALUE
+        : Math.min(alarm.untilNanos(now), untilConnectingNanos(now));
   }
 
   void handleAnswer(Answer answer) {
@@ -76,16 +99,19 @@ public final class PendingReleases {
     }
   }
 
-  boolean isEmpty() {
-    return releases.isEmpty();
-  }
-
   boolean hasWaitedSince(long nanos) {
-    return !isEmpty() && nanos - releases.get(0).sinceNanos >= 0;
+    return !releases.isEmpty() && nanos - releases.get(0).sinceNanos >= 0;
   }
 
   /** Releases end in order, but one that needs only own writes overtakes those that need more. */
   void update(Now now) {
+    alarm.take(now);
+    if (releases.isEmpty()) {
+      return;
+    }
+    if (untilConnectingNanos(now) <= 0) {
+      connect(now);
+    }
     releases.removeIf(release -> !release.waits.getAsBoolean());
     boolean blocked = false;
     for (Release release : List.copyOf(releases)) {

@@ -1,4 +1,4 @@
-package dev.starling.core.lock.table;
+package dev.starling.core.time;
 
 import dev.starling.core.port.Now;
 
@@ -15,7 +15,7 @@ public final class Alarm {
     }
   }
 
-  void clear() {
+  public void clear() {
     set = false;
   }
 
