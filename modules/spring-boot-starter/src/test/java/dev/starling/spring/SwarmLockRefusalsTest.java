@@ -210,6 +210,14 @@ class SwarmLockRefusalsTest {
             });
   }
 
+  @Test
+  void aScheduledMethodIsToldHowToRunOnceAndHowToRunOnEachInstance() {
+    String text = assertThrows(IllegalStateException.class, () -> check(Nightly.class)).toString();
+
+    assertTrue(text.contains("to run it once, use @CommanderOnly"), text);
+    assertTrue(text.contains("each instance must run it, move @Scheduled"), text);
+  }
+
   @EnableAsync(order = 0)
   static class EarlyAsync {}
 

@@ -132,7 +132,8 @@ public final class SwarmLockPostProcessor extends AbstractBeanFactoryAwareAdvisi
               type,
               method,
               "also @Scheduled, so each instance would run it in turn; to run it once, use"
-                  + " @CommanderOnly in place of the lock, or beside it");
+                  + " @CommanderOnly in place of the lock, or beside it. If each instance must run"
+                  + " it, move @Scheduled to a method of another bean that calls this one");
         }
         var unused = locked(type, method);
         keys.put(method, settings.value());
