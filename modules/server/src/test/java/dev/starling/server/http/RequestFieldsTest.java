@@ -2,7 +2,6 @@ package dev.starling.server.http;
 
 import static dev.starling.server.http.ServedNode.message;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -59,26 +58,15 @@ class RequestFieldsTest {
   }
 
   @Test
-  void aCriticalMessageIsSentWithoutItsLifetime() {
-    assertWarned("POST messages", timed(message("critical", 1), "1"));
-    assertWarned("POST messages", timed(message("critical", 2), "0"));
-    assertWarned("POST messages?lifetimeMs=1", message("critical", 3));
-    assertWarned("POST topics/t?priority=critical&lifetime=1s", "1");
-    var plain = node.start("POST messages", timed(message("critical", 4), "null")).join();
+  void aCriticalMessageWithALifetimeIsRefusedAndNotSent() {
+    String cure = "use the outbox";
+    node.assertRefused(422, cure, "POST messages", timed(message("critical", 1), "1"));
+    node.assertRefused(422, cure, "POST messages", timed(message("critical", 2), "0"));
+    node.assertRefused(422, cure, "POST messages?lifetimeMs=1", message("critical", 3));
+    node.assertRefused(422, cure, "POST topics/t?priority=critical&lifetime=1s", "1");
+    node.call(200, "POST messages", timed(message("critical", 4), "null"));
 
-    assertEquals(List.of(), plain.headers().allValues("Starling-Warning"));
-    for (int body = 1; body <= 4; body++) {
-      var received = node.next();
-      assertEquals(body, received.get("body").asInt());
-      node.delete(received);
-    }
-  }
-
-  private void assertWarned(String call, String body) {
-    var answer = node.start(call, body).join();
-    assertEquals(200, answer.statusCode(), answer.body());
-    String warning = answer.headers().firstValue("Starling-Warning").orElse("");
-    assertTrue(warning.contains("lifetimeMs is ignored"), warning);
+    assertEquals(4, node.next().get("body").asInt());
   }
 
   private static String timed(String message, String millis) {

@@ -28,7 +28,7 @@ final class MessageFields {
     return content;
   }
 
-  /** Same as {@link #lifetime(Exchange, Map)}, but a critical message gets a warning instead. */
+  /** Same as {@link #lifetime(Exchange, Map)}, but a critical message cannot have one. */
   static @Nullable Duration lifetime(
       Exchange exchange, Map<Value, Value> fields, Priority priority) {
     if (priority != Priority.CRITICAL) {
@@ -36,8 +36,9 @@ final class MessageFields {
     }
     if (exchange.queryParam(LIFETIME) != null
         || !fields.getOrDefault(Value.of(LIFETIME), Value.NULL).equals(Value.NULL)) {
-      exchange.warn(
-          "lifetimeMs is ignored, because a critical message is retried until --critical-deadline;"
+      throw new ApiError(
+          HttpStatus.UNPROCESSABLE_CONTENT,
+          "A critical message has no lifetimeMs, because it is retried until --critical-deadline;"
               + " for one that must expire, use the outbox or the priority high.");
     }
     return null;
