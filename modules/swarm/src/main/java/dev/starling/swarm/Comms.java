@@ -56,11 +56,9 @@ public interface Comms {
    * Map}.
    *
    * <p>It is converted as by {@link Value#from(Object)}, except that a record gets the key <code>
-   * &#64;type</code> if another subtype of its sealed interface also fits its components. So a
-   * receiver that lacks this subtype refuses it, as long as the sender keeps the older subtypes as
-   * they are.
-   *
-   * <p>A reader logs a warning if it takes a map for a record that has none of its fields.
+   * &#64;type</code> if another subtype of its sealed interface also fits its components, or if all
+   * of them are optional. So a receiver that lacks this subtype refuses it, as long as the sender
+   * keeps the older subtypes as they are.
    *
    * @throws dev.starling.core.api.ValueException if {@link Value#from(Object)} cannot convert it
    */

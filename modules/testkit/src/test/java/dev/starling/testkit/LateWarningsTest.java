@@ -7,14 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Quorum;
-import dev.starling.core.api.Value;
 import dev.starling.erldist.callback.BackgroundLogger;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.NamedLock;
 import dev.starling.testkit.support.Await;
-import dev.starling.testkit.support.SealedOrders.New;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -154,30 +151,5 @@ class LateWarningsTest {
     }
     assertTrue(isFree("safe"));
     lock("of this thread").asLock().unlock();
-  }
-
-  sealed interface Order {}
-
-  record Unload() implements Order {}
-
-  record Drive(String to) implements Order {}
-
-  @Test
-  void aMapWithFieldsThatIsTakenForAnEmptyRecordIsReportedOnce() throws Exception {
-    start(false);
-    String guessed = "without \"@type\"";
-    for (Object fine :
-        List.of(new Unload(), new Drive("depot"), Map.of("@type", "Unload", "speed", 3))) {
-      var unused = Value.from(fine).as(Order.class);
-    }
-    assertEquals(List.of(), take(guessed));
-
-    for (int times = 0; times < 3; times++) {
-      assertEquals(new Unload(), Value.from(new New.Honk(times)).as(Order.class));
-    }
-
-    List<String> found = take(guessed);
-    assertEquals(1, found.size(), found.toString());
-    assertTrue(found.get(0).matches(".*times.*Unload.*Codec.of\\(Order.class\\)"), found.get(0));
   }
 }

@@ -1,6 +1,5 @@
 package dev.starling.core.api;
 
-import dev.starling.core.mapping.Guesses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -8,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells the subtypes of a sealed interface apart. A record is recognized by its components. Only if
- * another subtype fits them too, its map gets the key {@code @type} with its simple name.
+ * another subtype fits them too, or all are optional, its map gets the key {@code @type} with its
+ * simple name.
  */
 final class SealedTypes {
   static final Value TAG = Value.of("@type");
@@ -25,26 +25,23 @@ final class SealedTypes {
   }
 
   /**
-   * Reports a map that {@link #find} has taken for a record only because that one requires nothing.
-   * It may be a subtype that this program lacks, but also that record with a new component, so it
-   * is not refused.
+   * Returns whether a record has components, and requires none of them. A reader's version of it
+   * may have none of these, and then knows it only by its tag.
    */
-  static void reportGuess(JavaType sealed, JavaType found, Value value) {
-    if (!(value instanceof Value.Dictionary map)
-        || map.entries().isEmpty()
-        || map.entries().containsKey(TAG)) {
-      return;
-    }
-    for (RecordType.Component component : RecordType.of(found.raw).components()) {
-      if (component.in(map) != null) {
-        return;
-      }
-    }
-    if (!isNamedLike(found, map)) {
-      List<String> fields =
-          map.entries().keySet().stream().map(ScalarType::textOf).map(String::valueOf).toList();
-      Guesses.listener().handleGuess(sealed.raw, found.raw, fields);
-    }
+  static boolean hasOnlyOptional(Class<?> record) {
+    List<RecordType.Component> components = RecordType.of(record).components();
+    return !components.isEmpty() && components.stream().allMatch(RecordType.Component::isOptional);
+  }
+
+  /**
+   * Returns whether a map fits a record only because that one requires nothing. It may as well have
+   * a misspelled field, or be a subtype that this program lacks.
+   */
+  private static boolean isGuess(JavaType record, Value value) {
+    return value instanceof Value.Dictionary map
+        && !map.entries().isEmpty()
+        && RecordType.of(record.raw).components().stream().allMatch(each -> each.in(map) == null)
+        && !isNamedLike(record, map);
   }
 
   /** Returns the subtypes that are not sealed interfaces themselves. */
@@ -100,7 +97,9 @@ final class SealedTypes {
     } else if (found.size() > 1 && tag == null) { // An enum constant and a tag with one name.
       found = found.stream().filter(leaf -> leaf.kind == JavaType.Kind.ENUM).toList();
     }
-    return found.size() == 1 ? found.get(0) : null;
+    return found.size() == 1 && (tag != null || !isGuess(found.get(0), value))
+        ? found.get(0)
+        : null;
   }
 
   /** Returns whether a struct is the one that a record declares, or has its simple name. */

@@ -51,7 +51,7 @@ final class Tagging {
     return ValueWriter.TAGGING.write(object, JavaType.ANY, null, 0);
   }
 
-  /** Returns whether another subtype of a sealed interface of a record also fits its map. */
+  /** Returns whether a reader may need the tag to find a record among the subtypes. */
   static boolean needsTag(Record record) {
     return NEEDS_TAG.get(record.getClass());
   }
@@ -75,7 +75,8 @@ final class Tagging {
       if (without && !with) {
         return false; // Another subtype has the same simple name.
       }
-      helps |= with && (!without || fitsOthers(parent, plain));
+      helps |=
+          with && (!without || fitsOthers(parent, plain) || SealedTypes.hasOnlyOptional(record));
     }
     return helps;
   }

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>{@code Map}</td><td>map; keys are types that become text or integers</td></tr>
  * <tr><td>{@code Optional}</td><td>the value, or null</td></tr>
  * <tr><td>{@code byte[]}</td><td>bytes; text is accepted, too</td></tr>
- * <tr><td>sealed interface of records and enums</td><td>the subtype. Where a codec or a component declares the interface, a record has its simple name under the key <code>&#64;type</code> if another subtype fits its components, too</td></tr>
+ * <tr><td>sealed interface of records and enums</td><td>the subtype. Where a codec or a component declares the interface, a record has its simple name under the key <code>&#64;type</code> if another subtype fits its components, too, or if all of them are optional. A map without that key must be empty or have a field of its record</td></tr>
  * <tr><td>{@code OrSet}, {@code OrSet.Delta}, {@code LwwRegister}</td><td>map</td></tr>
  * <tr><td>{@code Object}, and a missing type argument</td><td>read as {@code String}, {@code Boolean}, {@code Double}, {@code List}, {@code Map}, or the first of {@code Integer}, {@code Long} and {@code BigInteger} that fits</td></tr>
  * </table>

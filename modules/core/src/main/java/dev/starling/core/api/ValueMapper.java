@@ -138,9 +138,7 @@ final class ValueMapper {
     if (subtype == null) {
       throw SealedTypes.notFound(leaves, value);
     }
-    Object object = read(value, subtype, depth);
-    SealedTypes.reportGuess(sealed, subtype, value);
-    return object;
+    return read(value, subtype, depth);
   }
 
   private static Object readArray(Value value, JavaType type, int depth) {

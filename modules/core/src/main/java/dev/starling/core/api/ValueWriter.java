@@ -273,7 +273,7 @@ enum ValueWriter {
     if (own.kind == Kind.RECORD
         && RecordType.of(own.raw).struct == null
         && !map.entries().containsKey(SealedTypes.TAG)
-        && SealedTypes.fitting(leaves, map).size() > 1) {
+        && (SealedTypes.fitting(leaves, map).size() > 1 || SealedTypes.hasOnlyOptional(own.raw))) {
       map = SealedTypes.withTag(map, own.raw);
     }
     if (isStrict() && (own.kind != Kind.RECORD || SealedTypes.find(leaves, map) == null)) {

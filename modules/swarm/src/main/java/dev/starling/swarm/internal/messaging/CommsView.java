@@ -17,7 +17,6 @@ import dev.starling.swarm.Comms;
 import dev.starling.swarm.Dispatch;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.host.ClientInbox;
-import dev.starling.swarm.internal.host.Conversions;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.InputQueue;
 import dev.starling.swarm.internal.loop.Lifetime;
@@ -35,10 +34,6 @@ public final class CommsView implements Comms, ClientInbox.Source {
 
   /** The heap of the messages of one input, which the event loop cannot interrupt. */
   private static final long BATCH_BYTES = 64 << 10;
-
-  static {
-    Conversions.warnOfGuesses(); // Here, because each node has this view, real or simulated.
-  }
 
   private final CoreAccess loop;
   private final String self;

@@ -1,14 +1,16 @@
 package dev.starling.swarm.internal.host;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import dev.starling.core.api.ValueException;
+import java.util.Optional;
+import java.util.HashMap;
+import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.Value;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.api.Test;
 
 class ConversionsTest {
@@ -46,19 +48,58 @@ class ConversionsTest {
     assertEquals(Value.from(new Circle(2)), Conversions.toValue(new Circle(2)));
   }
 
+  static final class Old {
+    sealed interface Task {}
+
+    record Rest() implements Old.Task {}
+
+    record Drive(String to) implements Old.Task {}
+  }
+
+  static final class Grown {
+    sealed interface Task {}
+
+    record Rest(Optional<Integer> minutes) implements Grown.Task {}
+
+    record Drive(String to) implements Grown.Task {}
+  }
+
   @Test
-  void warningsAreLimitedInNumberAndLength() {
-    List<String> lines = new ArrayList<>();
-    Logger logger = Logger.getLogger(ConversionsTest.class.getName());
-    logger.setFilter(entry -> !lines.add(new SimpleFormatter().formatMessage(entry)));
-    Conversions conversions = new Conversions(System.getLogger(logger.getName()));
-
-    for (int i = 0; i < 1_000; i++) {
-      conversions.warn(Order.class, Unload.class, List.of(i + "x".repeat(10_000)));
+  void aMapWithoutATagOrAFieldOfARecordIsNotTakenForThatRecord() {
+    for (Class<?> type : List.of(Old.Task.class, Grown.Task.class)) {
+      for (Object map :
+          List.of(Map.of("To", "depot"), Map.of("type", "Drive", "destination", "depot"))) {
+        Value value = Value.from(map);
+        String error = assertThrows(ValueException.class, () -> value.as(type)).getMessage();
+        assertTrue(error.contains("Rest, Drive") && error.contains("@type"), error);
+      }
     }
+  }
 
-    assertEquals(100, lines.size());
-    assertTrue(lines.stream().allMatch(line -> line.length() < 1_000));
-    logger.setFilter(null);
+  @Test
+  void aRecordThatRequiresNothingIsKnownByAFieldByItsTagOrByAnEmptyMap() {
+    assertEquals(new Old.Rest(), Value.from(Map.of()).as(Old.Task.class));
+    assertEquals(
+        new Old.Rest(), Value.from(Map.of("@type", "Rest", "by", "ann")).as(Old.Task.class));
+    assertEquals(
+        new Grown.Rest(Optional.of(5)),
+        Value.from(Map.of("minutes", 5, "by", "ann")).as(Grown.Task.class));
+  }
+
+  @Test
+  void aRecordWithOnlyOptionalComponentsReachesAReaderThatHasNoneOfThem() {
+    Grown.Task rest = new Grown.Rest(Optional.of(5));
+
+    assertEquals(new Old.Rest(), Conversions.toValue(rest).as(Old.Task.class));
+    assertEquals(new Old.Rest(), Codec.of(Grown.Task.class).encode(rest).as(Old.Task.class));
+  }
+
+  @Test
+  void theIdOfAWaypointDoesNotHideARecordWithoutComponents() {
+    var fields =
+        new HashMap<>(((Value.Dictionary) Conversions.toWaypoint(new Old.Rest())).entries());
+    fields.put(Value.of("id"), Value.of("w1"));
+
+    assertEquals(new Old.Rest(), new Value.Dictionary(fields).as(Old.Task.class));
   }
 }
