@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What the tasks that a program runs as the commander mean for the election. A node that cannot run
- * one takes the last place in the order, and a task that the commander lacks is reported.
+ * one takes the last place in the order, as does one that may not write, and so could not serve
+ * atomic calls. A task that the commander lacks is reported.
  */
 final class Jobs {
   /** A program may add its tasks a little after its node has been elected. */
@@ -76,12 +77,18 @@ final class Jobs {
     return peer != null && commander.equals(peer.ownCommand()) ? peer.notes().jobs() : null;
   }
 
-  /** Assigns this node's role. A later assignment by an operator stays. */
+  /**
+   * Assigns this node's role. A later assignment by an operator stays. A node that may not write
+   * steps back again when that is removed.
+   */
   void updateRole(Now now) {
     RoleTable roles = electorate.roles;
     long incarnation = electorate.incarnation();
+    boolean mayWrite = electorate.locks.mayWrite();
     boolean unfit =
-        failing || (electorate.locks.lacksDataForJobs() && (steppedBack != null || hasHeir()));
+        failing
+            || !mayWrite
+            || (electorate.locks.lacksDataForJobs() && (steppedBack != null || hasHeir()));
     if (steppedBack != null && (!unfit || steppedBack.incarnation() != incarnation)) {
       if (steppedBack.equals(roles.assignment(electorate.self, incarnation))) {
         spread.accept(roles.assign(now, electorate.self, incarnation, earlier));
@@ -89,7 +96,8 @@ final class Jobs {
       steppedBack = null;
     }
     Role assigned = roles.assigned(electorate.self, incarnation);
-    if (unfit && steppedBack == null && assigned != Role.WINGMATE && electorate.selfVotes()) {
+    boolean due = steppedBack == null || (!mayWrite && assigned == Role.AUTO);
+    if (unfit && due && assigned != Role.WINGMATE && electorate.selfVotes()) {
       // A promotion does not return, since it would bring the command back to a task that fails.
       earlier = assigned == Role.COMMANDER ? Role.AUTO : assigned;
       spread.accept(roles.assign(now, electorate.self, incarnation, Role.WINGMATE));

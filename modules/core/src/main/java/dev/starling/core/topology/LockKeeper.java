@@ -39,6 +39,11 @@ public interface LockKeeper {
     return wanted;
   }
 
+  /** Returns whether this node has the right to write, without which a commander serves less. */
+  default boolean mayWrite() {
+    return true;
+  }
+
   /** Returns whether the jobs of this node have waited a lease for data, and it still lags. */
   default boolean lacksDataForJobs() {
     return false;
