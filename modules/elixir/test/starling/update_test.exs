@@ -48,13 +48,11 @@ defmodule Starling.UpdateTest do
     refute_received {:asked, ^b, _}
   end
 
-  test "an exception passes only after a confirmation, or on a node without one", %{a: a} do
+  test "an exception passes only after a confirmation", %{a: a} do
     refuse = fn -> Starling.Map.update(Updating, "m", "k", 0, fn _ -> throw(:refused) end) end
 
-    for answer <- [:ok, :unknown] do
-      Fake.answer(a, :confirm_update, answer)
-      assert catch_throw(refuse.()) == :refused
-    end
+    Fake.answer(a, :confirm_update, :ok)
+    assert catch_throw(refuse.()) == :refused
 
     Fake.answer(a, :confirm_update, {:error, {:unavailable, ""}})
     assert refuse.() == {:error, {:unavailable, ""}}

@@ -144,8 +144,6 @@ defmodule Starling.Map.Update do
       cancel(route, update)
 
       case reason do
-        # A node of protocol 1 has read under a lock.
-        {:unknown_request, _} -> :ok
         {:outcome_unknown, _} -> {:error, :noconnection}
         _ -> {:error, reason}
       end

@@ -19,14 +19,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Runs the commands of Bucket4j as atomic calls of a map. A value is a state in Bucket4j's own
- * versioned format, or empty for a removed bucket.
+ * versioned format, or empty for a bucket that release 0.11 has removed.
  */
 final class BucketStore {
-  /** Unlike a removal, this can be written beside nodes of any release. */
-  private static final byte[] REMOVED = {};
-
-  private static final long REMOVED_MILLIS = 60_000;
-
   /** The longest time to live of an entry. It stands for "no expiry". */
   private static final long MAX_TTL_MILLIS = SharedEntry.MAX_TTL.toMillis();
 
@@ -70,7 +65,7 @@ final class BucketStore {
 
   /** The rule that removes a bucket, and tells whether its key had a value. */
   static Verdict<byte[], Boolean> removing(Optional<byte[]> stored) {
-    return stored.isPresent() ? Verdict.put(REMOVED, REMOVED_MILLIS, true) : Verdict.keep(false);
+    return stored.isPresent() ? Verdict.remove(true) : Verdict.keep(false);
   }
 
   <R> R call(String bucket, Function<Optional<byte[]>, Verdict<byte[], R>> rule) {

@@ -103,8 +103,7 @@ class DecisionsTest extends SimulatedBuckets {
       builder("b").build().removeProxy("acme");
       assertEquals(Optional.empty(), builder("c").build().getProxyConfiguration("acme"));
     }
-    assertEquals(1, stored("c").size());
-    swarm.advance(ofSeconds(65));
+    swarm.advance(ofSeconds(1));
     NODES.forEach(node -> assertEquals(0, stored(node).size()));
   }
 

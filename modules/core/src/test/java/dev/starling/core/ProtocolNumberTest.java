@@ -14,49 +14,15 @@ import org.junit.jupiter.api.Test;
 
 class ProtocolNumberTest {
   private static final String B = "b@127.0.0.1";
-  private static final List<String> OF_RELEASE_0_5 = List.of("overlay", "comms", "bundles");
-
-  /** What release 0.10 must find in a hello, as it spells them. */
-  private static final List<String> NAMES =
-      List.of(
-          "batches",
-          "bundles",
-          "checksums",
-          "comms",
-          "compact",
-          "dated",
-          "early_release",
-          "expiry",
-          "fleets",
-          "follows",
-          "forced_release",
-          "gaps",
-          "grants",
-          "labels",
-          "large_tables",
-          "leaves",
-          "outlines",
-          "pace",
-          "packed",
-          "packed_ranges",
-          "problems",
-          "relabel",
-          "renewals",
-          "summaries",
-          "surveys",
-          "topics",
-          "topology",
-          "twins",
-          "wills");
 
   private final CoreBench bench = new CoreBench();
 
-  private void greet(int protocol, List<String> features) {
+  private void greet(int protocol) {
     bench.connect(B, 1);
     bench.receive(
         B,
         new SessionMessage.Hello(
-            protocol, 1, OptionalLong.empty(), "0.1.0+9843b2c", features, "", null, null));
+            protocol, 1, OptionalLong.empty(), "0.1.0+9843b2c", List.of(), "", null, null));
   }
 
   private List<String> problemCodes() {
@@ -68,27 +34,26 @@ class ProtocolNumberTest {
   }
 
   @Test
-  void theHelloHasTheNumberAndTheNamesThatProtocolOneNeeds() {
+  void theHelloHasTheNumberAndTheFeaturesThatTheLastReleaseNeeds() {
     bench.connect(B, 1);
 
     SessionMessage.Hello hello = (SessionMessage.Hello) bench.sentTo(B).get(0);
     assertEquals(2, hello.protocol());
-    assertEquals(29, NAMES.size());
-    assertTrue(hello.features().containsAll(NAMES), hello.features().toString());
+    assertEquals(List.of("overlay", "locks"), hello.features());
   }
 
   @Test
-  void theReleaseBeforeIsAcceptedWithoutANumber() {
+  void theLastReleaseIsAccepted() {
     assertEquals(0, bench.core.peers().protocolOf(B));
-    greet(1, List.of("compact"));
+    greet(2);
 
-    assertEquals(1, bench.core.peers().protocolOf(B));
+    assertEquals(2, bench.core.peers().protocolOf(B));
     assertEquals(List.of(), problemCodes());
   }
 
   @Test
-  void theNextReleaseIsAcceptedWithoutThoseNames() {
-    greet(3, List.of());
+  void theNextReleaseIsAccepted() {
+    greet(3);
 
     assertEquals(3, bench.core.peers().protocolOf(B));
     assertEquals(List.of(), problemCodes());
@@ -96,22 +61,22 @@ class ProtocolNumberTest {
 
   @Test
   void anOlderReleaseIsRefusedWithItsCommitUntilItIsUpgraded() {
-    greet(1, OF_RELEASE_0_5);
+    greet(1);
 
     assertFalse(bench.core.peers().isConnected(B));
     assertEquals(List.of("too-old"), problemCodes());
     String text = bench.core.problems().all().get(0).text();
-    assertTrue(text.contains("0.1.0+9843b2c") && text.contains("0.10 first"), text);
+    assertTrue(text.contains("0.1.0+9843b2c") && text.contains("0.11 first"), text);
     bench.advance(Duration.ofSeconds(2));
     assertEquals(List.of(B), bench.disconnects);
 
-    greet(1, NAMES);
+    greet(2);
     assertEquals(List.of(), problemCodes());
   }
 
   @Test
   void aNodeThatStartsAmongOlderOnesIsNotReadyUntilTheyAreGone() {
-    greet(1, OF_RELEASE_0_5);
+    greet(1);
     bench.advance(Duration.ofMinutes(1));
     assertTrue(readiness().waitingFor().get(0).contains("is too old"), readiness().toString());
 
@@ -122,7 +87,7 @@ class ProtocolNumberTest {
   @Test
   void anOlderNodeDoesNotTakeARunningOneOutOfService() {
     bench.advance(Duration.ofMinutes(1));
-    greet(1, OF_RELEASE_0_5);
+    greet(1);
 
     assertEquals(List.of("too-old"), problemCodes());
     assertEquals(Readiness.READY, readiness());

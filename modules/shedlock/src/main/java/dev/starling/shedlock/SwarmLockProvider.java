@@ -95,7 +95,7 @@ public final class SwarmLockProvider implements ExtensibleLockProvider, AutoClos
       return Optional.empty();
     } catch (LockException e) {
       return switch (e.reason()) {
-        case TAKEN, UNAVAILABLE, UNSUPPORTED -> skip(lock, String.valueOf(e.getMessage()));
+        case TAKEN, UNAVAILABLE -> skip(lock, String.valueOf(e.getMessage()));
         case FULL, NOT_ALLOWED -> throw e;
       };
     }

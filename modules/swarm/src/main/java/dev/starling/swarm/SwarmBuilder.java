@@ -24,7 +24,6 @@ import dev.starling.swarm.internal.SwarmNode;
 import dev.starling.swarm.internal.SwarmSettings;
 import dev.starling.swarm.internal.SwarmSettings.NamedStrategy;
 import dev.starling.swarm.internal.security.RightsInFile;
-import dev.starling.swarm.internal.text.RecordTextProperty;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -776,7 +775,6 @@ public final class SwarmBuilder {
   }
 
   private SwarmSettings settings() {
-    RecordTextProperty.refuse();
     Quorum votes = quorum == null ? TopologyConfig.DEFAULT.quorum() : quorum;
     if (leases != null && votes.size() > 1) {
       throw new IllegalArgumentException(

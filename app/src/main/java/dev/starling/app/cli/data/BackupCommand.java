@@ -11,7 +11,6 @@ import dev.starling.erldist.input.TypedValues;
 import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.support.WholeFiles;
 import dev.starling.server.backup.BackupException;
-import dev.starling.server.backup.BackupWriter;
 import dev.starling.server.internal.BackupReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -86,9 +85,8 @@ public final class BackupCommand extends AppCommand {
     return ExitCode.DONE;
   }
 
-  /** Release 0.10 answers in format 1 unless it is asked for another. */
   private String request() {
-    return "/api/v1/backup?format=" + BackupWriter.FORMAT + (incomplete ? "&incomplete=true" : "");
+    return "/api/v1/backup" + (incomplete ? "?incomplete=true" : "");
   }
 
   private LongConsumer progress() {

@@ -12,7 +12,6 @@ import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.server.backup.BackupException;
-import dev.starling.server.backup.BackupWriter;
 import dev.starling.server.internal.BackupReader;
 import dev.starling.server.internal.SavedValues;
 import java.io.IOException;
@@ -54,7 +53,7 @@ final class Inspection implements BackupReader.Content, SavedValues {
     ApiClient api = client.client();
     try {
       api.read(
-          "/api/v1/backup?incomplete=true&format=" + BackupWriter.FORMAT,
+          "/api/v1/backup?incomplete=true",
           body -> {
             try {
               readBackup(body);

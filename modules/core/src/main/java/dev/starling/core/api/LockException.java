@@ -14,11 +14,10 @@ public final class LockException extends StarlingException {
     FULL,
     /**
      * This node lacks {@link Right#WRITE}, or the swarm has no voters and no quorum was chosen. Or
-     * its settings cannot make an update of a map atomic.
+     * its settings cannot make an update of a map atomic, or the commander lacks that right for
+     * one.
      */
-    NOT_ALLOWED,
-    /** The commander runs a release that lacks what the call needs. */
-    UNSUPPORTED
+    NOT_ALLOWED
   }
 
   private final Reason reason;

@@ -26,9 +26,6 @@ import org.jspecify.annotations.Nullable;
  * messages of high priority, and the receivers behind one link take turns with each other.
  */
 public final class OutboxChannel implements Source {
-  /** A node of protocol 1 sends this through a relay, and uses sessions once it is confirmed. */
-  public static final Value QUESTION = Value.atom("$outbox");
-
   private final CommsConfig config;
   private final CommsPeers peers;
   private final PeerView connected;

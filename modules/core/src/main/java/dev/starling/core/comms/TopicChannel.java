@@ -157,11 +157,7 @@ public final class TopicChannel {
       }
       long number = critical.number();
       for (Value body : critical.bodies()) {
-        session.handleAtOnce(
-            number++,
-            () ->
-                OutboxChannel.QUESTION.equals(body)
-                    || receiver.take(from, via, Priority.CRITICAL, body));
+        session.handleAtOnce(number++, () -> receiver.take(from, via, Priority.CRITICAL, body));
       }
     }
   }

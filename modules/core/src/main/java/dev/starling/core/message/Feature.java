@@ -1,6 +1,5 @@
 package dev.starling.core.message;
 
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -42,8 +41,6 @@ public enum Feature {
 
   /** Returns the names that an ordinary node announces. */
   public static List<String> wireNames() {
-    List<String> names = new ArrayList<>(ProtocolNumber.NAMES_FOR_FIRST);
-    names.addAll(List.of(OVERLAY.wireName, VIEWS.wireName, LOCKS.wireName));
-    return names;
+    return List.of(OVERLAY.wireName, VIEWS.wireName, LOCKS.wireName);
   }
 }

@@ -32,7 +32,7 @@ public sealed interface Message
 
   /** Returns the lowest {@link ProtocolNumber} of a neighbor that is sent this message. */
   default int sinceProtocol() {
-    return ProtocolNumber.FIRST;
+    return ProtocolNumber.OLDEST;
   }
 
   /**

@@ -93,7 +93,7 @@ public sealed interface SessionMessage extends Message {
 
     @Override
     public void check(MessageCheck check) {
-      check.range("protocol", protocol, ProtocolNumber.FIRST, Integer.MAX_VALUE);
+      check.range("protocol", protocol, ProtocolNumber.UNNUMBERED, Integer.MAX_VALUE);
       check.incarnation("incarnation", incarnation);
       seen.ifPresent(known -> check.incarnation("seen", known));
       if (labels != null) {

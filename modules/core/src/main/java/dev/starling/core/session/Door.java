@@ -3,7 +3,6 @@ package dev.starling.core.session;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Value;
-import dev.starling.core.comms.OutboxChannel;
 import dev.starling.core.grant.Grants;
 import dev.starling.core.label.LabelSnapshot;
 import dev.starling.core.message.CommsMessage.Critical;
@@ -276,7 +275,7 @@ final class Door {
 
   private static boolean passes(Value body, Predicate<Envelope> granted) {
     Envelope envelope = Envelope.of(body);
-    return envelope == null ? OutboxChannel.QUESTION.equals(body) : granted.test(envelope);
+    return envelope != null && granted.test(envelope);
   }
 
   private static @Nullable Relayed carrying(Relayed outer, @Nullable Relayable content) {

@@ -59,7 +59,7 @@ class UnbelievableMessagesBeamTest {
     beam.eval("[pong = net_adm:ping(N) || N <- All]");
     beam.eval(
         "Tell(hello, #{incarnation => Now, release => <<\"1\">>, versions => [1],"
-            + " features => [<<\"overlay\">>, <<\"comms\">>, <<\"topology\">>]})");
+            + " protocol => 2, features => [<<\"overlay\">>]})");
   }
 
   private StarlingProcess starling(String name) throws IOException {
@@ -142,9 +142,7 @@ class UnbelievableMessagesBeamTest {
             + " vector => [{<<\"a@127.0.0.1\">>, High, 1}]})");
     beam.eval("Tell(topology_refusal, #{term => 1, seq => 1, promised => High})");
     beam.eval("Tell(topology_told, #{seq => 1, promised => High, memory => kept, voters => 3})");
-    beam.eval(
-        "Tell(topology_claim, #{term => High, seq => 1, birth => 1, won => true, seats => [],"
-            + " admitted => 0})");
+    beam.eval("Tell(topology_claim, #{term => High, seq => 1, birth => 1, won => true})");
     beam.eval("Tell(topology_release, #{term => High})");
     assertBothWrite("two");
     assertTrue(a.metric("starling_messages_malformed_total") >= 6, a::output);

@@ -253,7 +253,7 @@ final class LocksEndpoint {
           case TAKEN -> HttpStatus.CONFLICT;
           case NOT_ALLOWED -> HttpStatus.FORBIDDEN;
           case FULL -> HttpStatus.INSUFFICIENT_STORAGE;
-          case UNAVAILABLE, UNSUPPORTED -> HttpStatus.SERVICE_UNAVAILABLE;
+          case UNAVAILABLE -> HttpStatus.SERVICE_UNAVAILABLE;
         },
         WriteRequests.sentence(LockAdvice.forClient(refused)) + more);
   }

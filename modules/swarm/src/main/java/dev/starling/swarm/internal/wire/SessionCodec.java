@@ -89,9 +89,7 @@ final class SessionCodec {
   private static void encodeHello(Hello hello, FieldWriter out) {
     out.put("incarnation", hello.incarnation());
     hello.seen().ifPresent(seen -> out.put("seen", seen));
-    if (hello.protocol() != ProtocolNumber.FIRST) {
-      out.put("protocol", hello.protocol());
-    }
+    out.put("protocol", hello.protocol());
     out.put("release", hello.release());
     out.put("features", hello.features());
     if (!hello.swarm().isEmpty()) {
@@ -133,7 +131,7 @@ final class SessionCodec {
     String swarm = in.get("swarm") == null ? "" : in.text("swarm");
     Term labels = in.get("labels");
     Term leaf = in.get("leaf");
-    long protocol = in.get("protocol") == null ? ProtocolNumber.FIRST : in.integer("protocol");
+    long protocol = in.get("protocol") == null ? ProtocolNumber.UNNUMBERED : in.integer("protocol");
     if (protocol != (int) protocol) {
       throw new FieldException("protocol has more than 32 bits");
     }

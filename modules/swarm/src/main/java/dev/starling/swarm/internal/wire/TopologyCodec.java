@@ -49,7 +49,6 @@ final class TopologyCodec {
                 out.put("seq", request.number());
                 out.put("birth", request.birth());
                 out.put("won", request.won());
-                putForFirstProtocol(out);
                 putUnlessZero(out, "lease", request.leaseMillis());
                 VotersCodec.put(out, request.voters());
                 if (request.verdict() != VoteMessage.Verdict.NONE) {
@@ -73,7 +72,6 @@ final class TopologyCodec {
               (granted, out) -> {
                 out.put("term", granted.term());
                 out.put("seq", granted.number());
-                putForFirstProtocol(out);
                 putUnlessZero(out, "lease", granted.leaseMillis());
                 putUnlessZero(out, "voter", granted.voter());
               },
@@ -233,12 +231,6 @@ final class TopologyCodec {
         constant(Profile.Stage.class, "stage", in.get("stage")),
         VotersCodec.get(in),
         NotesCodec.get(in));
-  }
-
-  /** A node of protocol 1 demands these fields, and has no use for their content. */
-  private static void putForFirstProtocol(FieldWriter out) {
-    out.put("seats", ListTerm.EMPTY);
-    out.put("admitted", 0);
   }
 
   private static void putUnlessZero(FieldWriter out, String key, long value) {

@@ -38,7 +38,6 @@ class PeerInputTest {
   /** Fields in which any number is valid. */
   private static final Set<String> ANY =
       Set.of(
-          "admitted",
           "digest",
           "vector_digest",
           "checksum",
