@@ -110,7 +110,7 @@ public interface Overlay {
   /** Removes a waypoint. Completes with false if there was none. */
   CompletionStage<Boolean> removeWaypoint(String id);
 
-  /** Adds or replaces an annotation. */
+  /** Adds or replaces an annotation. Fails if the id begins with U+001F, which is reserved. */
   CompletionStage<Void> addAnnotation(String id, Value.Dictionary annotation);
 
   /** Removes an annotation. Completes with false if there was none. */

@@ -65,7 +65,10 @@ public final class OverlaySnapshot {
   /** Returns the entry of that kind and id, or null if there is none. */
   public Value.@Nullable Dictionary get(OverlayKind kind, String id) {
     OverlayKey key = new OverlayKey(kind, id);
-    return index == null || key.isShared() ? store.get(key) : index.apply(kind).get(id);
+    if (key.isShared()) {
+      return null; // It is stored as an annotation, but is none.
+    }
+    return index == null ? store.get(key) : index.apply(kind).get(id);
   }
 
   /** Returns a copy of all entities by id, in no particular order. */

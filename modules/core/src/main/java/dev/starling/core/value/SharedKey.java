@@ -37,6 +37,14 @@ public record SharedKey(SharedKind kind, String collection, String key) {
         && key.id().charAt(0) == MARK;
   }
 
+  /** Returns the error for an annotation that has such an id as {@link #isShared} recognizes. */
+  public static OverlayException reservedId() {
+    return new OverlayException(
+        Reason.BAD_ID,
+        "the id of an annotation must not begin with U+001F, which is reserved for maps, sets and"
+            + " counters");
+  }
+
   /** Returns the place of an entry; null if it belongs to no collection. */
   public static @Nullable SharedKey of(OverlayKey key) {
     String id = key.id();

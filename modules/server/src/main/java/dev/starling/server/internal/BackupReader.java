@@ -327,6 +327,9 @@ public final class BackupReader {
     if (!(stored instanceof Value.Dictionary map)) {
       throw new IllegalArgumentException("the value is not an object");
     }
+    if (line.id != null && SharedKey.isShared(key) && !isSavedById(key, map, line.hidden)) {
+      throw SharedKey.reservedId();
+    }
     if (history == null) {
       if (!skipsHistory || !line.hidden) {
         content.value(key, map);
@@ -347,6 +350,20 @@ public final class BackupReader {
       values.saved(key, map, writtenMillis, line.hidden);
     }
     entries += line.hidden ? 0 : 1;
+  }
+
+  /**
+   * Returns whether a node would have saved a reserved id in the line of an annotation. Besides
+   * hidden entries, it does so for a value in a map or set that no line of those kinds can hold.
+   */
+  private boolean isSavedById(OverlayKey key, Value.Dictionary stored, boolean hidden) {
+    SharedKey place = SharedKey.of(key);
+    SharedEntry entry = SharedEntry.of(stored);
+    boolean isOfAnotherForm =
+        place != null
+            && place.kind() != SharedKind.COUNTER
+            && (entry == null || !entry.toStored().equals(stored));
+    return format > 1 && (hidden || isOfAnotherForm);
   }
 
   private static OverlayKey key(String kind, Line line) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
@@ -495,6 +496,33 @@ class BackupTest {
               }
             });
     return content;
+  }
+
+  @Test
+  void aLineOfAnAnnotationWritesNoMapAndNoHiddenEntry() throws Exception {
+    Swarm b = node("b");
+    for (String id : List.of("\\u001fmm\\u001fk", "\\u001ft\\u001f9/0", "\\u001fchits\\u001fw@h")) {
+      String line =
+          "{\"kind\":\"annotation\",\"id\":\"" + id + "\",\"value\":{\"value\":1},\"by\":[0,1,1]";
+      for (String backup :
+          List.of(
+              whole(1, "{\"backup\":1}", line + "}"),
+              whole(0, "{\"backup\":1}", line + ",\"hidden\":true}"),
+              whole(1, "{\"backup\":2}", writer("w@h", 1, 1), line + "}"))) {
+        Exception e = assertThrows(BackupException.class, () -> restore(b, backup, Mode.FILL));
+        assertTrue(e.getMessage().contains("U+001F"), e.getMessage());
+      }
+    }
+    assertEquals(0, b.overlay().snapshot().size());
+  }
+
+  @Test
+  void aValueOfAnotherFormUnderTheKeyOfAMapSurvives() throws Exception {
+    Swarm a = node("a");
+    done(a.overlay().raw().put(new OverlayKey(OverlayKind.ANNOTATION, "\u001fmm\u001fk"), EXACT));
+    Swarm b = node("b");
+    restore(b, backup(a), Mode.FILL);
+    assertEquals(List.of(EXACT), List.copyOf(values(b).values()));
   }
 
   @Test

@@ -47,6 +47,18 @@ class KeepLocalTest {
   }
 
   @Test
+  void theIdOfAnAnnotationReachesNoMapWithOrWithoutIt() {
+    try (var node = new ServedNode(it -> it)) {
+      node.call(204, "PUT maps/m/real", "1");
+      String path = " overlay/annotations/%1Fmm%1F";
+      node.assertRefused(422, "U+001F", "PUT" + path + "forged", "{\"value\":2}");
+      node.assertRefused(422, "U+001F", "PUT" + path + "forged?keepLocal=true", "{\"value\":2}");
+      node.assertRefused(422, "U+001F", "DELETE" + path + "real", "");
+      assertEquals("{\"real\":1}", node.get("maps/m").toString());
+    }
+  }
+
+  @Test
   void refusesWhatItCannotDo() {
     try (var node = new ServedNode(it -> it)) {
       node.assertRefused(422, "keepLocal", PUT + "&ack=all", "1");

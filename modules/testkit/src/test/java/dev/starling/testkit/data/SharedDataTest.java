@@ -1,6 +1,7 @@
 package dev.starling.testkit.data;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +9,7 @@ import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueException;
+import dev.starling.swarm.Overlay;
 import dev.starling.swarm.SharedCounter;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SharedSet;
@@ -18,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -93,6 +97,34 @@ class SharedDataTest {
 
     assertThrows(ValueException.class, () -> prices("a").get("ACME"));
     assertEquals(Map.of(), prices("a").entries());
+  }
+
+  @Test
+  void theIdOfAnAnnotationReachesNoEntryOfACollection() {
+    prices("a").put("ACME", new Price("EUR", 5));
+    hits("a").add(1);
+    swarm.advance(SECOND);
+    Overlay overlay = swarm.node("a").overlay();
+    List<String> ids = new ArrayList<>(List.of("\u001fmprices\u001fnew", "\u001f"));
+    overlay.snapshot().store().forEachKey(key -> ids.add(key.id()));
+    assertTrue(ids.size() >= 4, ids.toString());
+    var before = overlay.snapshot().vector();
+
+    for (String id : ids) {
+      assertNull(overlay.snapshot().annotation(id));
+      for (CompletionStage<?> write :
+          List.of(
+              overlay.addAnnotation(id, Value.map(Map.of("value", Value.of(1)))),
+              overlay.removeAnnotation(id))) {
+        Throwable why = assertThrows(CompletionException.class, write.toCompletableFuture()::join);
+        assertEquals(OverlayException.Reason.BAD_ID, ((OverlayException) why.getCause()).reason());
+      }
+    }
+    assertEquals(before, overlay.snapshot().vector());
+
+    overlay.addAnnotation("a\u001f", Value.map(Map.of()));
+    overlay.updateEntity("\u001fa", Value.map(Map.of()));
+    assertEquals(2, overlay.annotations().size() + overlay.entities().size());
   }
 
   @Test

@@ -86,6 +86,8 @@ class FaultyLeafTest extends RestrictedFleet {
             Item.removal(key("limits"), HybridClock.MAX_STAMP),
             Item.removal(key("wages"), 0),
             item(new OverlayKey(OverlayKind.ANNOTATION, "note"), "x"),
+            item(new OverlayKey(OverlayKind.ANNOTATION, "\u001fvown\u001fk"), "x"),
+            item(new OverlayKey(OverlayKind.ANNOTATION, "\u001fcown\u001fk"), "x"),
             item(key("own"), "x".repeat(5_000)),
             new Item(key("own"), 1, Value.map(List.of(), List.of()), 0, null));
     items.forEach(item -> write(1, ++number, item));
@@ -98,6 +100,15 @@ class FaultyLeafTest extends RestrictedFleet {
     assertEquals(2, swarm.node(A).overlay().snapshot().size());
     assertFalse(answers.toString().contains("secret"));
     assertTrue(swarm.node(A).problems().toString().contains("write-forbidden"));
+  }
+
+  @Test
+  void anAnnotationWritesNoMapAlthoughThatIsGranted() {
+    Value.Dictionary value = new SharedEntry(Value.of("x"), 0).toStored();
+    var write = swarm.node(TRUCK).overlay().addAnnotation(key("own").id(), value);
+    settle();
+    assertTrue(write.toCompletableFuture().isCompletedExceptionally());
+    assertMap(Map.of(), "own", TRUCK);
   }
 
   @Test

@@ -64,6 +64,20 @@ class RaxolClientBeamTest {
   }
 
   @Test
+  void theIdOfAnAnnotationReachesNoMap() {
+    var tokens = jvm.map("tokens", String.class, String.class);
+    tokens.put("real", "ann").toCompletableFuture().join();
+    elixir.eval("id = <<31, \"mtokens\", 31, \"real\">>; forged = %{\"value\" => \"eve\"}");
+
+    check(":error", "call.(:starling, {:get, :annotation, id})");
+    check(":error", "elem(call.(:starling, {:put, :annotation, id, forged}), 0)");
+    check(":error", "elem(call.(:starling, {:delete, :annotation, id}), 0)");
+    elixir.eval("rpc.(Raxol.Swarm.TacticalOverlay, :add_annotation, [id, forged])");
+    check(":ok", "call.(:starling, {:put, :annotation, \"later\", %{}})");
+    assertEquals("{real=ann}", tokens.entries().toString());
+  }
+
+  @Test
   void nodeMonitor() throws Exception {
     elixir.eval("m = Raxol.Swarm.NodeMonitor");
     check("[:\"app@127.0.0.1\"]", "call.(m, :list_healthy)");

@@ -4,6 +4,7 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Value;
 import dev.starling.core.value.OverlayLimits;
+import dev.starling.core.value.SharedKey;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
@@ -97,7 +98,11 @@ record OverlayWriteEndpoint(HttpMethod method, String path, NodeHandle node, Act
     Value.Dictionary value = WriteRequests.body(exchange);
     KeepLocal keep = KeepLocal.of(exchange, swarm);
     if (keep != null) {
-      keep.write(new OverlayKey(OverlayKind.ANNOTATION, id), value);
+      OverlayKey key = new OverlayKey(OverlayKind.ANNOTATION, id);
+      if (SharedKey.isShared(key)) {
+        throw WriteRequests.refusal(SharedKey.reservedId());
+      }
+      keep.write(key, value);
     } else {
       WriteAck.of(exchange).write(overlay, overlay::withAck, it -> it.addAnnotation(id, value));
     }

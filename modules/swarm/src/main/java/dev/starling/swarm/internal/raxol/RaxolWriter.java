@@ -3,6 +3,7 @@ package dev.starling.swarm.internal.raxol;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.HybridClock;
 import dev.starling.crdt.Write;
 import dev.starling.erldist.callback.BackgroundLogger;
@@ -55,8 +56,9 @@ final class RaxolWriter {
     return last != null ? last.value : stored(key);
   }
 
+  /** An annotation of Raxol can have the id of a map's entry, which it must not get in return. */
   private Value.@Nullable Dictionary stored(OverlayKey key) {
-    return overlay.snapshot().store().get(key);
+    return SharedKey.isShared(key) ? null : overlay.snapshot().store().get(key);
   }
 
   /** Returns the stamp of the write behind {@link #current}; null if it has none yet. */

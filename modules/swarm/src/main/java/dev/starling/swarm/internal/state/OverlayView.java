@@ -175,17 +175,27 @@ public final class OverlayView implements Overlay {
 
   private CompletionStage<Void> put(OverlayKind kind, String id, Value.Dictionary value) {
     OverlayKey key = key(kind, id);
-    return writes.put(key, present(value), drafts(key, value));
+    return SharedKey.isShared(key)
+        ? refuseId()
+        : writes.put(key, present(value), drafts(key, value));
   }
 
   private CompletionStage<Boolean> remove(OverlayKind kind, String id) {
     OverlayKey key = key(kind, id);
-    return writes.remove(key, drafts(key, null));
+    return SharedKey.isShared(key) ? refuseId() : writes.remove(key, drafts(key, null));
   }
 
-  /** An annotation with the id of an entry of a collection is not listed among the annotations. */
+  /** Fails as a write with any other bad id does, so that it is logged if nobody reads that. */
+  private <T> CompletionStage<T> refuseId() {
+    return writes.write(
+        0,
+        (overlay, now, outcome) -> {
+          throw SharedKey.reservedId();
+        });
+  }
+
   private List<Draft> drafts(OverlayKey key, Value.@Nullable Dictionary value) {
-    return SharedKey.isShared(key) ? List.of() : List.of(index.draft(key, value));
+    return List.of(index.draft(key, value));
   }
 
   private static OverlayKey key(OverlayKind kind, String id) {

@@ -2,6 +2,7 @@ package dev.starling.swarm.internal.raxol;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OverlayKey;
@@ -57,6 +58,18 @@ class RaxolWriterTest {
 
   private void store(int number) {
     store = store.apply(Delta.of(store.put(Replica.of("a@host", 1), 1, KEY, note(number))));
+  }
+
+  /** Otherwise an annotation with this id would get the map's value in return. */
+  @Test
+  void showsNoEntryOfAMap() {
+    OverlayKey ofMap = new OverlayKey(OverlayKind.ANNOTATION, "\u001fmtokens\u001freal");
+    store = store.apply(Delta.of(store.put(Replica.of("a@host", 1), 1, ofMap, note(1))));
+    writer.write(ofMap, RaxolRecords.of(ofMap, note(2)));
+    writes.get(0).completeExceptionally(new IllegalArgumentException("a bad id"));
+
+    assertNull(writer.current(ofMap));
+    assertTrue(writer.wasRefused(ofMap));
   }
 
   @Test
