@@ -96,6 +96,19 @@ final class LocalUsersTest {
     }
   }
 
+  @Test
+  void aNodeWhoseUserStandsForAllUnmappedOnesAsksForItsToken() throws Exception {
+    List<String> nobody = List.of("unshare", "-U", "--map-user=65534", "--map-group=65534");
+    assumeTrue(run(nobody, "echo", "ok").equals("ok\n"), "unshare -U does not work");
+    try (SmallJvm node = SmallJvm.node(home, nobody)) {
+      String url = node.fact("http");
+      assertEquals("401", status(SERVICE, url + "/api/v1/backup"));
+      try (SmallJvm command = new SmallJvm(home, nobody, "topology", "--url", url)) {
+        assertEquals(0, command.exitCode(), command.output());
+      }
+    }
+  }
+
   private static String status(List<String> user, String... arguments) throws Exception {
     List<String> curl = new ArrayList<>(user);
     curl.addAll(List.of("curl", "-qs", "--noproxy", "*", "-m30", "-o/dev/null", "-w%{http_code}"));

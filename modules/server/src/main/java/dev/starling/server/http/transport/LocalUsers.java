@@ -22,6 +22,9 @@ final class LocalUsers {
   private static final String ROOT = "0";
   private static final String LISTENING = "0A";
 
+  /** The length of a range of user ids that leaves none out. */
+  private static final String ALL_USERS = "4294967295";
+
   /** A socket of IPv6 that uses IPv4 has this before the address. */
   private static final String MAPPED = "0".repeat(16) + hex(new byte[] {0, 0, -1, -1});
 
@@ -41,11 +44,25 @@ final class LocalUsers {
     this.ownUser = ownUser;
   }
 
-  /** Returns null if the system does not even list this socket, and so cannot tell users. */
+  /** Returns null if the system cannot tell the user of this socket from others. */
   static @Nullable LocalUsers at(HttpSocket socket) {
     String own = column(socket.address());
     Row row = find(own, it -> isAt(it.local, own) && it.state.equals(LISTENING));
-    return row == null ? null : new LocalUsers(row.user);
+    return row == null || standsForOthers(row.user) ? null : new LocalUsers(row.user);
+  }
+
+  /** A user namespace shows all users that it does not map under one number, that of "nobody". */
+  private static boolean standsForOthers(String user) {
+    return user.equals(firstLine("/proc/sys/kernel/overflowuid", "65534"))
+        && !firstLine("/proc/self/uid_map", ALL_USERS).endsWith(ALL_USERS);
+  }
+
+  private static String firstLine(String file, String ifUnreadable) {
+    try {
+      return Files.readAllLines(Path.of(file)).stream().findFirst().orElse("");
+    } catch (IOException e) {
+      return ifUnreadable; // A sandbox can hide /proc/sys, and a kernel can lack namespaces.
+    }
   }
 
   /** Returns whether the client is root or the user of this process. */
