@@ -17,7 +17,11 @@ import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.IntegerTerm;
 import dev.starling.erldist.term.TupleTerm;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -127,6 +131,35 @@ class ConnectTest {
       b.handler.awaitEvents("connected c@127.0.0.1");
       assertEquals(List.of(), a.handler.events);
     }
+  }
+
+  @Test
+  void aPeerThatEndsJustBeforeItsAcknowledgementIsNotBlamedForItsCookie() throws IOException {
+    try (TestNode a = TestNode.start("a@127.0.0.1");
+        TestNode b = TestNode.start("b@127.0.0.1")) {
+      CompletionStage<Connection> dial;
+      Socket caller;
+      try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        a.ports.put(b.name, port.getLocalPort());
+        dial = a.endpoint.connect(b.name);
+        caller = port.accept();
+      }
+      try (caller;
+          Socket callee = new Socket(InetAddress.getLoopbackAddress(), b.endpoint.port())) {
+        passMessage(caller, callee); // The name.
+        passMessage(callee, caller); // The status.
+        passMessage(callee, caller); // The challenge.
+        assertTrue(caller.getInputStream().read() >= 0, "the reply");
+      }
+      assertEquals(ConnectFailure.REFUSED, Await.failure(dial).failure());
+    }
+  }
+
+  private static void passMessage(Socket from, Socket to) throws IOException {
+    byte[] length = from.getInputStream().readNBytes(2);
+    to.getOutputStream().write(length);
+    to.getOutputStream()
+        .write(from.getInputStream().readNBytes(ByteBuffer.wrap(length).getShort()));
   }
 
   @Test

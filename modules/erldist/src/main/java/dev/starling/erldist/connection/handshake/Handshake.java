@@ -27,6 +27,7 @@ public abstract sealed class Handshake permits Initiator, Acceptor {
 
   private int lengthBytes = HandshakeMessages.LENGTH_BYTES;
   private boolean over;
+  private boolean closedByPeer;
   private Resumption resumption = Resumption.off();
 
   /** Must be called before the first message. */
@@ -112,6 +113,7 @@ public abstract sealed class Handshake permits Initiator, Acceptor {
   final List<HandshakeEffect> peerClosed() {
     List<HandshakeEffect> effects = new ArrayList<>(1);
     if (!over) {
+      closedByPeer = true;
       ConnectFailure failure = failureWhenClosed();
       String why =
           failure == ConnectFailure.COOKIE_REJECTED ? ": the cookies differ" + SAME_COOKIE : "";
@@ -127,6 +129,11 @@ public abstract sealed class Handshake permits Initiator, Acceptor {
       fail(effects, ConnectFailure.STALLED, expectedMessage() + " did not come in time");
     }
     return effects;
+  }
+
+  /** Returns whether the handshake has failed because its socket ended. */
+  public final boolean wasClosedByPeer() {
+    return closedByPeer;
   }
 
   final boolean isOver() {

@@ -98,6 +98,9 @@ final class Dial implements HandshakeHandler.Listener {
   /** The cookies that the peer has not refused. */
   private List<Cookie> cookies;
 
+  /** Whether the peer has closed a socket in answer to the last of them. */
+  private boolean suspectsCookie;
+
   /** Number of the current attempt. Results of earlier attempts are ignored. */
   private int attempt;
 
@@ -522,6 +525,12 @@ final class Dial implements HandshakeHandler.Listener {
     } else if (failure == ConnectFailure.COOKIE_REJECTED && cookies.size() > 1) {
       cookies = cookies.subList(1, cookies.size());
       connect();
+    } else if (failure == ConnectFailure.COOKIE_REJECTED
+        && !suspectsCookie
+        && Objects.requireNonNull(initiator).wasClosedByPeer()) {
+      // A peer rejects a cookie by closing the socket, but so does one that ends at this moment.
+      suspectsCookie = true;
+      connect();
     } else {
       String other = initiator == null ? null : initiator.answeredAs();
       end(failure, message, other == null ? List.of() : List.of(other));
@@ -605,6 +614,7 @@ final class Dial implements HandshakeHandler.Listener {
     deadline.cancel(false);
     deadline = startDeadline();
     plain = false;
+    suspectsCookie = false;
     cookies = settings.cookies().get();
     if (targets.nextAddress()) {
       connect();
