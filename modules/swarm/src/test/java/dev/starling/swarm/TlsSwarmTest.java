@@ -8,6 +8,7 @@ import dev.starling.core.api.Problem;
 import dev.starling.core.api.Rights;
 import dev.starling.core.api.Value;
 import dev.starling.erldist.certificate.PrivateAuthority;
+import dev.starling.erldist.connection.Await;
 import dev.starling.erldist.support.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -166,6 +167,47 @@ class TlsSwarmTest {
         awaitProblems(requiring, Problem.Kind.RIGHTS, List.of());
         awaitProblems(preferring, Problem.Kind.RIGHTS, List.of(plain));
       }
+    }
+  }
+
+  @Test
+  @Tag("full")
+  void aRegisterNamesTheParkedLeavesThatRequiredTlsWouldLockOut(@TempDir Path data)
+      throws Exception {
+    Rights rights = Rights.parse("depot@* all\nbus*@* restricted\nfull@* send-own");
+    SwarmBuilder depot =
+        node("depot", TlsMode.PREFER).rights(rights).register("vehicles").dataDirectory(data);
+    authority.issue("bus1@" + HOST, List.of(), Duration.ofDays(1));
+    try (Swarm base = depot.start()) {
+      visit(base, leaf("bus1@" + HOST).rights(rights));
+      visit(base, node("bus1").rights(rights)); // It has lost its certificate.
+      visit(base, node("bus2", TlsMode.REQUIRE).rights(rights));
+      visit(base, node("full", TlsMode.REQUIRE));
+    }
+    String prefers = "rights [restricted-without-tls]";
+    try (Swarm base = depot.start()) {
+      awaitPlainNodes(base, List.of("registered leaves"));
+      awaitProblems(
+          base,
+          Problem.Kind.RIGHTS,
+          List.of("restricted leaves [certificate-binds-no-name]", prefers));
+      String texts = base.problems().toString();
+      assertTrue(texts.contains("of bus1@127.0.0.1 had no TLS"), texts);
+      assertTrue(texts.contains("used by bus2@127.0.0.1;"), texts);
+
+      visit(base, leaf("bus1@" + HOST).rights(rights));
+      base.map("vehicles", String.class, Value.class).remove("bus2@" + HOST);
+      awaitPlainNodes(base, List.of());
+      awaitProblems(base, Problem.Kind.RIGHTS, List.of(prefers));
+    }
+  }
+
+  private static void visit(Swarm base, SwarmBuilder vehicle) throws Exception {
+    try (Swarm leaf = vehicle.leaf(true).start()) {
+      connect(leaf, base);
+      Await.until(
+          "the base has answered a ping, and so has read the hello",
+          () -> leaf.monitor().all().stream().anyMatch(node -> !node.rtt().isEmpty()));
     }
   }
 

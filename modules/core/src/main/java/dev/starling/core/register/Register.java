@@ -103,6 +103,11 @@ public final class Register implements PeerListener, Timed {
     return watch.certificatesDue();
   }
 
+  /** Returns the leaves without a certificate of their own, also those that are parked. */
+  public UnprovenLeaves unproven() {
+    return watch.unproven();
+  }
+
   @Override
   public void handleGreeted(Now now, Greeting greeting) {
     String node = greeting.node();

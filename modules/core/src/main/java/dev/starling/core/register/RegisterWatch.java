@@ -57,6 +57,7 @@ final class RegisterWatch {
   private final Judge judge;
   private final NavigableMap<String, LeafCertificate> certificates = new TreeMap<>();
   private final NavigableSet<String> foreignKeys = new TreeSet<>();
+  private final UnprovenLeaves unproven = new UnprovenLeaves();
   private final Walk walk;
 
   /** A restore changes all entries in one step, so they are read later, in slices. */
@@ -97,10 +98,17 @@ final class RegisterWatch {
     return certificatesDue;
   }
 
-  /** The warning must not depend on a write, which a full store would refuse. */
+  UnprovenLeaves unproven() {
+    return unproven;
+  }
+
+  /** The warnings must not depend on a write, which a full store would refuse. */
   void handleShown(String node, @Nullable LeafCertificate certificate) {
     if (certificate != null && certificates.size() < SwarmSize.NODES) {
       certificates.putIfAbsent(node, certificate);
+    }
+    if (unproven.size() < SwarmSize.NODES) {
+      unproven.put(node, certificate);
     }
   }
 
@@ -124,6 +132,11 @@ final class RegisterWatch {
     RegisterEntry entry = RegisterEntry.ofStored(stored);
     LeafCertificate certificate = entry == null ? null : entry.connection().certificate();
     certificates.compute(node, (same, before) -> certificate);
+    if (entry == null) {
+      unproven.remove(node);
+    } else {
+      unproven.put(node, certificate);
+    }
     if (stored != null && entry == null) {
       foreignKeys.add(node);
     } else {

@@ -17,6 +17,7 @@ import dev.starling.core.port.EventSink;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.register.Register;
 import dev.starling.erldist.connection.NodeName;
+import dev.starling.erldist.connection.contract.Connection;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.ErlNodeBuilder;
 import dev.starling.swarm.EpmdMode;
@@ -271,10 +272,15 @@ final class NodeParts {
     core.sessions().limitLeaves(room);
     Register register = core.register();
     if (register != null && certificates != null) {
-      register.useCertificates(new RegisteredCertificates(certificates));
+      register.useCertificates(new RegisteredCertificates(certificates, this::isPlain));
     }
     core.monitor().places().limitLeaves(room.maxListed());
     return core;
+  }
+
+  private boolean isPlain(String peer) {
+    Connection connection = node.connection(peer);
+    return connection != null && !connection.peer().encrypted();
   }
 
   /**

@@ -188,10 +188,14 @@ public final class SwarmNode implements Swarm, HostedNode {
       parts.disk.start(loop::diskAnswered);
     }
     CertificateWatch certificates =
-        parts.certificates == null ? null : new CertificateWatch(parts.certificates, loop);
+        parts.certificates == null
+            ? null
+            : new CertificateWatch(
+                parts.certificates,
+                loop,
+                node -> RightsAccess.of(parts.permissions.rights()).isRestricted(node));
     if (certificates != null && settings.security().requiresTls() && !settings.identity().leaf()) {
-      certificates.requireOwnCertificates(
-          node -> RightsAccess.of(parts.permissions.rights()).isRestricted(node));
+      certificates.requireOwnCertificates();
     }
     try {
       parts.node.start().toCompletableFuture().join();

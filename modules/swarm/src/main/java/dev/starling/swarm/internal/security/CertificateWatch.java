@@ -3,6 +3,7 @@ package dev.starling.swarm.internal.security;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.ProblemCause;
+import dev.starling.core.register.Register;
 import dev.starling.swarm.internal.host.WatchedFile;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import io.netty.util.concurrent.EventExecutor;
@@ -31,6 +32,7 @@ public final class CertificateWatch {
 
   private final WatchedIdentity certificates;
   private final CoreLoop loop;
+  private final Predicate<String> isRestricted;
   private final LockedOut lockedOut;
   private final Set<String> reported = new HashSet<>();
 
@@ -40,18 +42,25 @@ public final class CertificateWatch {
   private final Set<String> due = new HashSet<>();
   private final SortedSet<String> unboundNames = new TreeSet<>();
 
-  public CertificateWatch(WatchedIdentity certificates, CoreLoop loop) {
+  private Set<String> unboundInRegister = Set.of();
+  private boolean requiresOwn;
+
+  public CertificateWatch(
+      WatchedIdentity certificates, CoreLoop loop, Predicate<String> isRestricted) {
+    this.isRestricted = isRestricted;
     this.certificates = certificates;
     this.loop = loop;
     this.lockedOut = new LockedOut(certificates);
   }
 
   /**
-   * Refuses these nodes unless their certificates are their own. Call it before the node listens.
+   * Refuses restricted leaves unless their certificates are their own. Call it before a base that
+   * requires TLS listens.
    */
-  public void requireOwnCertificates(Predicate<String> nodes) {
+  public void requireOwnCertificates() {
+    requiresOwn = true;
     certificates.requireOwn(
-        nodes,
+        isRestricted,
         leaf -> loop.input((core, now) -> UnboundLeaves.showRefused(core.problems(), now, leaf)));
   }
 
@@ -73,8 +82,17 @@ public final class CertificateWatch {
         certificates.files.ownPath().stream().map(OwnPath.Dates::of).toList());
     lockedOut.review(core, now);
     WatchedFile.CERTIFICATES.show(core.problems(), now.epochMillis(), certificates.files.failure());
+    // Once TLS is required, a refused leaf gets its own problem when it calls.
+    Register register = requiresOwn ? null : core.register();
+    if (register != null) {
+      UnboundLeaves.showPlain(core.problems(), now.epochMillis(), register.unproven().plain());
+      unboundInRegister = register.unproven().unbound();
+    }
     if (unchecked.isEmpty()) {
       unchecked.addAll(certificates.peers.keySet());
+      unboundInRegister.stream()
+          .filter(node -> !certificates.peers.containsKey(node))
+          .forEach(unchecked::add);
       due.clear();
       unboundNames.clear();
     }
@@ -85,6 +103,9 @@ public final class CertificateWatch {
     Instant time = Instant.ofEpochMilli(now.epochMillis());
     for (int i = 0; i < SLICE && !unchecked.isEmpty(); i++) {
       String node = unchecked.remove();
+      if (unboundInRegister.contains(node) && isRestricted.test(node)) {
+        unboundNames.add(node);
+      }
       WatchedIdentity.Shown shown = certificates.peers.get(node);
       if (shown == null) {
         continue;

@@ -6,20 +6,26 @@ import java.math.BigInteger;
 import java.security.cert.X509CRL;
 import java.time.Instant;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Tells the register what the TLS of its node knows. Only for the event loop. */
 public final class RegisteredCertificates implements LeafCertificate.Source {
   private final WatchedIdentity identity;
+  private final Predicate<String> isPlain;
 
-  public RegisteredCertificates(WatchedIdentity identity) {
+  /**
+   * @param isPlain whether a node is connected without TLS, whatever it has shown earlier
+   */
+  public RegisteredCertificates(WatchedIdentity identity, Predicate<String> isPlain) {
     this.identity = identity;
+    this.isPlain = isPlain;
   }
 
   @Override
   public @Nullable LeafCertificate shownBy(String node) {
     WatchedIdentity.Shown shown = identity.peers.get(node);
-    return shown == null
+    return shown == null || isPlain.test(node)
         ? null
         : LeafCertificate.of(
                 Objects.requireNonNullElse(shown.commonName, ""),
