@@ -1,8 +1,9 @@
 package dev.starling.app.cli;
 
 import dev.starling.app.cli.options.Secret;
-import dev.starling.erldist.connection.NodeName;
+import dev.starling.erldist.node.ListenAddress;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine;
 
 /**
@@ -31,10 +32,14 @@ final class ExposedSecrets {
   }
 
   private static boolean isOnLoopback(List<OptionReader.Setting> settings) {
+    return ListenAddress.isLoopback(
+        valueOf("--name", settings).orElse(""), valueOf("--listen", settings).orElse(null));
+  }
+
+  private static Optional<String> valueOf(String option, List<OptionReader.Setting> settings) {
     return settings.stream()
-        .filter(setting -> setting.option().longestName().equals("--name"))
-        .anyMatch(
-            setting ->
-                NodeName.isValid(setting.value()) && NodeName.parse(setting.value()).isLoopback());
+        .filter(setting -> setting.option().longestName().equals(option))
+        .map(OptionReader.Setting::value)
+        .reduce((earlier, later) -> later);
   }
 }

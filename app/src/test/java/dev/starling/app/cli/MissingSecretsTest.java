@@ -64,14 +64,30 @@ final class MissingSecretsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"${SHOP}", " ", "# old"})
-  void aFormerCookieMayHaveAnyTextAndARealOneSuchCharacters(String former) {
+  @ValueSource(strings = {"null", "NULL", "\"null\"", "nil", "None", "undefined", "<nil>"})
+  void whatAToolPrintsForAMissingValueIsNoSecret(String text) throws IOException {
+    Path file = Files.writeString(folder.resolve("secret"), text + "\n");
+    for (String option :
+        new String[] {"--cookie", "--http-token", "--http-read-token", "--gossip-secret"}) {
+      assertRefused("for a missing value", Map.of(), option + "=" + text);
+      assertRefused("for a missing value", Map.of(), option + "-file=" + file);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"${SHOP}", "$(SHOP)", " ", "# old", "null", "<no value>"})
+  void aFormerCookieMustBeASecretToo(String former) {
+    assertRefused("former-cookie", Map.of("STARLING_COOKIE", "real"), "--former-cookie=" + former);
+  }
+
+  @Test
+  void aRealSecretMayHaveSuchCharacters() {
     SwarmBuilder builder =
         Swarm.builder()
             .name("a@127.0.0.1")
             .epmdPort(Ports.free())
             .discoveryGrace(Duration.ofMillis(10));
-    try (Swarm node = builder.cookie("#a${b}$(c)").formerCookie(former).start()) {
+    try (Swarm node = builder.cookie("#a${b}$(c)").formerCookie("nullify").start()) {
       assertEquals("a@127.0.0.1", node.self().name());
     }
   }

@@ -222,6 +222,9 @@ class UsageErrorsTest {
 
     Run local = Run.with(Map.of("STARLING_NAME", "a@127.0.0.1"), options);
     assertFalse(local.err().contains("list of processes"), local.err());
+    Run open =
+        Run.with(Map.of("STARLING_NAME", "a@127.0.0.1", "STARLING_LISTEN", "0.0.0.0"), options);
+    assertTrue(open.err().contains("list of processes"), open.err());
     Run fromVariable =
         Run.with(Map.of("STARLING_COOKIE", "s3cret"), "node", "--name=a@h", "--dist-port=x");
     assertFalse(fromVariable.err().contains("list of processes"), fromVariable.err());

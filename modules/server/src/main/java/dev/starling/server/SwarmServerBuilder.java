@@ -58,7 +58,7 @@ public final class SwarmServerBuilder {
    * of this process. Where the system cannot tell the user of a client, as on macOS and Windows,
    * each start writes a token to {@code ~/.starling/ADDRESS-PORT.token}.
    *
-   * @throws IllegalArgumentException if it is blank, or a placeholder that nothing has replaced
+   * @throws IllegalArgumentException if it is blank, "null", or an unreplaced placeholder
    */
   public SwarmServerBuilder token(String token) {
     tokens = Tokens.of(Objects.requireNonNull(token));

@@ -97,7 +97,13 @@ class PlaceholdersTest {
 
   @ParameterizedTest
   @Tag("slow")
-  @ValueSource(strings = {"starling.cookie", "starling.http.token", "starling.http.read-token"})
+  @ValueSource(
+      strings = {
+        "starling.cookie",
+        "starling.former-cookie",
+        "starling.http.token",
+        "starling.http.read-token"
+      })
   void aSecretThatIsOnlyAPlaceholderStopsTheStart(String property) {
     Throwable error =
         assertThrows(

@@ -191,7 +191,7 @@ public final class SwarmBuilder {
   }
 
   /**
-   * The secret that all nodes of the swarm share. The start refuses one that is blank, or only a
+   * The secret that all nodes of the swarm share. The start refuses one that is blank, "null", a
    * comment or a placeholder such as <code>${NAME}</code>. Default: read from {@link #cookieFile}.
    */
   public SwarmBuilder cookie(String cookie) {
@@ -210,8 +210,8 @@ public final class SwarmBuilder {
   }
 
   /**
-   * Another cookie that is valid, too, as long as some nodes of the swarm still use it. It may also
-   * be a text that {@link #cookie} refuses. Default: none.
+   * Another cookie that is valid, too, as long as some nodes of the swarm still use it. The start
+   * refuses the same texts as for {@link #cookie}. Default: none.
    */
   public SwarmBuilder formerCookie(String cookie) {
     this.formerCookie = Objects.requireNonNull(cookie);
@@ -390,7 +390,8 @@ public final class SwarmBuilder {
 
   /**
    * The IP address or host name to listen on. Default: the address in the node name, or all
-   * addresses if the name contains a host name or an address that this host does not have.
+   * addresses if the name contains a host name. The start fails if this host does not have that
+   * address, so set this for a node that is named by its address outside of a NAT.
    */
   public SwarmBuilder listen(String address) {
     this.listen = Objects.requireNonNull(address);

@@ -248,4 +248,13 @@ class FirstWarningsTest {
     swarm.start("c@127.0.0.1");
     assertEquals(List.of(), take(audit));
   }
+
+  @Test
+  void strictJudgesByTheListenAddressBeforeTheName() throws Exception {
+    swarm.add("open@127.0.0.1", "closed@depot");
+    swarm.configure("open@127.0.0.1", node -> node.strict().listen("0.0.0.0"));
+    swarm.configure("closed@depot", node -> node.strict().listen("::1"));
+    swarm.start("open@127.0.0.1", "closed@depot");
+    assertOne("without TLS", "open@127.0.0.1 does not meet");
+  }
 }

@@ -25,6 +25,15 @@ public final class Addresses {
     return bytes == null ? null : ofBytes(bytes);
   }
 
+  /**
+   * Returns whether a host is {@code localhost} or a loopback address, with or without brackets.
+   * Asks no name server, since that may be somebody else's.
+   */
+  public static boolean isLoopback(String host) {
+    InetAddress address = literal(host);
+    return address == null ? host.equalsIgnoreCase("localhost") : address.isLoopbackAddress();
+  }
+
   /** Formats an address as {@code 127.0.0.1:4369} or {@code [::1]:4369}. */
   public static String text(InetSocketAddress address) {
     return NetUtil.toSocketAddressString(address);

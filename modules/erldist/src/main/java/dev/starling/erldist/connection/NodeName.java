@@ -1,5 +1,6 @@
 package dev.starling.erldist.connection;
 
+import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.internal.UnloadableNetty;
 import io.netty.util.NetUtil;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,7 @@ public record NodeName(String alive, String host) {
   private static final int LATIN_1_MAX = 0xff;
 
   private static final Set<String> LOOPBACK_NAMES =
-      Set.of("localhost", "localhost.localdomain", "localhost6", "ip6-localhost", "ip6-loopback");
+      Set.of("localhost.localdomain", "localhost6", "ip6-localhost", "ip6-loopback");
 
   public NodeName {
     if (alive.isEmpty() || host.isEmpty() || alive.indexOf('@') >= 0 || host.indexOf('@') >= 0) {
@@ -91,10 +92,9 @@ public record NodeName(String alive, String host) {
    */
   public boolean isLoopback() {
     String lower = host.toLowerCase(Locale.ROOT);
-    return LOOPBACK_NAMES.contains(lower)
-        || lower.endsWith(".localhost")
-        || lower.equals("::1")
-        || (NetUtil.isValidIpV4Address(host) && host.startsWith("127."));
+    return Addresses.isLoopback(host)
+        || LOOPBACK_NAMES.contains(lower)
+        || lower.endsWith(".localhost");
   }
 
   @Override

@@ -32,6 +32,10 @@ public final class Doubts {
   /** A generated secret may start with #, but has no blank. */
   private static final Pattern COMMENT = Pattern.compile("(?s)#+|#.*\\h.*");
 
+  /** What jq, Java, JavaScript, Python, Elixir, Go and Helm print if they have no value. */
+  private static final Pattern NO_VALUE =
+      Pattern.compile("(?i)null|undefined|none|nil|<nil>|<no value>");
+
   private Doubts() {}
 
   /**
@@ -47,6 +51,8 @@ public final class Doubts {
       return Optional.of("is only a comment" + cure);
     } else if (PLACEHOLDER.matcher(bare).matches()) {
       return Optional.of("is a placeholder that nothing has replaced; define what it names");
+    } else if (NO_VALUE.matcher(bare).matches()) {
+      return Optional.of("is what a tool prints for a missing value" + cure);
     }
     return Optional.empty();
   }

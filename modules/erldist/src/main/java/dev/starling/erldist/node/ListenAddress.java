@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.net.UnknownHostException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the default listen address of a node. If the node name contains an address, the node
@@ -13,17 +15,17 @@ import java.net.NetworkInterface;
  * address to which this host resolves the name ({@code 127.0.1.1} on Debian) may not be the one
  * that other hosts use.
  */
-final class ListenAddress {
-  private static final System.Logger LOGGER = System.getLogger(ErlNode.class.getName());
-
+public final class ListenAddress {
   private ListenAddress() {}
 
   /**
    * Returns the listen address for a node with this name.
    *
-   * @throws IOException if the network interfaces cannot be read
+   * @param opensPort false for a node that only dials, and so can start without its network
+   * @throws IOException if the network interfaces cannot be read, or none has the name's address.
+   *     That may be the address of a VPN that is not up yet, so no other one may take its place
    */
-  static InetAddress of(NodeName name) throws IOException {
+  static InetAddress of(NodeName name, boolean opensPort) throws IOException {
     InetAddress allAddresses = new InetSocketAddress(0).getAddress();
     InetAddress address = Addresses.literal(name.host());
     if (address == null) {
@@ -32,11 +34,31 @@ final class ListenAddress {
     if (address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null) {
       return address;
     }
-    LOGGER.log(
-        System.Logger.Level.WARNING,
-        "no network interface has the address of {0}; listening at all addresses, in case others"
-            + " reach this host by that one",
-        name);
-    return allAddresses;
+    if (!opensPort) {
+      return allAddresses;
+    }
+    throw new IOException(
+        "no network interface has the address "
+            + name.host()
+            + "; start the node when its network is up. If other nodes reach it by that address"
+            + " through NAT, set listen (--listen 0.0.0.0)");
+  }
+
+  /**
+   * Returns whether only its own host can connect to a node. Blocks if {@code listen} is a host
+   * name.
+   *
+   * @param name its name, which may lack the host
+   * @param listen its listen address; null for the default
+   */
+  public static boolean isLoopback(String name, @Nullable String listen) {
+    if (listen == null) {
+      return NodeName.isValid(name) && NodeName.parse(name).isLoopback();
+    }
+    try {
+      return InetAddress.getByName(listen).isLoopbackAddress();
+    } catch (UnknownHostException e) {
+      return false;
+    }
   }
 }

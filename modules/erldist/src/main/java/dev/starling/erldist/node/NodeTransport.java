@@ -75,7 +75,9 @@ final class NodeTransport {
   private InetAddress address() {
     try {
       InetAddress address =
-          options.listenAddress != null ? options.listenAddress : ListenAddress.of(options.name);
+          options.listenAddress != null
+              ? options.listenAddress
+              : ListenAddress.of(options.name, core.listens());
       listenAddress = address;
       return address;
     } catch (IOException e) {

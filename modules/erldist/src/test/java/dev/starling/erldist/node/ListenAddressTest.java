@@ -22,19 +22,12 @@ class ListenAddressTest {
     "a@a.localhost, 127.0.0.1"
   })
   void loopbackNameListensOnLoopbackOnly(String name, String address) throws IOException {
-    assertEquals(InetAddress.getByName(address), ListenAddress.of(NodeName.parse(name)));
+    assertEquals(InetAddress.getByName(address), ListenAddress.of(NodeName.parse(name), true));
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "a@debian",
-        "a@MY_HOST",
-        "a@no-such-host.invalid",
-        "a@203.0.113.7",
-        "a@2001:db8::7"
-      })
-  void hostNamesAndForeignAddressesListenOnAllAddresses(String name) throws IOException {
-    assertTrue(ListenAddress.of(NodeName.parse(name)).isAnyLocalAddress());
+  @ValueSource(strings = {"a@debian", "a@MY_HOST", "a@no-such-host.invalid"})
+  void hostNamesListenOnAllAddresses(String name) throws IOException {
+    assertTrue(ListenAddress.of(NodeName.parse(name), true).isAnyLocalAddress());
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.server.internal;
 
+import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.support.WholeFiles;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Objects;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,10 +19,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalToken {
   private static final int RANDOM_BYTES = 24;
-
-  /** Hosts that are resolved without a name server. */
-  private static final Pattern LOOPBACK =
-      Pattern.compile("(?i)localhost|127(\\.\\d+){3}|\\[?[0:]+:1]?");
 
   private LocalToken() {}
 
@@ -48,7 +44,7 @@ public final class LocalToken {
   /** Returns the token of the node at this address; null if it has made none for this user. */
   public static @Nullable String read(String host, int port) {
     try {
-      return LOOPBACK.matcher(host).matches()
+      return Addresses.isLoopback(host)
           ? Files.readString(file(InetAddress.getByName(host), port))
           : null;
     } catch (IOException e) {

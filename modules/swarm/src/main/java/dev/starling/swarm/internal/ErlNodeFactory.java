@@ -13,6 +13,7 @@ import dev.starling.erldist.internal.Causes;
 import dev.starling.erldist.internal.NativeTransport;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.ErlNodeBuilder;
+import dev.starling.erldist.node.ListenAddress;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.TlsMode;
 import dev.starling.swarm.internal.security.CookieInFile;
@@ -23,7 +24,6 @@ import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -114,8 +114,7 @@ final class ErlNodeFactory {
         || !RightsAccess.of(rights).hasRestricted()) {
       return;
     }
-    String listen = settings.network().listen();
-    if (!(listen == null ? name.isLoopback() : address("listen", listen).isLoopbackAddress())) {
+    if (!ListenAddress.isLoopback(name.toString(), settings.network().listen())) {
       throw new IllegalArgumentException(
           "rights: they restrict leaves, but without TLS any leaf can take the name of a base and"
               + " read everything; give this node a certificate (\"starling certs\"), with the TLS"
@@ -161,22 +160,23 @@ final class ErlNodeFactory {
   /** Returns the valid cookies, the one of this node first. */
   private static Supplier<List<Cookie>> cookies(
       SwarmSettings settings, @Nullable CookieInFile file) {
-    // The former cookie may have any text, so that a swarm can roll away from it.
-    Optional<String> why =
-        Optional.ofNullable(settings.security().cookie())
-            .map(Cookie::of)
-            .flatMap(Cookie::whyNoSecret);
-    if (why.isPresent()) {
-      throw new IllegalArgumentException("cookie: the value " + why.get() + CookieInFile.ROLLOUT);
-    }
     List<Cookie> fixed =
-        Stream.of(settings.security().cookie(), settings.security().formerCookie())
-            .filter(Objects::nonNull)
-            .map(Cookie::of)
+        Stream.concat(
+                secret("cookie", settings.security().cookie()),
+                secret("former-cookie", settings.security().formerCookie()))
             .toList();
     return file == null
         ? () -> fixed
         : () -> Stream.concat(file.get().stream(), fixed.stream()).toList();
+  }
+
+  private static Stream<Cookie> secret(String option, @Nullable String text) {
+    Optional<Cookie> cookie = Optional.ofNullable(text).map(Cookie::of);
+    Optional<String> why = cookie.flatMap(Cookie::whyNoSecret);
+    if (why.isPresent()) {
+      throw new IllegalArgumentException(option + ": the value " + why.get());
+    }
+    return cookie.stream();
   }
 
   private static EpmdPolicy epmdMode(SwarmSettings settings) {

@@ -3,7 +3,7 @@ package dev.starling.swarm.internal;
 import dev.starling.core.api.Role;
 import dev.starling.core.topology.TopologyConfig;
 import dev.starling.erldist.callback.Advice;
-import dev.starling.erldist.connection.NodeName;
+import dev.starling.erldist.node.ListenAddress;
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class ProductionAudit {
     if (settings.deployment().swarmName().isEmpty()) {
       unmet.add("it is given no swarm name, so set swarmName (--swarm)");
     }
-    boolean isLocal = NodeName.isValid(node) && NodeName.parse(node).isLoopback();
+    boolean isLocal = ListenAddress.isLoopback(node, settings.network().listen());
     if (!isLocal && !settings.security().requiresTls()) {
       unmet.add("it accepts connections without TLS, so require that or keep to a private network");
     }

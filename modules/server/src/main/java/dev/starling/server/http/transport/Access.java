@@ -1,5 +1,6 @@
 package dev.starling.server.http.transport;
 
+import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.callback.BackgroundLogger;
 import java.util.List;
 import java.util.Locale;
@@ -14,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * foreign page does not know the token. A second token can allow reading only.
  */
 public final class Access {
-  private static final Pattern LOOPBACK_HOST =
-      Pattern.compile("(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d{1,5})?");
+  private static final Pattern PORT = Pattern.compile(":\\d{1,5}$");
 
   /** Origins whose host no foreign name server can point to this node. */
   private static final Pattern FIXED_ORIGIN =
@@ -131,7 +131,7 @@ public final class Access {
   }
 
   private static void checkLoopback(String host) {
-    if (!LOOPBACK_HOST.matcher(host).matches()) {
+    if (!Addresses.isLoopback(PORT.matcher(host).replaceFirst(""))) {
       throw new ApiError(
           HttpStatus.FORBIDDEN,
           "Without a token only localhost and loopback addresses are served; ask for one of those,"

@@ -20,7 +20,11 @@ import org.springframework.core.env.Environment;
 public final class AbsentValues extends AbstractBindHandler {
   /** Elsewhere, an empty one or a placeholder is refused. */
   private static final Set<String> SECRETS =
-      Set.of("starling.cookie", "starling.http.token", "starling.http.read-token");
+      Set.of(
+          "starling.cookie",
+          "starling.former-cookie",
+          "starling.http.token",
+          "starling.http.read-token");
 
   private final Environment environment;
 

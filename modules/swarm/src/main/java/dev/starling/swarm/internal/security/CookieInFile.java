@@ -28,10 +28,6 @@ public final class CookieInFile implements Supplier<List<Cookie>> {
   public static final Duration CHECK_INTERVAL = Duration.ofSeconds(15);
   static final Duration OVERLAP = Duration.ofHours(1);
 
-  /** Follows the reason for which a cookie is no secret. */
-  public static final String ROLLOUT =
-      ". If other nodes run with it, give it as the former cookie until all have a new one";
-
   private static final Logger LOG = BackgroundLogger.of("dev.starling.swarm");
 
   private final Path file;
@@ -65,7 +61,7 @@ public final class CookieInFile implements Supplier<List<Cookie>> {
     Cookie cookie = Cookie.fromFile(file);
     Optional<String> why = cookie.whyNoSecret();
     if (why.isPresent()) {
-      throw new IOException("the cookie in " + file + " " + why.get() + ROLLOUT);
+      throw new IOException("the cookie in " + file + " " + why.get());
     }
     return cookie;
   }
