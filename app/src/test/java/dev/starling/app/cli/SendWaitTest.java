@@ -88,6 +88,25 @@ class SendWaitTest {
   }
 
   @Test
+  void aMessageWhoseHandlerThrowsFails() {
+    try (Swarm swarm = Swarm.builder().name("f@127.0.0.1").cookie("x").epmd(EpmdMode.NONE).start();
+        SwarmServer failing = SwarmServer.builder(swarm).http("127.0.0.1:0").start()) {
+      swarm.comms().onMessage(message -> message.body().as(Duration.class));
+
+      Run run =
+          Run.of(
+              "send",
+              "--wait",
+              "f@127.0.0.1",
+              "[]",
+              "--priority=critical",
+              "--url=" + failing.url());
+
+      assertEquals(new Run(1, "dropped: handler failed\n", ""), run);
+    }
+  }
+
+  @Test
   void theVariableOfLockHasNoEffect() {
     Run run =
         Run.with(

@@ -94,10 +94,12 @@ public interface Comms {
   /**
    * Calls {@code handler} for every message from now on: one at a time, critical messages first, on
    * {@link SwarmBuilder#listenerExecutor}. A critical message is acknowledged when all handlers
-   * have returned or thrown; but see {@link SwarmBuilder#redeliverOnFailure}. While the node stops,
-   * an exception acknowledges nothing. Messages of one priority keep the order of their arrival,
-   * unless the handlers are overloaded. If there is no handler, critical messages wait for one
-   * until {@link SwarmBuilder#criticalDeadline} has passed; others are dropped.
+   * have returned. If one throws, the sender gets {@link
+   * dev.starling.core.api.SendOutcome.Reason#HANDLER_FAILED}, or a stored message {@linkplain
+   * SwarmBuilder#redeliverOnFailure comes again}. While the node stops, an exception leaves the
+   * message to the next process. Messages of one priority keep the order of their arrival, unless
+   * the handlers are overloaded. If there is no handler, critical messages wait for one until
+   * {@link SwarmBuilder#criticalDeadline} has passed; others are dropped.
    */
   Subscription onMessage(Consumer<? super MessageReceived> handler);
 

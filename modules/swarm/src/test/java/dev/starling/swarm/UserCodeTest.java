@@ -136,7 +136,7 @@ class UserCodeTest {
                   throw new StackOverflowError("on purpose");
                 });
     for (CompletionStage<SendOutcome> completion : completions) {
-      assertEquals(SendOutcome.DELIVERED, await(completion));
+      assertEquals(SendOutcome.dropped(SendOutcome.Reason.HANDLER_FAILED), await(completion));
     }
     assertEquals(300, handled.size());
     assertTrue(a.counters().get("handlers_failed") >= 300);

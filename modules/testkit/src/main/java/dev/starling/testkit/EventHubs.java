@@ -29,7 +29,6 @@ import dev.starling.testkit.world.World;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +51,6 @@ final class EventHubs {
   private static final class Listeners implements Observer {
     final EventHub events = new EventHub(Runnable::run, Long.MAX_VALUE);
 
-    /** The simulator decides when a message counts as handled, so this inbox reports nothing. */
     final MessageInbox inbox;
 
     final Queue<Runnable> due = new ArrayDeque<>();
@@ -71,9 +69,6 @@ final class EventHubs {
     private final SimulatedProcess process;
     private final Runnable forget;
 
-    /** The numbers of the critical messages that wait for a handler. */
-    private final Set<Long> unconfirmed = new HashSet<>();
-
     /** Whether the start of a real node would still be waiting for the shared data. */
     private boolean starts;
 
@@ -87,7 +82,7 @@ final class EventHubs {
           new MessageInbox(
               Runnable::run,
               Long.MAX_VALUE,
-              new LateOutcomes(),
+              new MessageOutcomes(),
               process.config().comms().criticalDeadline(),
               () -> process.now().nanos(),
               host);
@@ -180,10 +175,9 @@ final class EventHubs {
 
     @Override
     public boolean keeps(SwarmEvent.MessageReceived message) {
-      if (message.priority() != Priority.CRITICAL || !inbox.subscriptions.isEmpty()) {
+      if (message.priority() != Priority.CRITICAL) {
         return false;
       }
-      unconfirmed.add(message.number());
       messageHandled(message);
       return true;
     }
@@ -193,11 +187,16 @@ final class EventHubs {
       due.add(() -> inbox.add(message));
     }
 
-    /** The process confirms the other messages by itself. */
-    private final class LateOutcomes implements MessageInbox.Outcomes {
+    /** Reports to the core what the handlers have made of critical messages. */
+    private final class MessageOutcomes implements MessageInbox.Outcomes {
       @Override
       public void handled(List<Long> numbers) {
         report(numbers, CommsManager::handleHandled);
+      }
+
+      @Override
+      public void failed(List<Long> numbers) {
+        report(numbers, CommsManager::handleFailed);
       }
 
       @Override
@@ -206,13 +205,9 @@ final class EventHubs {
       }
 
       private void report(List<Long> numbers, BiConsumer<CommsManager, List<Long>> outcome) {
-        List<Long> kept = numbers.stream().filter(unconfirmed::contains).toList();
-        if (!kept.isEmpty()) {
-          kept.forEach(unconfirmed::remove);
-          process.input(
-              CoreInput.of(CoreInput.Kind.HANDLED, process.node()),
-              (core, now) -> outcome.accept(core.comms(), kept));
-        }
+        process.input(
+            CoreInput.of(CoreInput.Kind.HANDLED, process.node()),
+            (core, now) -> outcome.accept(core.comms(), numbers));
       }
     }
 

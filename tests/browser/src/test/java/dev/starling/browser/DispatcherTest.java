@@ -120,6 +120,13 @@ class DispatcherTest {
       assertThat(outcome).containsText("Nothing confirms");
       Await.until("both have arrived", () -> received.size() >= 2);
       assertEquals(2, received.size());
+
+      var failing = truck.comms().onMessage(message -> message.body().as(Integer.class));
+      form.getByLabel("Priority").selectOption("critical");
+      form.getByLabel("Body").fill("[]");
+      form.locator("[type=submit]").click();
+      assertThat(outcome).containsText("Failed at truck: a handler has thrown");
+      failing.close();
     } finally {
       handled.complete(true);
     }

@@ -19,7 +19,7 @@ public record SendOutcome(Kind kind, @Nullable Reason reason) {
     SENT,
     /** It waits to be sent. Never final. */
     QUEUED,
-    /** The receiver has handled it. Reported for critical messages only. */
+    /** All handlers of the receiver have returned. Reported for critical messages only. */
     DELIVERED,
     /** It was given up. The reason says why. */
     DROPPED,
@@ -48,7 +48,12 @@ public record SendOutcome(Kind kind, @Nullable Reason reason) {
     /** This node has no right to send, see {@link Rights}. */
     NOT_ALLOWED,
     /** The node no longer subscribes to the topic, or the queue of a subscriber there was full. */
-    NOT_TAKEN
+    NOT_TAKEN,
+    /**
+     * A critical message has arrived, but a handler has thrown an exception. It does not come
+     * again. It may have had a part of its effect, and other handlers have had it, too.
+     */
+    HANDLER_FAILED
   }
 
   /** Returns the outcome of a message that was dropped. */

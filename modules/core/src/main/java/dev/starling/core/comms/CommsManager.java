@@ -594,10 +594,10 @@ public final class CommsManager implements Protocol {
   }
 
   /** Same as a message of this node to itself, in the name of the BEAM node that asks for it. */
-  public SendOutcome receiveFrom(Now now, String from, Value body, Priority priority) {
-    Completion last =
-        priority == Priority.CRITICAL ? ledger.track(self, Completion.IGNORED) : Completion.IGNORED;
-    return admission.receiveFrom(now, from, body, priority, outcomes.count(priority, last));
+  public SendOutcome receiveFrom(
+      Now now, String from, Value body, Priority priority, Completion last) {
+    Completion tracked = priority == Priority.CRITICAL ? ledger.track(self, last) : last;
+    return admission.receiveFrom(now, from, body, priority, outcomes.count(priority, tracked));
   }
 
   /** Returns the received critical messages that are not handled yet, the oldest first. */
@@ -619,9 +619,18 @@ public final class CommsManager implements Protocol {
    *     ignored
    */
   public void handleHandled(List<Long> numbers) {
+    acknowledge(numbers, false);
+  }
+
+  /** Same as {@link #handleHandled} for messages on which a handler has thrown an exception. */
+  public void handleFailed(List<Long> numbers) {
+    acknowledge(numbers, true);
+  }
+
+  private void acknowledge(List<Long> numbers, boolean failed) {
     if (!admission.isClosed()) {
       inbound
-          .handled(numbers)
+          .handled(numbers, failed)
           .forEach(
               (from, ack) ->
                   relays.answer(from, outbound.incarnation(), ack, relays.lastHop(from)));

@@ -79,6 +79,8 @@ public final class CriticalLedger {
     return switch (reason) {
       case EXPIRED ->
           "critical messages for it have expired without a confirmation; it was out of reach, or no handler took them in time. Check both, or raise critical-deadline";
+      case HANDLER_FAILED ->
+          "a handler there has thrown an exception for critical messages; find it in the log of that node";
       case QUEUE_FULL ->
           "critical messages for it were rejected, because too many wait; send fewer while it is slow or out of reach";
       case UNKNOWN_NODE ->

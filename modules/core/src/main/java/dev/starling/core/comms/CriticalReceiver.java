@@ -3,6 +3,8 @@ package dev.starling.core.comms;
 import dev.starling.core.message.CommsMessage;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
@@ -27,7 +29,8 @@ final class CriticalReceiver {
   private final TreeSet<Long> abandoned = new TreeSet<>();
 
   /**
-   * Messages that were handled and refused. Each acknowledgement lists them, as one may be lost.
+   * Messages that a topic has refused, or on which a handler has failed. Each acknowledgement lists
+   * them, as one may be lost.
    */
   private final TreeSet<Long> refused = new TreeSet<>();
 
@@ -91,7 +94,10 @@ final class CriticalReceiver {
 
   /** Accepts a message. Returns false if it is not the next one, or if there is no room. */
   boolean take(long number, long bytes) {
-    if (number != expected || open.size() >= maxOpen() || openBytes + bytes > MAX_OPEN_BYTES) {
+    if (number != expected
+        || open.size() >= maxOpen()
+        || openBytes + bytes > MAX_OPEN_BYTES
+        || refused.size() >= CriticalWindow.MAX_MESSAGES) {
       return false;
     }
     expected = Math.max(expected, number + 1);
@@ -136,13 +142,16 @@ final class CriticalReceiver {
     }
   }
 
-  /** A message was handled. Returns false if its session has ended. */
-  boolean handled(long ofSession, long ofReceiver, long number, long bytes) {
+  /** The handlers have had a message. Returns false if its session has ended. */
+  boolean handled(long ofSession, long ofReceiver, long number, long bytes, boolean failed) {
     heldBytes = Math.max(0, heldBytes - bytes);
     if (ofSession != session || ofReceiver != receiver || !open.remove(number)) {
       return false;
     }
     openBytes -= bytes;
+    if (failed) {
+      refused.add(number);
+    }
     return true;
   }
 
@@ -163,14 +172,19 @@ final class CriticalReceiver {
     long answered = probe;
     probe = 0;
     long handled = open.isEmpty() ? expected - 1 : open.element() - 1;
-    // Only topics refuse, and only other messages are abandoned.
+    // The sender tells a failure from an expiry by whether its number is above "handled".
+    Set<Long> listed = new HashSet<>();
+    for (long number : refused.headSet(handled, true)) {
+      if (listed.size() == MAX_REFUSED) {
+        handled = number - 1; // Otherwise the rest would count as delivered.
+        break;
+      }
+      listed.add(number);
+    }
+    if (!abandoned.isEmpty()) {
+      listed.addAll(abandoned.headSet(abandoned.first() + MAX_REFUSED - listed.size()));
+    }
     return new CommsMessage.CriticalAck(
-        session,
-        receiver,
-        expected - 1,
-        handled,
-        abandoned.isEmpty() ? refused : abandoned.headSet(abandoned.first() + MAX_REFUSED),
-        answered,
-        offer(roomBytes));
+        session, receiver, expected - 1, handled, listed, answered, offer(roomBytes));
   }
 }

@@ -283,6 +283,7 @@ final class CriticalSender {
     }
     int count = 0;
     long bytes = 0;
+    boolean anyFailed = false;
     while (!inFlight.isEmpty()
         && (inFlight.element().number <= ack.handled()
             || ack.refused().contains(inFlight.element().number))) {
@@ -290,10 +291,9 @@ final class CriticalSender {
       window.handleConfirmed(nowNanos, delivered);
       count += delivered.count;
       bytes += delivered.bytes;
-      delivered.complete(
-          ack.refused().contains(delivered.number)
-              ? SendOutcome.dropped(delivered.topical ? Reason.NOT_TAKEN : Reason.EXPIRED)
-              : SendOutcome.DELIVERED);
+      SendOutcome outcome = outcomeOf(delivered, ack);
+      anyFailed |= outcome.reason() == Reason.HANDLER_FAILED;
+      delivered.complete(outcome);
     }
     inFlightBytes -= bytes;
     window.handleOffer(ack.window());
@@ -314,7 +314,19 @@ final class CriticalSender {
       pauseNanos = FIRST_PAUSE_NANOS;
       askNanos = nowNanos + pauseNanos;
     }
+    // Until it learns the new floor, the receiver repeats each failure in all acknowledgements.
+    probeDue |= anyFailed;
     return new ReleasedSpace(count, bytes);
+  }
+
+  private static SendOutcome outcomeOf(QueuedMessage message, CommsMessage.CriticalAck ack) {
+    if (!ack.refused().contains(message.number)) {
+      return SendOutcome.DELIVERED;
+    } else if (message.topical) {
+      return SendOutcome.dropped(Reason.NOT_TAKEN);
+    }
+    return SendOutcome.dropped(
+        message.number <= ack.handled() ? Reason.HANDLER_FAILED : Reason.EXPIRED);
   }
 
   /** Drops messages whose deadline has passed. */

@@ -176,17 +176,19 @@ final class Inbound {
   }
 
   /** Marks messages as handled. Returns the acknowledgement to send to each node. */
-  Map<String, CommsMessage.CriticalAck> handled(List<Long> numbers) {
+  Map<String, CommsMessage.CriticalAck> handled(List<Long> numbers, boolean failed) {
+    SendOutcome outcome =
+        failed ? SendOutcome.dropped(Reason.HANDLER_FAILED) : SendOutcome.DELIVERED;
     Map<String, CriticalReceiver> progressed = new LinkedHashMap<>();
     for (Long number : numbers) {
-      Open message = release(number, SendOutcome.DELIVERED);
+      Open message = release(number, outcome);
       if (message == null) {
         continue;
       }
       CriticalReceiver receiver = receivers.get(message.from());
       if (receiver != null
           && receiver.handled(
-              message.session(), message.receiver(), message.number(), message.bytes())) {
+              message.session(), message.receiver(), message.number(), message.bytes(), failed)) {
         progressed.put(message.from(), receiver);
       }
     }

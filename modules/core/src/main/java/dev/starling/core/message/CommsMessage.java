@@ -199,8 +199,8 @@ public sealed interface CommsMessage extends Message {
    * @param accepted the highest number that was accepted
    * @param handled number up to which all messages were handled
    * @param refused those of them, from the sender's floor on, that the subscribers of a topic did
-   *     not take. Numbers above {@code handled} have found no handler within the receiver's
-   *     deadline
+   *     not take, or on which a handler has failed. Numbers above {@code handled} have found no
+   *     handler within the receiver's deadline
    * @param probe the number of the probe that this answers; 0 if it answers none
    * @param window for how many unhandled messages the receiver has room; 0 if it does not say
    */

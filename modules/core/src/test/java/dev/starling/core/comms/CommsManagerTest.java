@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 
 class CommsManagerTest {
   private static final SendOutcome EXPIRED = SendOutcome.dropped(Reason.EXPIRED);
+  private static final SendOutcome FAILED = SendOutcome.dropped(Reason.HANDLER_FAILED);
   private static final SendOutcome FULL = SendOutcome.rejected(Reason.QUEUE_FULL);
 
   private final Pair world = new Pair();
@@ -229,6 +230,56 @@ class CommsManagerTest {
       world.deliver();
     }
     assertEquals(List.of(EXPIRED, SendOutcome.DELIVERED), last);
+  }
+
+  @Test
+  void aFailureIsReportedAlsoIfItsFirstAcknowledgementIsLost() {
+    Pair.Node b = world.node("b", 20, CommsConfig.DEFAULT);
+    world.connect(a, b);
+    List<SendOutcome> last = new ArrayList<>();
+    send(Value.of("fails"), Priority.CRITICAL, last::add);
+    send(Value.of("works"), Priority.CRITICAL, last::add);
+    world.deliver();
+    b.comms.handleFailed(List.of(b.received.get(0).number()));
+    b.sent.clear();
+    b.comms.handleHandled(List.of(b.received.get(1).number()));
+    world.deliver();
+
+    assertEquals(List.of(FAILED, SendOutcome.DELIVERED), last);
+  }
+
+  @Test
+  void aFailureBehindAnUnhandledMessageIsNotTakenForAnExpiry() {
+    Pair.Node b = world.node("b", 20, CommsConfig.DEFAULT);
+    world.connect(a, b);
+    List<SendOutcome> last = new ArrayList<>();
+    send(Value.of("nobody is there"), Priority.CRITICAL, last::add);
+    send(Value.of("fails"), Priority.CRITICAL, last::add);
+    world.deliver();
+    b.comms.handleUnhandled(List.of(b.received.get(0).number()));
+    b.comms.handleFailed(List.of(b.received.get(1).number()));
+    world.deliver();
+    world.advance(1_000);
+    world.deliver();
+
+    assertEquals(List.of(EXPIRED, FAILED), last);
+  }
+
+  @Test
+  void failuresThatOneAcknowledgementCannotListAreNotConfirmed() {
+    CriticalReceiver receiver = new CriticalReceiver();
+    receiver.enter(10, 20, 1);
+    long number = 1;
+    for (; number <= 2 * CriticalWindow.MAX_MESSAGES && receiver.take(number, 1); number++) {
+      receiver.handled(10, 20, number, 1, true);
+    }
+    assertEquals(CriticalWindow.MAX_MESSAGES + 1, number, "the failures are bounded");
+    assertEquals(1_024, receiver.ack(0).handled());
+    assertEquals(1_024, receiver.ack(0).refused().size());
+
+    receiver.enter(10, 20, 1_025);
+
+    assertEquals(2_048, receiver.ack(0).handled());
   }
 
   @Test

@@ -32,7 +32,8 @@ class InboundShareTest {
       }
       assertFalse(takesFromNewSession("faulty"));
       assertTrue(takesFromNewSession("other"));
-      inbound.handled(inbound.waiting().stream().map(SwarmEvent.MessageReceived::number).toList());
+      inbound.handled(
+          inbound.waiting().stream().map(SwarmEvent.MessageReceived::number).toList(), false);
     }
   }
 }

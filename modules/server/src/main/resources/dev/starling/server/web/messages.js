@@ -83,6 +83,9 @@ function confirmed({ outcome, reason }, to) {
     case "rejected":
       return { text: `Not sent${because(reason)}.`, tone: "bad", mayRepeat: true };
     case "dropped":
+      if (reason === "handler_failed") {
+        return { text: `Failed at ${to}: a handler has thrown an exception, which that node's log shows. It may have had a part of its effect.`, tone: "bad", mayRepeat: true };
+      }
       return { text: `Not confirmed by ${to}${because(reason)}. ${REPEAT}`, tone: "bad", mayRepeat: true };
     default:
       return { text: `Outcome unknown: ${to} has not confirmed it so far, and this node keeps trying.`, tone: "warn" };

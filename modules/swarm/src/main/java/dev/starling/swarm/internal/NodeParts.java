@@ -407,6 +407,11 @@ final class NodeParts {
     }
 
     @Override
+    public void failed(List<Long> numbers) {
+      loop.input((core, now) -> core.comms().handleFailed(numbers));
+    }
+
+    @Override
     public void expired(List<Long> numbers) {
       loop.input((core, now) -> core.comms().handleUnhandled(numbers));
     }

@@ -37,7 +37,7 @@ public interface Observer {
   /** Called when the core emits an event. */
   default void eventEmitted(SwarmEvent event) {}
 
-  /** Returns whether it keeps a message for a later handler, and confirms it then by itself. */
+  /** Returns whether it takes a message to handlers of its own, and reports their outcome. */
   default boolean keeps(SwarmEvent.MessageReceived message) {
     return false;
   }

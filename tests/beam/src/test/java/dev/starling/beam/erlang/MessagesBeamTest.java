@@ -89,6 +89,21 @@ class MessagesBeamTest {
     }
   }
 
+  @Test
+  void aCallerThatWaitsLearnsThatTheHandlerHasFailed() throws Exception {
+    try (Epmd epmd = Epmd.start();
+        Swarm a = swarm("a@127.0.0.1", epmd.port());
+        Beam b = Beam.start("b@127.0.0.1", COOKIE, epmd.port())) {
+      a.comms().onMessage(message -> message.body().as(Integer.class));
+      String call = "gen_server:call({starling, 'a@127.0.0.1'}, {send, 'a@127.0.0.1', %s}, 20000)";
+
+      assertEquals("ok", b.eval(call.formatted("1, critical, wait")));
+      assertEquals("{error,handler_failed}", b.eval(call.formatted("[], critical, wait")));
+      assertEquals("ok", b.eval(call.formatted("[], critical")));
+      assertEquals("error", b.eval("element(1, " + call.formatted("1, critical, 5000") + ")"));
+    }
+  }
+
   /** Breaks the link repeatedly while critical messages are sent as fast as possible. */
   @Test
   void brokenLinkLosesAndDuplicatesNoCriticalMessage() throws Exception {

@@ -5,7 +5,7 @@ import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
 import dev.starling.core.problem.ProblemCause;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import dev.starling.swarm.Dispatch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,15 +16,14 @@ public final class Speakers {
   private Speakers() {}
 
   /**
-   * Sends a message for a caller that may send, and returns its first outcome. Call on the event
-   * loop.
+   * Sends a message for a caller that may send. Call on the event loop.
    *
    * @throws IllegalArgumentException if the receiver would take it for a message of this node
    */
-  public static CompletionStage<SendOutcome> send(
+  public static Dispatch send(
       LocalSwarm swarm, String caller, String to, Value body, Priority priority) {
     if (mayUseOurName(swarm, caller) || to.equals(caller)) {
-      return swarm.comms().send(to, body, priority).outcome();
+      return swarm.comms().send(to, body, priority);
     }
     if (!to.equals(swarm.self())) {
       throw refuse(
@@ -33,14 +32,22 @@ public final class Speakers {
           "send {swarm_msg, Body} to swarm_comms on the receiver, or publish to a topic");
     }
     CompletableFuture<SendOutcome> outcome = new CompletableFuture<>();
+    CompletableFuture<SendOutcome> completion = new CompletableFuture<>();
     swarm
         .loop()
         .input(
             (core, now) -> {
-              SendOutcome first = core.comms().receiveFrom(now, caller, body, priority);
+              SendOutcome first =
+                  core.comms()
+                      .receiveFrom(
+                          now,
+                          caller,
+                          body,
+                          priority,
+                          last -> swarm.loop().afterInput(() -> completion.complete(last)));
               swarm.loop().afterInput(() -> outcome.complete(first));
             });
-    return outcome;
+    return new Dispatch(outcome, completion);
   }
 
   /** Returns the name that a caller's publications bear; null for that of this node. */

@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.beam;
 
+import dev.starling.swarm.Dispatch;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
@@ -42,6 +43,7 @@ public final class StarlingRequests {
   private static final Atom MISSED = Atom.of("missed");
   private static final Atom UNKNOWN = Atom.of("unknown");
   private static final Atom STARLING = Atom.of("starling");
+  private static final Atom WAIT = Atom.of("wait");
 
   private final LocalSwarm swarm;
   private final Subscribers subscribers;
@@ -79,7 +81,12 @@ public final class StarlingRequests {
         .command(Right.WRITE, "delete", 2, this::delete)
         .acknowledgedWrites()
         .query("commander", 0, args -> commander(swarm.topology().commander().orElse(null)))
-        .command(Right.SEND, "send", 3, this::send)
+        .command(
+            Right.SEND,
+            "send",
+            3,
+            args -> send(args).outcome().thenApply(StarlingRequests::outcome))
+        .command(Right.SEND, "send", 4, this::sendAndWait)
         .queryAsync("subscribe", 2, this::subscribe)
         .query("unsubscribe", 2, this::unsubscribe);
     collections.addTo(requests);
@@ -162,10 +169,17 @@ public final class StarlingRequests {
         IntegerTerm.of(token.term()), IntegerTerm.of(token.birth()), Atom.of(token.node()));
   }
 
-  private CompletionStage<Term> send(RequestArguments args) {
+  /** It needs no timeout, since each message has its final outcome by the critical deadline. */
+  private CompletionStage<Term> sendAndWait(RequestArguments args) {
+    if (!args.term(3).equals(WAIT)) {
+      throw args.wrong(3, "the atom wait");
+    }
+    return send(args).completion().thenApply(StarlingRequests::outcome);
+  }
+
+  private Dispatch send(RequestArguments args) {
     return Speakers.send(
-            swarm, args.node(), args.name(0), args.value(1), args.constant(2, Priority.class))
-        .thenApply(StarlingRequests::outcome);
+        swarm, args.node(), args.name(0), args.value(1), args.constant(2, Priority.class));
   }
 
   private static Term outcome(SendOutcome outcome) {

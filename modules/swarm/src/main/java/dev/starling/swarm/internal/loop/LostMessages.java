@@ -145,6 +145,8 @@ public final class LostMessages {
       case NOT_ALLOWED ->
           "grant this node the right \"send\", or \"to:\" if it is restricted. No message passes between a restricted leaf and another leaf";
       case NOT_TAKEN -> "that node no longer subscribes, or its subscriber is too slow";
+      case HANDLER_FAILED ->
+          "a handler has thrown an exception, which the log of that node shows; to have a message come again, send it through the outbox";
     };
   }
 }

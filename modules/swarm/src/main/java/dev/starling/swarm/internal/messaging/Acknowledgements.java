@@ -15,6 +15,7 @@ final class Acknowledgements {
   private final MessageInbox.Outcomes outcomes;
   private final MessageInbox.Timer timer;
   private List<Long> numbers = new ArrayList<>();
+  private List<Long> failed = new ArrayList<>();
   private volatile boolean timed;
 
   Acknowledgements(MessageInbox.Outcomes outcomes, MessageInbox.Timer timer) {
@@ -22,11 +23,11 @@ final class Acknowledgements {
     this.timer = timer;
   }
 
-  void add(long number) {
+  void add(long number, boolean hasFailed) {
     boolean isFull;
     synchronized (this) {
-      numbers.add(number);
-      isFull = numbers.size() >= BATCH_SIZE;
+      (hasFailed ? failed : numbers).add(number);
+      isFull = numbers.size() + failed.size() >= BATCH_SIZE;
     }
     if (isFull) {
       flush();
@@ -47,18 +48,26 @@ final class Acknowledgements {
   }
 
   private synchronized boolean isEmpty() {
-    return numbers.isEmpty();
+    return numbers.isEmpty() && failed.isEmpty();
   }
 
   void flush() {
-    List<Long> handled;
+    List<Long> returned;
+    List<Long> thrown;
     synchronized (this) {
-      if (numbers.isEmpty()) {
+      if (isEmpty()) {
         return;
       }
-      handled = numbers;
+      returned = numbers;
+      thrown = failed;
       numbers = new ArrayList<>();
+      failed = new ArrayList<>();
     }
-    outcomes.handled(handled);
+    if (!returned.isEmpty()) {
+      outcomes.handled(returned);
+    }
+    if (!thrown.isEmpty()) {
+      outcomes.failed(thrown);
+    }
   }
 }

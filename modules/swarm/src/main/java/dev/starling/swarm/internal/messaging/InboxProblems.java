@@ -27,11 +27,13 @@ public final class InboxProblems {
     this.inputs = inputs;
   }
 
-  /** A handler has thrown, and its critical message is confirmed nevertheless. */
+  /** A handler has thrown, and its critical message does not come again. */
   void failed(MessageReceived message, Throwable thrown) {
     String text =
         ("a handler has thrown " + thrown.getClass().getName())
-            + " for a critical message from it, which counts as delivered. "
+            + (message.storedId() == null
+                ? " for a critical message from it, whose outcome is handler_failed. "
+                : " for a stored message from it, which counts as delivered. ")
             + ProblemCause.HANDLER_FAILED.advice();
     inputs.accept(
         (core, now) ->

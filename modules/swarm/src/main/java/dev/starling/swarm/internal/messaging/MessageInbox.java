@@ -79,6 +79,9 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     /** All handlers have returned. */
     void handled(List<Long> numbers);
 
+    /** A handler has thrown an exception. */
+    void failed(List<Long> numbers);
+
     /** There was no handler in time. */
     void expired(List<Long> numbers);
   }
@@ -476,7 +479,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     if (stored != null) {
       stored.handled();
     } else {
-      acknowledgements.add(waiting.message.number());
+      acknowledgements.add(waiting.message.number(), thrown != null);
     }
   }
 

@@ -52,6 +52,7 @@ final class RaxolComms {
       LocalSwarm swarm, RequestArguments args, int node, Priority priority) {
     Value message = args.value(node + 1);
     return Speakers.send(swarm, args.node(), args.name(node), message, priority)
+        .outcome()
         .thenApply(RaxolComms::answer);
   }
 

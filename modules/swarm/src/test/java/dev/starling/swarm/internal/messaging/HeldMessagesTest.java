@@ -34,6 +34,9 @@ class HeldMessagesTest {
           }
 
           @Override
+          public void failed(List<Long> numbers) {}
+
+          @Override
           public void expired(List<Long> numbers) {
             expired.addAll(numbers);
           }

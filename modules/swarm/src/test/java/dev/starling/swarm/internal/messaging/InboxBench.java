@@ -29,6 +29,7 @@ final class InboxBench implements MessageInbox.Outcomes {
   final Handlers stored;
   final List<MessageReceived> calls = new ArrayList<>();
   final List<Long> confirmed = new ArrayList<>();
+  final List<Long> failed = new ArrayList<>();
   final List<Long> expired = new ArrayList<>();
 
   /** Those of stored messages, such as "1 HANDLED". */
@@ -58,6 +59,11 @@ final class InboxBench implements MessageInbox.Outcomes {
   @Override
   public void handled(List<Long> handled) {
     confirmed.addAll(handled);
+  }
+
+  @Override
+  public void failed(List<Long> thrown) {
+    failed.addAll(thrown);
   }
 
   @Override

@@ -30,6 +30,9 @@ class MessageInboxTest {
     public void handled(List<Long> numbers) {}
 
     @Override
+    public void failed(List<Long> numbers) {}
+
+    @Override
     public void expired(List<Long> numbers) {}
   }
 

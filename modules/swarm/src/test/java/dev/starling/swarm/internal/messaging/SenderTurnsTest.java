@@ -38,6 +38,9 @@ class SenderTurnsTest implements MessageInbox.Outcomes {
   public void handled(List<Long> confirmed) {}
 
   @Override
+  public void failed(List<Long> numbers) {}
+
+  @Override
   public void expired(List<Long> dropped) {}
 
   /** Returns what lets the program take all messages. */

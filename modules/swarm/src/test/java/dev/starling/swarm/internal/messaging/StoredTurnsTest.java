@@ -28,6 +28,9 @@ class StoredTurnsTest {
           }
 
           @Override
+          public void failed(List<Long> numbers) {}
+
+          @Override
           public void expired(List<Long> numbers) {}
         };
     MessageInbox inbox =
