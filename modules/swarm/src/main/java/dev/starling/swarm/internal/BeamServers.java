@@ -8,6 +8,7 @@ import dev.starling.swarm.internal.beam.LocalSwarm;
 import dev.starling.swarm.internal.beam.LockRequests;
 import dev.starling.swarm.internal.beam.NodeRequests;
 import dev.starling.swarm.internal.beam.NotReady;
+import dev.starling.swarm.internal.beam.OpenCalls;
 import dev.starling.swarm.internal.beam.QuantumProbe;
 import dev.starling.swarm.internal.beam.RemoteShell;
 import dev.starling.swarm.internal.beam.Requests;
@@ -56,16 +57,15 @@ public final class BeamServers {
     general.addTo(requests);
     locks = new LockRequests(node, swarm.locks());
     locks.addTo(requests);
-    UpdateRequests updates = new UpdateRequests(node, swarm);
+    OpenCalls open = new OpenCalls(node, swarm);
+    UpdateRequests updates = new UpdateRequests(swarm, open);
     updates.addTo(requests);
-    AtomicRequests atomics = new AtomicRequests(node, swarm, updates);
-    atomics.addTo(requests);
+    new AtomicRequests(node, swarm, updates, open).addTo(requests);
     // Shards need no such step, since their owners have to ask for them again and again.
     Runnable revoke =
         () -> {
           locks.handleRightsChanged(swarm.permissions());
-          updates.handleRightsChanged();
-          atomics.handleRightsChanged();
+          open.handleRightsChanged();
           general.handleRightsChanged();
         };
     swarm.permissions().whenChanged(() -> node.eventLoop().execute(revoke));

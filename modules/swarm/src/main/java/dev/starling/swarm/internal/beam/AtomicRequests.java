@@ -4,23 +4,16 @@ import dev.starling.core.api.Right;
 import dev.starling.core.api.Value;
 import dev.starling.core.value.ValueMemory;
 import dev.starling.erldist.node.ErlNode;
-import dev.starling.erldist.node.LocalProcess;
-import dev.starling.erldist.node.ProcessHandler;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
-import dev.starling.erldist.term.Reference;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.SharedMap;
-import dev.starling.swarm.internal.beam.UpdateRequests.Place;
+import dev.starling.swarm.internal.beam.OpenCalls.Place;
 import dev.starling.swarm.internal.host.AtomicMap;
-import dev.starling.swarm.internal.host.FairPlaces;
 import dev.starling.swarm.internal.host.Verdict;
 import dev.starling.swarm.internal.state.RemoteUpdate;
 import dev.starling.swarm.internal.wire.ValueCodec;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -33,7 +26,7 @@ import java.util.function.Function;
  * The atomic calls of BEAM processes that have no function, and so take one request. Used on the
  * event loop.
  */
-public final class AtomicRequests implements ProcessHandler {
+public final class AtomicRequests {
   private static final Atom EXISTS = Atom.of("exists");
 
   /** A call may still count if its write had left. */
@@ -46,22 +39,14 @@ public final class AtomicRequests implements ProcessHandler {
 
   private final LocalSwarm swarm;
   private final UpdateRequests updates;
-  private final LocalProcess watcher;
+  private final OpenCalls calls;
   private final Executor loop;
-  private final FairPlaces<Place> ofWriters = new FairPlaces<>(UpdateRequests.PLACES);
-  private final FairPlaces<Place> ofReaders = new FairPlaces<>(UpdateRequests.PLACES);
-  private final Map<Reference, Open> byMonitor = new HashMap<>();
 
-  /**
-   * @param mayWrite whether its node had that right when the call began
-   */
-  private record Open(String node, boolean mayWrite, CompletableFuture<Term> call) {}
-
-  public AtomicRequests(ErlNode node, LocalSwarm swarm, UpdateRequests updates) {
+  public AtomicRequests(ErlNode node, LocalSwarm swarm, UpdateRequests updates, OpenCalls calls) {
     this.swarm = swarm;
     this.updates = updates;
     this.loop = node.eventLoop();
-    this.watcher = node.spawn(this).permanent();
+    this.calls = calls;
   }
 
   /** Adds all requests to {@code requests}. */
@@ -123,30 +108,18 @@ public final class AtomicRequests implements ProcessHandler {
             .shared()
             .map(place.map(), String.class, Value.class)
             .withAck(options.ack(), options.ackTimeout());
-    boolean mayWrite = mayWrite(args.node());
-    FairPlaces<Place> places = mayWrite ? ofWriters : ofReaders;
-    Reference monitor = watcher.monitor(args.caller());
-    if (!places.tryTake(place, bytes)) {
-      watcher.demonitor(monitor);
-      return UpdateRequests.crowded();
-    }
-    Runnable end =
-        () -> {
-          byMonitor.remove(monitor);
-          watcher.demonitor(monitor);
-          places.release(place, bytes);
-        };
-    CompletableFuture<Term> call;
-    try {
-      call = AtomicMap.of(map).decideAsync(place.key(), options.turnWait(), rule);
-    } catch (RuntimeException e) {
-      end.run();
-      throw e;
-    }
-    byMonitor.put(monitor, new Open(args.node(), mayWrite, call));
-    return call.handleAsync(
+    return calls.open(
+        args.caller(),
+        place,
+        bytes,
+        call -> answer(call, AtomicMap.of(map).decideAsync(place.key(), options.turnWait(), rule)));
+  }
+
+  private CompletionStage<Term> answer(OpenCalls.Call call, CompletableFuture<Term> decided) {
+    call.onCancel(why -> decided.cancel(false));
+    return decided.handleAsync(
         (answer, failure) -> {
-          end.run();
+          call.close();
           return failure == null ? answer : error(failure);
         },
         loop);
@@ -155,28 +128,4 @@ public final class AtomicRequests implements ProcessHandler {
   private static Term error(Throwable failure) {
     return failure instanceof CancellationException ? ENDED : LockRequests.error(failure);
   }
-
-  private boolean mayWrite(String node) {
-    return swarm.permissions().refusal(node, Right.WRITE) == null;
-  }
-
-  /** Ends the calls of nodes that may no longer write. */
-  public void handleRightsChanged() {
-    for (Open open : List.copyOf(byMonitor.values())) {
-      if (open.mayWrite && !mayWrite(open.node)) {
-        open.call.cancel(false);
-      }
-    }
-  }
-
-  @Override
-  public void down(LocalProcess self, Reference monitor, Term object, Term reason) {
-    Open open = byMonitor.get(monitor);
-    if (open != null) {
-      open.call.cancel(false);
-    }
-  }
-
-  @Override
-  public void message(LocalProcess self, Term message) {}
 }

@@ -5,17 +5,13 @@ import dev.starling.core.api.LockException;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.Value;
 import dev.starling.core.value.SharedEntry;
-import dev.starling.erldist.node.ErlNode;
-import dev.starling.erldist.node.LocalProcess;
-import dev.starling.erldist.node.ProcessHandler;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.MapTerm;
 import dev.starling.erldist.term.Pid;
-import dev.starling.erldist.term.Reference;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
-import dev.starling.swarm.internal.host.FairPlaces;
+import dev.starling.swarm.internal.beam.OpenCalls.Place;
 import dev.starling.swarm.internal.state.Deciding;
 import dev.starling.swarm.internal.state.RemoteUpdate;
 import dev.starling.swarm.internal.state.SharedData;
@@ -36,31 +32,24 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the leader writes. So unlike the holder of a named lock, a process needs no signal or
  * promise, and its turn can go as soon as it is out of reach.
  */
-public final class UpdateRequests implements ProcessHandler {
-  /** For the updates that are open, and as many for the calls without a function. */
-  static final int PLACES = 10_000;
-
+public final class UpdateRequests {
   private static final List<Term> OPTIONS =
       Stream.of("wait", "ttl", "ack", "timeout").<Term>map(Atom::of).toList();
 
   private final LocalSwarm swarm;
-  private final LocalProcess watcher;
+  private final OpenCalls calls;
 
   /** The updates of each process that wait for their turn or their commit. They can be nested. */
   private final Map<Pid, Map<Place, Open>> byCaller = new HashMap<>();
 
-  private final FairPlaces<Place> places = new FairPlaces<>(PLACES);
-
-  record Place(String map, String key) {}
-
   /**
    * @param answer that of {@code begin_update}, which is done once the update has its turn
    */
-  private record Open(RemoteUpdate update, Reference monitor, CompletableFuture<Term> answer) {}
+  private record Open(RemoteUpdate update, OpenCalls.Call call, CompletableFuture<Term> answer) {}
 
-  public UpdateRequests(ErlNode node, LocalSwarm swarm) {
+  public UpdateRequests(LocalSwarm swarm, OpenCalls calls) {
     this.swarm = swarm;
-    this.watcher = node.spawn(this).permanent();
+    this.calls = calls;
   }
 
   /** Adds all requests to {@code requests}. */
@@ -96,26 +85,6 @@ public final class UpdateRequests implements ProcessHandler {
     };
   }
 
-  /** Ends the updates of nodes that may no longer write. */
-  public void handleRightsChanged() {
-    for (Pid caller : List.copyOf(byCaller.keySet())) {
-      String refusal = swarm.permissions().refusal(caller.node().name(), Right.WRITE);
-      if (refusal != null) {
-        cancelAll(caller, refusal);
-      }
-    }
-  }
-
-  @Override
-  public void down(LocalProcess self, Reference monitor, Term object, Term reason) {
-    if (object instanceof Pid caller) {
-      cancelAll(caller, "the process has ended, or its connection has");
-    }
-  }
-
-  @Override
-  public void message(LocalProcess self, Term message) {}
-
   void checkNotUpdating(Pid caller, Place place) {
     if (byCaller.getOrDefault(caller, Map.of()).containsKey(place)) {
       throw new IllegalStateException(
@@ -128,20 +97,14 @@ public final class UpdateRequests implements ProcessHandler {
     Pid caller = args.caller();
     RemoteUpdate.Options options = options(args);
     checkNotUpdating(caller, place);
-    Reference monitor = watcher.monitor(caller);
-    if (!places.tryTake(place, 0)) {
-      watcher.demonitor(monitor);
-      return crowded();
-    }
-    RemoteUpdate update;
-    try {
-      update = swarm.shared().beginUpdate(place.map, place.key, options);
-    } catch (RuntimeException e) {
-      watcher.demonitor(monitor);
-      places.release(place, 0);
-      throw e;
-    }
-    Open open = new Open(update, monitor, new CompletableFuture<>());
+    return calls.openUpdate(caller, place, call -> start(call, caller, place, options));
+  }
+
+  private CompletionStage<Term> start(
+      OpenCalls.Call call, Pid caller, Place place, RemoteUpdate.Options options) {
+    RemoteUpdate update = swarm.shared().beginUpdate(place.map(), place.key(), options);
+    Open open = new Open(update, call, new CompletableFuture<>());
+    call.onCancel(why -> cancel(remove(caller, place), why));
     byCaller.computeIfAbsent(caller, first -> new HashMap<>()).put(place, open);
     var unused = update.granted().whenComplete((old, why) -> answer(caller, place, open, old, why));
     return open.answer;
@@ -167,7 +130,8 @@ public final class UpdateRequests implements ProcessHandler {
       String why =
           "this process does not have the turn of that key, perhaps after a lost connection";
       cancel(open, why);
-      return refusal(LockException.Reason.UNAVAILABLE, why);
+      return CompletableFuture.completedFuture(
+          LockRequests.error(new LockException(LockException.Reason.UNAVAILABLE, why)));
     }
     return end.apply(open.update);
   }
@@ -194,12 +158,6 @@ public final class UpdateRequests implements ProcessHandler {
     return Atom.OK;
   }
 
-  private void cancelAll(Pid caller, String why) {
-    for (Place place : List.copyOf(byCaller.getOrDefault(caller, Map.of()).keySet())) {
-      cancel(remove(caller, place), why);
-    }
-  }
-
   private static void cancel(@Nullable Open open, String why) {
     if (open != null) {
       open.answer.complete(TupleTerm.of(Atom.of("error"), BinaryTerm.utf8(why)));
@@ -212,20 +170,9 @@ public final class UpdateRequests implements ProcessHandler {
     Open open = updates == null ? null : updates.remove(place);
     if (open != null) {
       byCaller.remove(caller, Map.of());
-      watcher.demonitor(open.monitor);
-      places.release(place, 0);
+      open.call.close();
     }
     return open;
-  }
-
-  static CompletionStage<Term> crowded() {
-    return refusal(
-        LockException.Reason.FULL,
-        "too many atomic calls of BEAM processes wait for that key, or on this node");
-  }
-
-  private static CompletionStage<Term> refusal(LockException.Reason reason, String text) {
-    return CompletableFuture.completedFuture(LockRequests.error(new LockException(reason, text)));
   }
 
   static Place place(RequestArguments args) {
