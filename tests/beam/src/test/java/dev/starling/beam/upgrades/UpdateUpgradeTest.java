@@ -7,19 +7,20 @@ import dev.starling.beam.support.Await;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Rights;
 import dev.starling.core.api.Role;
 import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -50,6 +51,7 @@ class UpdateUpgradeTest {
   private final Map<String, Process> processes = new TreeMap<>();
   private final List<Integer> drawn = new ArrayList<>();
   private int epmdPort;
+  private String rights = "*@127.0.0.1 all";
   @TempDir private Path folder;
 
   /** A voter that takes orders of one letter, and answers each in one line. */
@@ -63,6 +65,7 @@ class UpdateUpgradeTest {
               .dataDirectory(Path.of(args[2]))
               .discovery("epmd", Map.of("hosts", "a@127.0.0.1,b@127.0.0.1,c@127.0.0.1"))
               .quorum(Quorum.majorityOf(3))
+              .rights(Rights.parse(args[3]))
               .start()) {
         swarm.awaitReady(Duration.ofMinutes(1));
         Await.until(
@@ -74,7 +77,7 @@ class UpdateUpgradeTest {
         for (int order = System.in.read(); order >= 0; order = System.in.read()) {
           switch (order) {
             case 'd' -> draw(map);
-            case 't' -> takeWithoutLock(swarm, map);
+            case 't' -> take(map);
             default -> {
               swarm
                   .topology()
@@ -112,22 +115,13 @@ class UpdateUpgradeTest {
       System.out.println(String.join(" ", drawn));
     }
 
-    /** A removal succeeds only when the leader decides the calls. */
-    private static void takeWithoutLock(Swarm swarm, SharedMap<String, Integer> map)
-        throws InterruptedException {
-      swarm.lock("stored").acquire(Duration.ofMinutes(1)).close();
-      map.putIfAbsent("token", 1);
-      Await.until(
-          "a removal is accepted",
-          Duration.ofMinutes(2),
-          () ->
-              map.async()
-                  .take("token")
-                  .exceptionally(refused -> Optional.empty())
-                  .toCompletableFuture()
-                  .join()
-                  .isPresent());
-      System.out.println("taken");
+    private static void take(SharedMap<String, Integer> map) {
+      try {
+        map.putIfAbsent("token", 1);
+        System.out.println(map.take("token").isPresent() ? "taken" : "absent");
+      } catch (LockException refused) {
+        System.out.println(refused.reason() + ": " + refused.getMessage());
+      }
     }
   }
 
@@ -155,10 +149,56 @@ class UpdateUpgradeTest {
 
     order('d', ALL);
     collect(ALL);
+    for (String name : ALL) {
+      assertEquals("taken", take(name));
+    }
 
     assertEquals(
         IntStream.rangeClosed(1, 3 * THREADS * NUMBERS_OF_A_THREAD).boxed().toList(),
         drawn.stream().sorted().toList());
+  }
+
+  @Test
+  void aNodeThatMayNotWriteLeadsOlderOnesOnlyIfPromotedAndThenRefuses() throws Exception {
+    startWithoutWriteForA(false);
+    assertEquals("taken", take("b"));
+
+    assertRefusedUnderA("b");
+  }
+
+  /** It answers with result 8. */
+  @Test
+  void anOlderLeaderThatMayNotWriteRefuses() throws Exception {
+    startWithoutWriteForA(true);
+
+    assertRefusedUnderA("b");
+  }
+
+  /** The others have the other release. */
+  private void startWithoutWriteForA(boolean earlier) throws IOException {
+    rights = "a@127.0.0.1 lead\nb@127.0.0.1 all\nc@127.0.0.1 all";
+    for (String name : ALL) {
+      start(name, name.equals("a") == earlier);
+    }
+    expect("ready", ALL);
+  }
+
+  private void assertRefusedUnderA(String caller) throws Exception {
+    order('p', List.of("a"));
+    expect("leads", List.of("a"));
+    Await.until(
+        "the call is refused",
+        Duration.ofMinutes(1),
+        () -> take(caller).matches("NOT_ALLOWED: .*leader a@127.0.0.1 lacks the right \"write.*"));
+  }
+
+  private String take(String name) {
+    try {
+      order('t', List.of(name));
+      return processes.get(name).inputReader().readLine();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Test
@@ -170,8 +210,7 @@ class UpdateUpgradeTest {
     expect("ready", ALL);
 
     roll(false);
-    order('t', List.of("a"));
-    expect("taken", List.of("a"));
+    assertEquals("taken", take("a"));
     roll(true);
 
     List<Integer> numbers = drawn.stream().filter(it -> it != UNKNOWN).sorted().toList();
@@ -235,7 +274,8 @@ class UpdateUpgradeTest {
                 Program.class.getName(),
                 name,
                 "" + epmdPort,
-                folder.resolve(name).toString())
+                folder.resolve(name).toString(),
+                rights)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start());
   }
