@@ -74,7 +74,7 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
   }
 
   private static Patch withoutSurveyOfCalls() {
-    return leader("AtomicServer", "proven ? 0 : surveys.next();", "0;");
+    return leader("AtomicServer", "proven ? 0 : nextSurvey();", "0;");
   }
 
   @Override
