@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
@@ -69,6 +70,27 @@ class ShedLockTest {
     first.extend(HOUR, HOUR).orElseThrow().unlock();
     assertFalse(isFree(other, "extended"));
     assertThrows(IllegalStateException.class, first::unlock);
+  }
+
+  @Test
+  @Tag("slow")
+  void aTaskThatOverrunsItsLockReplacesNoLaterValue() {
+    var context = contexts.start("solo", "starling.quorum-size=1");
+    var stock = context.getBean(Swarm.class).map("stock", String.class, Integer.class);
+    SimpleLock overrun = lock(context, "task", Duration.ZERO, Duration.ofSeconds(1)).orElseThrow();
+    int bolts = stock.get("bolts").orElse(0);
+    Runnable next =
+        () -> {
+          await("the lock has run out", () -> isFree(context, "task"));
+          stock.put("bolts", 20).toCompletableFuture().join();
+        };
+    CompletableFuture.runAsync(next, task -> new Thread(task).start()).join();
+
+    assertThrows(
+        CompletionException.class, stock.put("bolts", bolts + 1).toCompletableFuture()::join);
+    assertEquals(Optional.of(20), stock.get("bolts"));
+    overrun.unlock();
+    stock.put("bolts", 21).toCompletableFuture().join();
   }
 
   @Test

@@ -7,8 +7,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A time during which a program holds a {@link NamedLock} without interruption. It belongs to no
- * thread, and is safe for use by multiple threads.
+ * A time during which a program holds a {@link NamedLock} without interruption. Any thread can use
+ * and close it. Until then it guards the writes of the thread that has {@linkplain
+ * NamedLock#acquire waited for it}.
  *
  * <p>A node that {@linkplain Swarm#close leaves} reports its leases without a maximum as lost. It
  * waits a quarter of {@link SwarmBuilder#leaveTimeout} for the program to close its leases, and

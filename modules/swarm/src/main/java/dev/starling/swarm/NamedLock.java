@@ -26,8 +26,12 @@ import java.util.concurrent.locks.Lock;
  * <p>A holder begins only when its node has all shared data that earlier holders read or wrote
  * before they released, and all that a majority had acknowledged before they failed. If the data
  * cannot be had in time, the lock is given back, and the request fails with {@link
- * LockException.Reason#UNAVAILABLE}. A holder that was suspended can still write after its lease,
- * so write through {@link SharedMap#guardedBy(Lease)}, or use {@link #asLock}.
+ * LockException.Reason#UNAVAILABLE}.
+ *
+ * <p>A holder that was suspended can still write after its lease. So {@link #acquire}, {@link
+ * #tryAcquire} and {@link #asLock} {@linkplain SharedMap#guardedBy(Lease) guard} what the calling
+ * thread writes to the shared data. On other threads, and with {@link #acquireAsync}, write through
+ * {@code guardedBy}.
  *
  * <p>This object is an immutable description of a request, and holds nothing itself. Durations are
  * rounded up to milliseconds, and may not exceed 366 days.
@@ -69,13 +73,14 @@ public interface NamedLock {
   /**
    * Returns this lock for a holder that guards something other than shared data, such as a
    * database. It does not wait for the writes of earlier holders, and its release does not wait for
-   * its own.
+   * its own. It guards no writes.
    */
   NamedLock withoutSharedData();
 
   /**
    * Takes the lock if it is free. Waits only for the answer of the commander, and during an
-   * election for the next commander: at most three times {@link SwarmBuilder#lease}.
+   * election for the next commander: at most three times {@link SwarmBuilder#lease}. Guards the
+   * calling thread as {@link #acquire} does.
    *
    * @return empty if the lock is taken
    * @throws LockException if that cannot be decided
@@ -84,6 +89,11 @@ public interface NamedLock {
 
   /**
    * Takes the lock, and waits for it if necessary.
+   *
+   * <p>What the calling thread writes to the shared data is {@linkplain SharedMap#guardedBy(Lease)
+   * guarded} until any thread closes the lease. If the lease ends before that, the guard covers
+   * only the keys that this thread has read or written while it lasted, as with {@link #asLock}. It
+   * ends a minute after the node has noticed the end, so a lease with a maximum need not be closed.
    *
    * @param wait with zero, this method waits as {@link #tryAcquire} does. A commander that has not
    *     answered yet always gets one second. The wait can also overrun by a second, if the lock
@@ -95,10 +105,11 @@ public interface NamedLock {
   Lease acquire(Duration wait) throws InterruptedException;
 
   /**
-   * Same as {@link #acquire} without blocking. Cancelling the future withdraws the request. So does
-   * a timeout, cancellation or other failure anywhere in each chain of stages that begins with it,
-   * unless one of their functions has begun, or a thread has got the lease. What happens to futures
-   * of other origin is not seen, such as a timeout of {@link CompletableFuture#allOf}.
+   * Same as {@link #acquire} without blocking, and guards no thread. Cancelling the future
+   * withdraws the request. So does a timeout, cancellation or other failure anywhere in each chain
+   * of stages that begins with it, unless one of their functions has begun, or a thread has got the
+   * lease. What happens to futures of other origin is not seen, such as a timeout of {@link
+   * CompletableFuture#allOf}.
    *
    * <p>Kotlin's {@code await()} is such a function, and drops the lease if its coroutine is
    * canceled just then. So cancel the future in {@code finally}, and close its result with {@code

@@ -387,8 +387,8 @@ class MapUpdateTest extends ThreeVoters {
   }
 
   @Test
-  void aLeaseThatEndsWhileTheUpdateWaitsStopsIt() throws InterruptedException {
-    Lease lease = lock("b").atMost(ofSeconds(3)).acquire(WAIT);
+  void aLeaseThatEndsWhileTheUpdateWaitsStopsIt() {
+    Lease lease = await(lock("b").atMost(ofSeconds(3)).acquireAsync(WAIT));
     map("c")
         .update(
             "n",

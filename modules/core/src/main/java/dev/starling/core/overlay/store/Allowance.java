@@ -28,6 +28,11 @@ public record Allowance(long floor, long ceiling, long time, long nanos, long en
     return stamp > end && stamp > timeAt(now) + lead;
   }
 
+  /** Returns for how long a write gets its true time without a further renewal. */
+  long untilCeilingNanos(Now now) {
+    return (HybridClock.millisOf(ceiling) - HybridClock.millisOf(timeAt(now)) - 1) * 1_000_000;
+  }
+
   long timeAt(Now now) {
     return time + HybridClock.stamp((now.elapsedNanos() - nanos) / 1_000_000, 0);
   }

@@ -24,6 +24,8 @@ public final class WriteGuards {
 
   private final Restamper restamper;
 
+  private volatile long changes;
+
   /** Stores the result of {@link OverlayReplica#restamp}. */
   public interface Restamper {
     /** Runs {@code refused}, now or later, if the disk does not take them. */
@@ -48,7 +50,18 @@ public final class WriteGuards {
     }
   }
 
+  /** Returns a number that rises after a lease has ended, been renewed or got a successor. */
+  long changes() {
+    return changes;
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // Other threads only read it.
+  void handleChanged() {
+    changes++;
+  }
+
   void handleEnded(String what, WriteGuard writeGuard) {
+    handleChanged();
     open.remove(what);
     ended.put(what, writeGuard);
     if (ended.size() > MAX_ENDED) {

@@ -4,10 +4,8 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.port.Now;
-import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.Lease;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -23,20 +21,11 @@ import java.util.function.Supplier;
  * <p>Belongs to the thread of the holder, apart from the news of later locks.
  */
 public final class GuardedKeys {
-  /** Each further key stands for its whole collection. */
-  private static final int MAX_KEYS = 4_096;
-
-  /** Each further range stands for all keys of its {@link OverlayKind}. */
-  private static final int MAX_RANGES = 1_024;
-
   public static final long NARROW_NANOS = 60_000_000_000L;
 
   private final String lock;
   private final Supplier<Now> clock;
-  private final Set<OverlayKey> keys = new HashSet<>();
-
-  /** The id of each is a prefix. */
-  private final Set<OverlayKey> ranges = new HashSet<>();
+  private final UsedKeys<Boolean> keys = new UsedKeys<>(Boolean::logicalOr);
 
   /** The leases that the holder has taken since the guard has narrowed, and still has. */
   private Set<Lease> later = Set.of();
@@ -53,22 +42,12 @@ public final class GuardedKeys {
 
   /** The holder reads or writes a key, which need not exist. */
   public void add(OverlayKey key) {
-    if (keys.size() < MAX_KEYS) {
-      keys.add(key);
-    } else if (!keys.contains(key)) {
-      SharedKey entry = SharedKey.of(key);
-      addRange(key.kind(), entry == null ? "" : SharedKey.prefix(entry.kind(), entry.collection()));
-    }
+    keys.add(key, true);
   }
 
   /** The holder lists or counts the keys with a prefix, and so learns of absent ones, too. */
   public void addRange(OverlayKind kind, String prefix) {
-    OverlayKey range = new OverlayKey(kind, prefix);
-    if (ranges.size() < MAX_RANGES) {
-      ranges.add(range);
-    } else if (!ranges.contains(range)) {
-      ranges.add(new OverlayKey(kind, SharedKey.isShared(range) ? prefix.substring(0, 1) : ""));
-    }
+    keys.addRange(kind, prefix, true);
   }
 
   /**
@@ -114,7 +93,6 @@ public final class GuardedKeys {
     boolean over = narrow && (retaken || clock.get().nanos() - toldNanos >= NARROW_NANOS);
     if (over) {
       keys.clear();
-      ranges.clear();
     }
     return over;
   }
@@ -128,16 +106,6 @@ public final class GuardedKeys {
     return !expire()
         && later.isEmpty()
         && others.stream().noneMatch(other -> other.beganNanos() - toldNanos > 0)
-        && written.stream().anyMatch(this::contains);
-  }
-
-  private boolean contains(OverlayKey key) {
-    return keys.contains(key) || ranges.stream().anyMatch(range -> isIn(key, range));
-  }
-
-  private static boolean isIn(OverlayKey key, OverlayKey range) {
-    return key.kind() == range.kind()
-        && SharedKey.isShared(key) == SharedKey.isShared(range)
-        && key.id().startsWith(range.id());
+        && written.stream().flatMap(keys::of).findAny().isPresent();
   }
 }

@@ -9,10 +9,12 @@ import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.port.Now;
 import dev.starling.erldist.callback.OffloadedFuture;
 import dev.starling.swarm.Lease;
+import dev.starling.swarm.internal.host.AcquiredLeases;
 import dev.starling.swarm.internal.host.Exclusive;
 import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.host.GuardedKeys;
 import dev.starling.swarm.internal.host.LeaseScope;
+import dev.starling.swarm.internal.host.ThreadLeases;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
@@ -43,8 +45,14 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   /** Those of that scope. Belongs to its thread. */
   private @Nullable GuardedKeys keys;
 
+  /** Guards the thread that has waited for a plain lease; otherwise null. */
+  private ThreadLeases.@Nullable Hold hold;
+
   /** The guards of lost locks, on the thread that has asked for this one. They give way to it. */
   private final List<GuardedKeys> earlier;
+
+  /** The plain leases of that thread, until the grant; null if it has none. */
+  private @Nullable ThreadLeases earlierPlain;
 
   private volatile BooleanSupplier threadHasWritten;
   private volatile BooleanSupplier nodeHasRead = () -> false;
@@ -78,6 +86,7 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     this.terms = terms;
     this.thread = thread;
     this.earlier = LeaseScope.narrowOn(locks.core.shared());
+    this.earlierPlain = locks.core.shared().use().acquired().ofThread();
     this.threadHasWritten =
         thread == null ? () -> false : locks.core.shared().use().watchOwnWrites();
     this.lost = new OffloadedFuture<>(locks.calls.callbacks());
@@ -118,6 +127,10 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     if (!ended) {
       locks.grants.add(locks.open.add(this) ? 1 : 0);
       earlier.forEach(lostLock -> lostLock.handleTaken(this));
+      if (earlierPlain != null) {
+        acquired().handleRetaken(earlierPlain, name());
+        earlierPlain = null;
+      }
       warnIfAbandoned();
     }
   }
@@ -127,6 +140,24 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     LeaseHandle handle = new LeaseHandle(this);
     watch(Abandonment.of(handle));
     return handle;
+  }
+
+  /**
+   * The same for the thread that has waited for it, which is guarded until any thread closes it.
+   */
+  synchronized Lease handleForThread() {
+    Guard ofData = guard;
+    if (ofData != null) {
+      hold = acquired().begin(name(), ofData.writeGuard(), locks.clock);
+      if (end == null) {
+        acquired().lose(hold);
+      }
+    }
+    return handle();
+  }
+
+  private AcquiredLeases acquired() {
+    return locks.core.shared().use().acquired();
   }
 
   /** A lease with a maximum ends by itself, so a program need not close it. */
@@ -248,6 +279,9 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
   private synchronized boolean stop() {
     end = null;
     earlier.forEach(lostLock -> lostLock.handleEnded(this));
+    if (hold != null) {
+      acquired().lose(hold);
+    }
     return giveNotice();
   }
 
@@ -266,10 +300,6 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
 
   boolean isAcquiredByThisThread() {
     return Thread.currentThread().equals(thread);
-  }
-
-  boolean carriesDataForThisThread() {
-    return guard != null && isAcquiredByThisThread();
   }
 
   LeaseAtStop beginStop() {
@@ -423,6 +453,10 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     synchronized (this) {
       if (closed != null) {
         return closed;
+      }
+      if (hold != null) {
+        acquired().close(hold);
+        hold = null;
       }
       stop();
       released = locks.openInternal();

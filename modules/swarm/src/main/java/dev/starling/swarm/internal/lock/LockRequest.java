@@ -73,7 +73,7 @@ record LockRequest(Locks locks, LockTerms terms) implements NamedLock {
 
   @Override
   public Optional<Lease> tryAcquire() {
-    return Optional.ofNullable(takeIfFree()).map(HeldLease::handle);
+    return Optional.ofNullable(takeIfFree()).map(HeldLease::handleForThread);
   }
 
   @Nullable HeldLease takeIfFree() {
@@ -102,7 +102,7 @@ record LockRequest(Locks locks, LockTerms terms) implements NamedLock {
 
   @Override
   public Lease acquire(Duration wait) throws InterruptedException {
-    return take(wait).handle();
+    return take(wait).handleForThread();
   }
 
   HeldLease take(Duration wait) throws InterruptedException {

@@ -5,6 +5,7 @@ import dev.starling.erldist.callback.Advice;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.host.LeaseScope;
+import dev.starling.swarm.internal.host.ThreadLeases;
 
 /**
  * A lock promises that its next holder sees the writes of this one. A lease store cannot keep that
@@ -37,10 +38,14 @@ public final class StoreRefusals {
   /** The same if the calling thread holds such a lock. */
   public void checkThread() {
     if (locks.core.followsStore()
-        && (LeaseScope.guards().stream().anyMatch(this::isOfLock)
-            || locks.open.stream().anyMatch(HeldLease::carriesDataForThisThread))) {
+        && (LeaseScope.guards().stream().anyMatch(this::isOfLock) || hasAcquired())) {
       throw refusal();
     }
+  }
+
+  private boolean hasAcquired() {
+    ThreadLeases own = locks.core.shared().use().acquired().ofThread();
+    return own != null && own.holdsAny();
   }
 
   /** A narrow guard is that of a lost lock, whose thread may have gone on to other work. */

@@ -2,9 +2,11 @@ package dev.starling.swarm.internal.loop;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
+import dev.starling.swarm.internal.host.AcquiredLeases;
 import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.host.GuardedKeys;
 import dev.starling.swarm.internal.host.LeaseScope;
+import dev.starling.swarm.internal.host.ThreadLeases;
 import java.util.AbstractMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Tells the holders of locks whether the program has used the shared data. Thread-safe. */
 public final class DataUse {
   private final Object node;
+  private final AcquiredLeases acquired = new AcquiredLeases();
 
   /** How many watches have begun, and how many had at the last use. So a use seldom writes here. */
   private final AtomicLong watches = new AtomicLong();
@@ -28,6 +31,10 @@ public final class DataUse {
 
   DataUse(Object node) {
     this.node = node;
+  }
+
+  public AcquiredLeases acquired() {
+    return acquired;
   }
 
   /**
@@ -44,7 +51,7 @@ public final class DataUse {
       watchesAtUse.accumulateAndGet(begun, Math::max);
     }
     List<Guard> guards = LeaseScope.guards();
-    boolean needsKeys = false;
+    boolean needsKeys = acquired.ofThread() != null;
     for (int i = 0; i < guards.size(); i++) {
       if (guards.get(i).node().equals(node)) {
         guards.get(i).writeGuard().markUsed();
@@ -55,11 +62,20 @@ public final class DataUse {
   }
 
   void noteKey(OverlayKind kind, String id) {
-    note(keys -> keys.add(new OverlayKey(kind, id)));
+    OverlayKey key = new OverlayKey(kind, id);
+    note(keys -> keys.add(key));
+    ThreadLeases own = acquired.ofThread();
+    if (own != null) {
+      own.add(key);
+    }
   }
 
   void noteRange(OverlayKind kind, String prefix) {
     note(keys -> keys.addRange(kind, prefix));
+    ThreadLeases own = acquired.ofThread();
+    if (own != null) {
+      own.addRange(kind, prefix);
+    }
   }
 
   private void note(Consumer<GuardedKeys> read) {

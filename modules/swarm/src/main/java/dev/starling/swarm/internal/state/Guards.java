@@ -1,25 +1,32 @@
 package dev.starling.swarm.internal.state;
 
 import dev.starling.core.api.OverlayKey;
+import dev.starling.core.overlay.store.GuardGroup;
 import dev.starling.core.overlay.store.WriteGuard;
+import dev.starling.core.port.Now;
 import dev.starling.swarm.TaskTerm;
 import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.host.GuardedKeys;
 import dev.starling.swarm.internal.host.LeaseScope;
+import dev.starling.swarm.internal.host.ThreadLeases;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The leases under which a view writes.
  *
  * @param named those of {@code guardedBy}
- * @param terms those among them that are terms, which can end before their lease
+ * @param acquired those of the thread's {@link ThreadLeases} that last; null if there are none
+ * @param terms the terms among the named ones, which can end before their lease
  * @param scoped whether those of the writing thread count, too
  */
-record Guards(List<WriteGuard> named, List<TaskTerm> terms, boolean scoped) {
-  static final Guards OF_THREAD = new Guards(List.of(), List.of(), true);
-  static final Guards NONE = new Guards(List.of(), List.of(), false);
+record Guards(
+    List<WriteGuard> named, @Nullable GuardGroup acquired, List<TaskTerm> terms, boolean scoped) {
+  static final Guards OF_THREAD = new Guards(List.of(), null, List.of(), true);
+  static final Guards NONE = new Guards(List.of(), null, List.of(), false);
 
   /** Tells its keys, which most writes are never asked for. */
   interface Write {
@@ -42,7 +49,7 @@ record Guards(List<WriteGuard> named, List<TaskTerm> terms, boolean scoped) {
       allTerms = new ArrayList<>(terms);
       allTerms.add(term);
     }
-    return new Guards(with(named, guard), allTerms, scoped);
+    return new Guards(with(named, guard), acquired, allTerms, scoped);
   }
 
   /** Returns the guards that a write of the calling thread has now, for a write that follows. */
@@ -54,14 +61,16 @@ record Guards(List<WriteGuard> named, List<TaskTerm> terms, boolean scoped) {
         allTerms.add(term);
       }
     }
-    return new Guards(present(node, () -> List.of(key)), allTerms, false);
+    Guards present = present(node, () -> List.of(key));
+    return new Guards(present.named, present.acquired, allTerms, false);
   }
 
   /** Returns the leases of a write that the calling thread makes now, and notes its keys. */
-  List<WriteGuard> present(SharedIndex node, Write write) {
+  Guards present(SharedIndex node, Write write) {
     List<Guard> ofThread = LeaseScope.guards();
-    if (!scoped || ofThread.isEmpty()) {
-      return named;
+    ThreadLeases own = node.use().acquired().ofThread();
+    if (!scoped || (ofThread.isEmpty() && own == null)) {
+      return this;
     }
     List<OverlayKey> written = write.keys();
     List<WriteGuard> whole = named;
@@ -81,7 +90,40 @@ record Guards(List<WriteGuard> named, List<TaskTerm> terms, boolean scoped) {
         all = with(all, guard);
       }
     }
-    return all;
+    if (own == null) {
+      return new Guards(all, null, terms, false);
+    }
+    // In this order, a lease that is lost meanwhile counts twice instead of not at all.
+    GuardGroup lasting = own.write(written);
+    List<WriteGuard> withLost = new ArrayList<>(all);
+    withLost.addAll(own.lostFor(written, whole));
+    return new Guards(withLost, lasting, terms, false);
+  }
+
+  /** Returns whether a write with {@link #present} guards is under no lease. */
+  boolean isEmpty() {
+    return named.isEmpty() && acquired == null;
+  }
+
+  boolean isSameAs(Guards other) {
+    return named.equals(other.named) && Objects.equals(acquired, other.acquired);
+  }
+
+  /** See {@link WriteGuard#isSucceeded}. */
+  boolean isSucceeded() {
+    return named.stream().anyMatch(WriteGuard::isSucceeded)
+        || (acquired != null && acquired.isSucceeded());
+  }
+
+  /** Returns whether all leases last. Only for the event loop. */
+  boolean last(Now now) {
+    return named.stream().allMatch(lease -> lease.lasts(now))
+        && (acquired == null || acquired.lasts(now));
+  }
+
+  /** Returns the leases that must see a write. Only for the event loop. */
+  List<WriteGuard> writeGuards(Now now) {
+    return acquired == null ? named : acquired.and(now, named);
   }
 
   private static List<WriteGuard> with(List<WriteGuard> writeGuards, Guard guard) {

@@ -10,7 +10,6 @@ import dev.starling.core.api.Value;
 import dev.starling.core.overlay.AckCallback;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.WriteCallback;
-import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.port.Now;
 import dev.starling.erldist.callback.Advice;
 import dev.starling.swarm.Lease;
@@ -31,6 +30,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -269,7 +269,7 @@ final class OverlayWrites {
       implements BiConsumer<SwarmCore, Now>, WriteCallback, Guards.Write {
     final long bytes;
     final Outcome<T> outcome;
-    List<WriteGuard> writeGuards = List.of();
+    Guards leases = Guards.NONE;
     private boolean released;
 
     PendingWrite(long bytes, List<Draft> drafts) {
@@ -282,13 +282,14 @@ final class OverlayWrites {
       if (outcome.call.isDone()) {
         outcome.drafts.clear(); // The node is closing.
       } else {
-        writeGuards = guards.present(index, this);
+        leases = guards.present(index, this);
         index.use().noteWrite();
         if (guards.scoped()) {
           index.use().noteRead();
         }
         loop.backlog().enter(bytes);
-        if (!index.show(outcome.drafts, writeGuards, () -> loop.input(this))) {
+        BooleanSupplier isSucceeded = leases.isEmpty() ? null : leases::isSucceeded;
+        if (!index.show(outcome.drafts, isSucceeded, () -> loop.input(this))) {
           loop.backlog().leave(bytes);
           calls.fail(outcome.call);
         }
@@ -321,7 +322,8 @@ final class OverlayWrites {
           release();
           outcome.endAfterInput();
         } else if (refusal == null) {
-          core.overlay().under(writeGuards, () -> outcome.result = perform(core.overlay(), now));
+          core.overlay()
+              .under(leases.writeGuards(now), () -> outcome.result = perform(core.overlay(), now));
           awaitAck(core, now);
         } else {
           refused(new OverlayException(OverlayException.Reason.NOT_ALLOWED, Advice.of(refusal)));
@@ -404,7 +406,7 @@ final class OverlayWrites {
 
     @Override
     public boolean merge(Object next) {
-      if (!(next instanceof Put put) || !put.writeGuards.equals(writeGuards)) {
+      if (!(next instanceof Put put) || !put.leases.isSameAs(leases)) {
         return false;
       }
       if (group == null) {
@@ -459,7 +461,9 @@ final class OverlayWrites {
       }
       try {
         core.overlay()
-            .under(puts.get(0).writeGuards, () -> core.overlay().putAll(now, values, this));
+            .under(
+                puts.get(0).leases.writeGuards(now),
+                () -> core.overlay().putAll(now, values, this));
         puts.forEach(put -> put.awaitAck(core, now));
       } catch (OverlayException notAccepted) {
         return false;
