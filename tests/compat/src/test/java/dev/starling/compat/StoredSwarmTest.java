@@ -57,6 +57,19 @@ class StoredSwarmTest {
     }
   }
 
+  /** Version 1 of the record {@code shared}. Only "met" has it. */
+  @ParameterizedTest
+  @CsvSource({"shared-1, met, true", "ready-1, single, false"})
+  void aDirectoryRemembersThatItsNodeHasMetAnother(
+      String format, String node, boolean shared, @TempDir Path folder) throws IOException {
+    Path copy = StoredBuilds.copy(format, node, folder);
+    for (int start = 1; start <= 2; start++) {
+      try (DiskJournal journal = DiskJournal.open(copy, Fsync.OS, start)) {
+        assertEquals(shared, journal.recoveredState().home().shared());
+      }
+    }
+  }
+
   @Test
   void whatWasSetAsideCanBeRead() {
     Path moved = STORED.resolve("moved");

@@ -410,7 +410,7 @@ public final class TacticalOverlay implements Protocol {
 
   /**
    * Reports the keys that readers must no longer see, or see again, although they have not changed.
-   * They are kept for a while after their life has ended by the wall clock.
+   * Their life has ended by wall clocks, which may yet be corrected.
    *
    * @param shown gets the key, and its value; null if it is hidden or removed
    */
@@ -428,21 +428,38 @@ public final class TacticalOverlay implements Protocol {
   private void removeExpired(Now now) {
     if (!started) {
       started = true;
-      long wallMillis = time().millis(now);
+      if (hasOtherWriters()) {
+        expiry.noteShared();
+      }
       replica
           .store()
-          .forEach(write -> expiry.changed(now, write.key(), write, replica.self(), wallMillis));
+          .forEach(write -> expiry.changed(now, write.key(), write, replica.self(), time()));
     }
-    if (expiry.untilNextNanos(now) > 0) {
-      return;
+    expiry.followTime(now, replica.store(), time());
+    if (expiry.untilNextNanos(now) <= 0) {
+      remove(now, expiry.due(now, replica.staged(), time()));
     }
+    if (mayMakeRoom() && !remove(now, expiry.expendable(now, replica.staged()))) {
+      limits.endWishForRoom();
+    }
+  }
+
+  private boolean hasOtherWriters() {
+    return replica.vector().toMap().keySet().stream()
+        .anyMatch(writer -> !writer.node().equals(replica.node()));
+  }
+
+  private boolean mayMakeRoom() {
+    return expiry.hidesAny() && limits.wantsRoom(replica.staged());
+  }
+
+  /** Returns false if there are no keys, or the disk refuses. */
+  private boolean remove(Now now, List<OverlayKey> keys) {
     Map<OverlayKey, Value.@Nullable Dictionary> removals = new LinkedHashMap<>();
-    for (OverlayKey key : expiry.due(now, replica.staged(), time())) {
-      removals.put(key, null);
-    }
-    if (!removals.isEmpty() && durability.refusal(now) == null) {
-      write(now, removals, true, WriteCallback.IGNORED);
-    }
+    keys.forEach(key -> removals.put(key, null));
+    return !keys.isEmpty()
+        && durability.refusal(now) == null
+        && write(now, removals, true, WriteCallback.IGNORED);
   }
 
   /**
@@ -611,6 +628,11 @@ public final class TacticalOverlay implements Protocol {
   public void writeThrough(Upstream base) {
     upstream = base;
     replica.expiry().trustNoClock();
+  }
+
+  /** Other nodes may have copies of the entries, also from an earlier process of this one. */
+  public void noteShared() {
+    expiry.noteShared();
   }
 
   /** Returns what takes the writes of this node; null if it is a replica. */
@@ -835,7 +857,8 @@ public final class TacticalOverlay implements Protocol {
 
   @Override
   public long untilNextNanos(Now now) {
-    long until = Math.min(synchronizer.untilNextNanos(now), expiry.untilNextNanos(now));
+    long untilRemoval = mayMakeRoom() ? 0 : expiry.untilNextNanos(now);
+    long until = Math.min(synchronizer.untilNextNanos(now), untilRemoval);
     return Math.min(until, Math.min(acks.untilNextNanos(now), counters.untilNextNanos(now)));
   }
 

@@ -12,13 +12,15 @@ import org.jspecify.annotations.Nullable;
  * @param awaySince the first incarnation of this leaf under another name; 0 if there is none
  * @param series the series of stored messages that were pending when that incarnation began
  * @param lastReady null if this node has never been ready in a swarm without voters
+ * @param shared whether this node has met any other, which may have copies of its data
  */
 public record Home(
     String swarm,
     List<String> bases,
     long awaySince,
     List<Long> series,
-    @Nullable LastReady lastReady) {
+    @Nullable LastReady lastReady,
+    boolean shared) {
   public static final Home NONE = of("");
   public static final int MAX_BASES = 16;
 
@@ -27,9 +29,9 @@ public record Home(
     series = List.copyOf(series);
   }
 
-  /** Creates the home of a node that has never been ready. */
+  /** Creates the home of a node that has never been ready, and has met no other. */
   public Home(String swarm, List<String> bases, long awaySince, List<Long> series) {
-    this(swarm, bases, awaySince, series, null);
+    this(swarm, bases, awaySince, series, null, false);
   }
 
   /** Returns a swarm in which no node was met yet. */
@@ -39,12 +41,17 @@ public record Home(
 
   /** Returns the same swarm under a name, with all content of the directory belonging to it. */
   public Home named(String name) {
-    return new Home(name, bases, 0, List.of(), lastReady);
+    return new Home(name, bases, 0, List.of(), lastReady, shared);
   }
 
   /** Returns the same swarm with another note on how this node ran. */
   public Home after(@Nullable LastReady ready) {
-    return new Home(swarm, bases, awaySince, series, ready);
+    return new Home(swarm, bases, awaySince, series, ready, shared);
+  }
+
+  /** Returns the same swarm after this node has met another. */
+  public Home asShared() {
+    return new Home(swarm, bases, awaySince, series, lastReady, true);
   }
 
   /** Adds a node that was met. At the limit, it replaces the first one. */
@@ -55,6 +62,6 @@ public record Home(
     List<String> more = new ArrayList<>(bases);
     more.add(base);
     int first = Math.max(0, more.size() - MAX_BASES);
-    return new Home(swarm, more.subList(first, more.size()), awaySince, series, lastReady);
+    return new Home(swarm, more.subList(first, more.size()), awaySince, series, lastReady, shared);
   }
 }

@@ -90,6 +90,9 @@ public final class SwarmMove implements Protocol {
     this.outbox = outbox;
     this.topology = topology;
     this.problems = problems;
+    if (home.shared()) {
+      overlay.noteShared();
+    }
   }
 
   /** Returns what an image of the journal must remember. */
@@ -127,7 +130,8 @@ public final class SwarmMove implements Protocol {
                 home.bases(),
                 firstIncarnation,
                 outbox.restoredSeries(),
-                home.lastReady()));
+                home.lastReady(),
+                home.shared()));
       }
     }
   }
@@ -156,8 +160,9 @@ public final class SwarmMove implements Protocol {
 
   private void shareWith(String node) {
     hasShared = true;
+    overlay.noteShared();
     String name = swarm.get();
-    Home next = home.named(name.isEmpty() ? formerName : name);
+    Home next = home.named(name.isEmpty() ? formerName : name).asShared();
     // An ordinary node may become a leaf, but must not write for each member of a large swarm.
     boolean hasRoom = sessions.isLeaf() || home.bases().size() < Home.MAX_BASES;
     remember(hasRoom && !name.isEmpty() && !sessions.isLeaf(node) ? next.with(node) : next);

@@ -25,6 +25,10 @@ final class Clocks {
     return sorted[size - 1];
   }
 
+  long secondLatest() {
+    return sorted[size - 2];
+  }
+
   /** Of two middle clocks, returns the one that is nearer to a time. */
   long median(long nearMillis) {
     return nearer(sorted[(size - 1) / 2], sorted[size / 2], nearMillis);

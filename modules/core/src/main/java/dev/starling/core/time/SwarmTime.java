@@ -54,6 +54,7 @@ public final class SwarmTime {
   private @Nullable Agreed agreed;
   private long ownMillis;
   private long chosenMillis;
+  private long reachedMillis;
 
   /** How far this node's clock is ahead of most clocks of ordinary nodes. */
   private long leadMillis;
@@ -104,6 +105,20 @@ public final class SwarmTime {
     return now.epochMillis() - (leads ? leadMillis : 0);
   }
 
+  /**
+   * Returns the time from which the age of an entry counts. Beside other ordinary nodes, it is one
+   * that at least two clocks have reached, so a single clock that is ahead ends nothing.
+   */
+  public long millisForAges(Now now) {
+    followOwnClock(now);
+    return now.epochMillis() + reachedMillis - ownMillis;
+  }
+
+  /** Returns whether a vote has confirmed the time. A leaf may have heard only one base's clock. */
+  public boolean isConfirmedByVote(Now now) {
+    return !leaf && certainty(now) == Certainty.CONFIRMED;
+  }
+
   /** Returns how far the swarm's time is ahead of this node's clock, even if they agree. */
   public long offsetMillis(Now now) {
     followOwnClock(now);
@@ -114,12 +129,6 @@ public final class SwarmTime {
   public Certainty certainty(Now now) {
     followOwnClock(now);
     return certainty;
-  }
-
-  /** Returns whether this is a leaf whose time no base has confirmed since its start. */
-  public boolean awaitsBase(Now now) {
-    followOwnClock(now);
-    return leaf && agreed == null;
   }
 
   /** Returns whether leaves alone have set the time, against the clocks of the ordinary nodes. */
@@ -247,6 +256,9 @@ public final class SwarmTime {
     lagMillis = Math.min(chosenMillis - ownMillis, alone ? lagMillis : Long.MAX_VALUE);
     boolean confirmed = agreed != null || restsOnLeaves;
     certainty = !hasDate ? Certainty.UNKNOWN : confirmed ? Certainty.CONFIRMED : Certainty.ASSUMED;
+    long second = leaf || voters.size() < 2 ? chosenMillis : voters.secondLatest();
+    boolean isOutvoted = confirmed && !agree(second, chosenMillis);
+    reachedMillis = isOutvoted ? chosenMillis : Math.min(second, chosenMillis);
   }
 
   /**

@@ -112,14 +112,14 @@ class ChangingClocksTest {
   void aLeafOutOfRangeFollowsItsClockOnlyForwardAndThenAwaitsABaseAgain() {
     TimeBench leaf = TimeBench.leaf(0);
     for (int told : List.of(0, 900)) {
-      assertTrue(leaf.time.awaitsBase(leaf.now()));
+      assertEquals(ASSUMED, leaf.certainty());
       leaf.nodesTell(Integer.toString(told));
       leaf.disconnect("node0");
       leaf.setOwnClock(told - 900);
       assertEquals(told, leaf.error());
-      assertFalse(leaf.time.awaitsBase(leaf.now()));
+      assertEquals(SwarmTime.Certainty.CONFIRMED, leaf.certainty());
       leaf.setOwnClock(told + 900);
-      assertTrue(leaf.time.awaitsBase(leaf.now()));
+      assertEquals(ASSUMED, leaf.certainty());
       assertEquals(told + 900, leaf.error());
     }
   }

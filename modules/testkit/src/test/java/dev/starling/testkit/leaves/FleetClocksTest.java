@@ -235,7 +235,7 @@ class FleetClocksTest {
 
   /** A hidden entry would be shown again when the clock is set back, and a removed one is not. */
   @ParameterizedTest
-  @CsvSource({"t1, 30, false", "base, 30, true", "base, 630, false"})
+  @CsvSource({"t1, 30, true", "t1, 630, false", "base, 30, true", "base, 630, false"})
   void aVehicleOutOfRangeRemovesExpiredEntries(String writer, int seconds, boolean kept) {
     meet();
     fleet.await(fleet.map(writer).put("permit", "yes", ofMinutes(10)));

@@ -13,6 +13,7 @@ import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.wire.OutboxCodec;
 import dev.starling.swarm.internal.wire.ValueCodec;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class MoveRecords {
   private static final Atom SWARM = Atom.of("swarm");
   private static final Atom READY = Atom.of("ready");
+  private static final Atom SHARED = Atom.of("shared");
   private static final Atom UNSENT = Atom.of("unsent");
   static final IntegerTerm FORMAT = IntegerTerm.of(1);
 
@@ -48,7 +50,14 @@ public final class MoveRecords {
                         .<Term>map(id -> IntegerTerm.of(id.longValue()))
                         .toList())));
     LastReady ready = home.lastReady();
-    return ready == null ? List.of(swarm) : List.of(swarm, encode(ready));
+    List<byte[]> records = new ArrayList<>(List.of(swarm));
+    if (ready != null) {
+      records.add(encode(ready));
+    }
+    if (home.shared()) {
+      records.add(record(TupleTerm.of(SHARED, FORMAT)));
+    }
+    return records;
   }
 
   private static byte[] encode(LastReady ready) {
@@ -88,6 +97,9 @@ public final class MoveRecords {
     if (ready != null) {
       return before.after(new LastReady(text(ready.get(2)), !ready.get(3).equals(Atom.FALSE)));
     }
+    if (content(record, SHARED, 2) != null) {
+      return before.asShared();
+    }
     TupleTerm content = content(record, SWARM, 6);
     return content == null
         ? before
@@ -96,7 +108,8 @@ public final class MoveRecords {
             elements(content.get(3)).map(MoveRecords::text).toList(),
             number(content.get(4)),
             elements(content.get(5)).map(MoveRecords::number).toList(),
-            before.lastReady());
+            before.lastReady(),
+            before.shared());
   }
 
   /** Returns the message in a record of a file that was set aside, if it has a readable one. */
