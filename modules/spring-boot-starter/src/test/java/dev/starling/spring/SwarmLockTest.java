@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -144,6 +145,7 @@ class SwarmLockTest {
     assertTrue(isFree("kept"));
 
     forget();
+    AtomicBoolean returned = new AtomicBoolean();
     assertThrows(
         LockException.class,
         () ->
@@ -152,7 +154,9 @@ class SwarmLockTest {
                   orders.hurry("kept");
                   lose("kept");
                   await("the lease ends", () -> isFree("kept"));
+                  returned.set(true);
                 }));
+    assertTrue(returned.get(), "only the commit has failed");
     assertEquals(List.of("begin", "rollback"), transactions.steps);
     assertNotNull(orders.hurry("kept"));
   }
@@ -198,6 +202,7 @@ class SwarmLockTest {
 
   @Test
   void aLostLockInterruptsTheMethodAndPreventsTheCommit() {
+    AtomicBoolean interrupted = new AtomicBoolean();
     Callable<Boolean> stubborn =
         () -> {
           assertThrows(
@@ -206,10 +211,12 @@ class SwarmLockTest {
                 lose("order-9");
                 Thread.sleep(PATIENCE.toMillis());
               });
+          interrupted.set(true);
           Thread.currentThread().interrupt();
           return CurrentLock.isCurrent();
         };
     LockException lost = assertThrows(LockException.class, () -> orders.ship(9, stubborn));
+    assertTrue(interrupted.get());
     assertTrue(lost.toString().contains("lost before the commit"), lost::toString);
     assertEquals(List.of("begin", "rollback"), transactions.steps);
     assertFalse(Thread.interrupted(), "the interrupt was meant for the method only");

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.starling.core.api.Value;
 import dev.starling.erldist.connection.Await;
@@ -149,11 +148,13 @@ class SlowListenersTest {
     Watch early = map.watch(change -> block());
     blocked.join();
     node.close();
-    for (Watch watch : List.of(early, map.watch(change -> fail("the node is closed")))) {
+    List<Object> late = new CopyOnWriteArrayList<>();
+    for (Watch watch : List.of(early, map.watch(late::add))) {
       CompletionException e =
           assertThrows(CompletionException.class, watch.loaded().toCompletableFuture()::join);
       assertInstanceOf(SwarmException.class, e.getCause());
     }
+    assertEquals(List.of(), late);
   }
 
   @Test

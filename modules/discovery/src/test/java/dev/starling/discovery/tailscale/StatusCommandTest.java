@@ -1,6 +1,7 @@
 package dev.starling.discovery.tailscale;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,24 +86,24 @@ class StatusCommandTest {
     assertFails("\"tailscale status --json\": the answer has more than 33554432 bytes", PLENTY);
     long pid = Long.parseLong(Files.readString(directory.resolve("pid")).strip());
     DiscoveryRecorder.until(
-        "the waypoint was already removed",
-        () -> ProcessHandle.of(pid).map(p -> !p.isAlive()).orElse(true));
+        "the command has ended", () -> ProcessHandle.of(pid).map(p -> !p.isAlive()).orElse(true));
   }
 
   @Test
   void endsTheProcessOnInterrupt() throws Exception {
     command.behaves("echo $$ > '" + directory + "/pid'; exec sleep 600");
-    Thread asking = new Thread(() -> assertThrows(InterruptedException.class, () -> ask(PLENTY)));
+    FutureTask<TailscaleStatus> answer = new FutureTask<>(() -> ask(PLENTY));
+    Thread asking = new Thread(answer);
     asking.start();
     Path pidFile = directory.resolve("pid");
     DiscoveryRecorder.until(
         "the command runs", () -> Files.exists(pidFile) && Files.size(pidFile) > 1);
     long pid = Long.parseLong(Files.readString(pidFile).strip());
     asking.interrupt();
-    asking.join();
+    Throwable failure = assertThrows(ExecutionException.class, answer::get).getCause();
+    assertInstanceOf(InterruptedException.class, failure);
     DiscoveryRecorder.until(
-        "the waypoint was already removed",
-        () -> ProcessHandle.of(pid).map(p -> !p.isAlive()).orElse(true));
+        "the command has ended", () -> ProcessHandle.of(pid).map(p -> !p.isAlive()).orElse(true));
   }
 
   private TailscaleStatus ask(Duration limit) throws IOException, InterruptedException {

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -46,6 +47,8 @@ class AtomicOverloadTest extends ThreeVoters {
   @CsvSource({"b, false, 1000", "b, true, 3000", "a, false, 7500", "a, true, 7500"})
   void aCrashWithinAFunctionFreesItsKey(String dead, boolean silent, int mostMillis) {
     map("c").update("n", AtomicOverloadTest::plusOne);
+    List<Integer> results = new ArrayList<>();
+    AtomicLong waitedMillis = new AtomicLong();
     Function<Optional<Integer>, Integer> crash =
         old -> {
           if (silent) {
@@ -54,11 +57,13 @@ class AtomicOverloadTest extends ThreeVoters {
             swarm.kill(dead);
           }
           Duration began = swarm.elapsed();
-          assertEquals(2, map("c").update("n", AtomicOverloadTest::plusOne));
-          assertTrue(swarm.elapsed().minus(began).toMillis() <= mostMillis);
+          results.add(map("c").update("n", AtomicOverloadTest::plusOne));
+          waitedMillis.set(swarm.elapsed().minus(began).toMillis());
           return 100;
         };
     assertThrows(LockException.class, () -> map(dead).update("n", crash));
+    assertEquals(List.of(2), results);
+    assertTrue(waitedMillis.get() <= mostMillis, waitedMillis + " ms");
   }
 
   /** The pause of a garbage collection can begin at any point of the wait for a turn. */

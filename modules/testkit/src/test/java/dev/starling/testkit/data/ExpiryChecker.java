@@ -31,6 +31,7 @@ final class ExpiryChecker {
     private @Nullable Duration ended;
 
     private int stopsAtEnd;
+    private int callsAtEnd;
     private boolean refused;
     private boolean hasTurn;
 
@@ -45,6 +46,7 @@ final class ExpiryChecker {
       winner = numberOfWinner;
       ended = clock.get();
       stopsAtEnd = stops;
+      callsAtEnd = calls.size();
       counts.merge(winner == number ? "claim won" : "claim lost", 1, Integer::sum);
     }
 
@@ -126,8 +128,14 @@ final class ExpiryChecker {
     return writerFor(call).wrote.plus(TTL).minus(PRECISION);
   }
 
-  /** The leader decides a {@code putIfAbsent} at any time between its encoding and its end. */
+  /**
+   * The leader decides a {@code putIfAbsent} at any time between its encoding and its end. Only
+   * calls that overlap may take effect in either order.
+   */
   private boolean mayFollow(Call first, Call later) {
+    if (later.callsAtEnd <= first.number) {
+      return false;
+    }
     Duration decided = later.hasTurn ? later.wrote : later.ended;
     return later.stopsAtEnd > writerFor(first).stopsBefore
         || decided.compareTo(deadline(first)) >= 0;

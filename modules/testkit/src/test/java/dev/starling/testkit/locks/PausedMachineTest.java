@@ -16,7 +16,9 @@ import dev.starling.swarm.Lease;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.TaskTerm;
 import dev.starling.testkit.support.ThreeVoters;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -55,7 +57,8 @@ class PausedMachineTest extends ThreeVoters {
   @ParameterizedTest
   @CsvSource({"c, 0", "c, 300", "c, 2000", "a, 0", "a, 5", "a, 300"})
   void anUpdateReplacesNoLaterOne(String paused, int millisAfter) {
-    Runnable later = () -> map("b").update("n", old -> 20);
+    List<Integer> results = new ArrayList<>();
+    Runnable later = () -> results.add(map("b").update("n", old -> 20));
     assertThrows(
         RuntimeException.class,
         () ->
@@ -71,11 +74,13 @@ class PausedMachineTest extends ThreeVoters {
                       swarm.advance(ofMillis(millisAfter));
                       return 1;
                     }));
+    assertEquals(List.of(20), results);
     assertAllHave(20);
   }
 
   @Test
   void anUpdateSaysThatItHasWrittenNothing() {
+    List<Integer> seen = new ArrayList<>();
     LockException lost =
         assertThrows(
             LockException.class,
@@ -87,8 +92,10 @@ class PausedMachineTest extends ThreeVoters {
                           pauseApart("c", () -> map("b").update("n", none -> 20));
                           swarm.healAll();
                           swarm.advanceUntil(() -> read("c") == 20, ofSeconds(5));
+                          seen.add(read("c"));
                           return 1;
                         }));
+    assertEquals(List.of(20), seen);
     assertEquals(LockException.Reason.UNAVAILABLE, lost.reason());
   }
 
