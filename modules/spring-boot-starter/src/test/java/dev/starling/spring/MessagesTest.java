@@ -1,5 +1,7 @@
 package dev.starling.spring;
 
+import dev.starling.core.api.SendOutcome;
+import dev.starling.swarm.Dispatch;
 import static dev.starling.spring.Contexts.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -179,6 +181,33 @@ class MessagesTest {
             "starling.data-directory=" + data);
     await("all are delivered", () -> context.getBean(Swarm.class).outbox().pending().isEmpty());
     assertEquals(ALL, context.getBean(Second.class).got);
+  }
+
+  @Test
+  void anOrderThatAConstructorAwaitsReachesLaterBeansAndIsConfirmedAfterTheStart() {
+    Swarm base = contexts.start("b").getBean(Swarm.class);
+    List<CompletableFuture<SendOutcome>> sent = new CopyOnWriteArrayList<>();
+    var context =
+        contexts.start(
+            "a",
+            beans -> {
+              beans.registerBean(
+                  "first",
+                  String.class,
+                  () -> {
+                    CountDownLatch order = new CountDownLatch(1);
+                    beans.getBean(Swarm.class).comms().onMessage(message -> order.countDown());
+                    base.connect(SELF).toCompletableFuture().join();
+                    Dispatch dispatch = base.comms().send(SELF, Value.of(7), Priority.CRITICAL);
+                    sent.add(dispatch.completion().toCompletableFuture());
+                    await("the order arrives", () -> order.getCount() == 0);
+                    return "first";
+                  });
+              beans.register(Second.class);
+            });
+
+    assertEquals(SendOutcome.DELIVERED, sent.get(0).join());
+    assertEquals(List.of(7), context.getBean(Second.class).got);
   }
 
   @ParameterizedTest

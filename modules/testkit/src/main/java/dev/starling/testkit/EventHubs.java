@@ -77,7 +77,10 @@ final class EventHubs {
       ProcessAccess access = new ProcessAccess(process, hubs, shared);
       MessageInbox.Host host =
           new MessageInbox.Host(
-              access::after, new InboxProblems(access::input), process.redeliversOnFailure());
+              process.node(),
+              access::after,
+              new InboxProblems(access::input),
+              process.redeliversOnFailure());
       this.inbox =
           new MessageInbox(
               Runnable::run,

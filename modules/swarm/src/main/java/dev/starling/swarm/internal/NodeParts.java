@@ -172,7 +172,10 @@ final class NodeParts {
             settings.messaging().comms().criticalDeadline(),
             System::nanoTime,
             new MessageInbox.Host(
-                loop::after, inboxProblems, settings.messaging().redeliverOnFailure()));
+                node.name(),
+                loop::after,
+                inboxProblems,
+                settings.messaging().redeliverOnFailure()));
     inbox.setEarly(settings.awaitsData());
     this.commanderWatch =
         new CommanderWatch(

@@ -31,6 +31,14 @@ final class InboxWarnings {
     }
   }
 
+  void slowStart() {
+    LOG.log(
+        Level.WARNING,
+        "the start takes too long for the senders of critical messages, so these are confirmed"
+            + " before its end; if a bean awaits such a confirmation, let it wait in an"
+            + " ApplicationRunner instead");
+  }
+
   void noClient(WaitingMessages messages) {
     if (!toldOfNoClient && messages.peek(any -> true) != null) {
       toldOfNoClient = true;

@@ -26,6 +26,11 @@ final class MessageHandlers {
         all.stream().filter(other -> !other.equals(handler)).toList(), failures);
   }
 
+  /** Returns that handler alone; none if it was removed. */
+  MessageHandlers only(Consumer<MessageReceived> handler) {
+    return new MessageHandlers(all.stream().filter(handler::equals).toList(), failures);
+  }
+
   boolean isEmpty() {
     return all.isEmpty();
   }

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Delivers received messages to the handlers, one at a time and in the order of {@link
  * WaitingMessages}, and confirms them. {@link InboxGate} says which may start, {@link Redelivery}
- * repeats failed ones, and {@link InboxWarnings} explains stalls. For HTTP clients, {@link
- * HeldMessages} takes the place of the handlers. All share the lock of this object.
+ * repeats failed ones, {@link StartBacklog} serves handlers that a start adds late, and {@link
+ * InboxWarnings} explains stalls. For HTTP clients, {@link HeldMessages} takes the place of the
+ * handlers. All share the lock of this object.
  *
  * <p>Critical messages need no bound here, because a sender pauses when too many of its messages
  * are unhandled. They also wait if there is no handler. Other messages are dropped if the queue is
@@ -49,6 +50,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
   private final InboxWarnings warnings = new InboxWarnings();
   private final Redelivery redelivery;
   private final Acknowledgements acknowledgements;
+  private final StartBacklog backlog;
   private MessageHandlers handlers = new MessageHandlers(List.of(), failures);
 
   /** Takes all messages in place of the handlers, once it is opened. */
@@ -65,8 +67,8 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
   /** Fresh messages up to this number came before the program could add a handler. */
   private long lastEarly = Long.MIN_VALUE;
 
-  /** Whether handlers have got messages that were waiting for the whole program. */
-  private boolean tookBacklog;
+  /** Whether handlers have got stored messages, which were waiting for the whole program. */
+  private boolean tookStored;
 
   /** Null until all beans exist. */
   private volatile @Nullable Runnable handlerAdded;
@@ -92,10 +94,16 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
   }
 
   /** What the inbox needs of its real or simulated node. */
-  public record Host(Timer timer, InboxProblems problems, boolean redeliverOnFailure) {}
+  public record Host(
+      String self, Timer timer, InboxProblems problems, boolean redeliverOnFailure) {}
 
-  /** One call of the handlers. */
-  record Run(Waiting waiting, MessageHandlers handlers, long atNanos) {}
+  /**
+   * One call of the handlers.
+   *
+   * @param kept null unless the backlog of the start confirms the message
+   */
+  record Run(
+      Waiting waiting, MessageHandlers handlers, long atNanos, StartBacklog.@Nullable Entry kept) {}
 
   /** Creates an inbox outside of a node, which has no timer and reports no problems. */
   MessageInbox(
@@ -110,7 +118,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
         outcomes,
         maxWait,
         nanoClock,
-        new Host((delay, task) -> {}, new InboxProblems(input -> {}), false));
+        new Host("", (delay, task) -> {}, new InboxProblems(input -> {}), false));
   }
 
   /**
@@ -134,6 +142,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     this.host = host;
     this.redelivery = new Redelivery(this, messages, host);
     this.acknowledgements = new Acknowledgements(outcomes, host.timer());
+    this.backlog = new StartBacklog(acknowledgements, host.self(), maxBytes);
   }
 
   /** Returns how many messages were lost because handlers were too slow or absent. */
@@ -151,12 +160,14 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     Consumer<MessageReceived> handler = message -> action.accept(message);
     dropOld();
     synchronized (this) {
-      if (tookBacklog && !handlers.isEmpty()) {
+      if ((tookStored || backlog.isIncomplete()) && !handlers.isEmpty()) {
         warnings.lateHandler();
       }
       handlers = handlers.with(handler);
       if (held != null && !runsHandlers()) {
         warnings.idleHandlers();
+      } else {
+        backlog.addHandler(handler);
       }
     }
     wake();
@@ -313,7 +324,14 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
       warnOfWaitingBean();
     }
     if (waitsLong && gate.isStartingSince(longAgoNanos)) {
-      setStarting(false); // The start may be waiting for one of these messages.
+      // The start may be waiting for one of these messages.
+      change(() -> gate.setStarting(false, nowNanos));
+    }
+    long maxHoldNanos = Math.min(HeldMessages.STALL.toNanos(), maxWaitNanos / 2);
+    if (!gate.isStopping() && backlog.holdsSince(nowNanos - maxHoldNanos)) {
+      // The start may be waiting for a confirmation, and the sender would soon give up.
+      warnings.slowStart();
+      backlog.release();
     }
     String stall = null;
     if (held != null) {
@@ -366,9 +384,20 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     lastEarly = early ? Long.MAX_VALUE : newest;
   }
 
-  /** Lets stored messages wait while the program registers its handlers, or ends that. */
+  /**
+   * Lets stored messages, and the confirmations of fresh ones, wait while the program registers its
+   * handlers, or ends that.
+   */
   public void setStarting(boolean starting) {
-    change(() -> gate.setStarting(starting, nanoClock.getAsLong()));
+    change(
+        () -> {
+          gate.setStarting(starting, nanoClock.getAsLong());
+          if (starting) {
+            backlog.begin();
+          } else {
+            backlog.end();
+          }
+        });
   }
 
   /** All beans exist. Tells of each handler that is added while stored messages still wait. */
@@ -379,6 +408,9 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
   /** No further stored message starts. Their senders keep them for the next process. */
   public synchronized void beginStop() {
     gate.beginStop();
+    if (handlerAdded != null) {
+      backlog.end(); // All beans exist, and a runner may end the program when its work is done.
+    }
   }
 
   /** The node begins its handover. */
@@ -403,6 +435,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
         () ->
             (current != null
                     && (current.waiting().stored != null || isOwed.test(current.waiting())))
+                || hasReplays()
                 || messages.peek(isOwed) != null);
   }
 
@@ -431,19 +464,29 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
 
   @Override
   protected boolean hasNext() {
-    return runsHandlers() && messages.peek(mayStart) != null;
+    return hasReplays() || (runsHandlers() && messages.peek(mayStart) != null);
+  }
+
+  private boolean hasReplays() {
+    return backlog.hasReplays() && !gate.hasEnded();
   }
 
   @Override
   protected @Nullable Run next() {
     long nowNanos = nanoClock.getAsLong();
+    if (hasReplays()) {
+      StartBacklog.Replay replay = backlog.takeReplay();
+      StartBacklog.Entry entry = replay.entry();
+      current = new Run(entry.waiting, handlers.only(replay.handler()), nowNanos, entry);
+      return current;
+    }
     messages.handleReady(nowNanos);
     Waiting waiting = runsHandlers() ? messages.peek(mayStart) : null;
     current = null;
     if (waiting != null) {
       messages.take(waiting);
-      tookBacklog |= waiting.stored != null || (gate.isStarting() && waiting.isCritical());
-      current = new Run(waiting, handlers, nowNanos);
+      tookStored |= waiting.stored != null;
+      current = new Run(waiting, handlers, nowNanos, backlog.keep(waiting));
     }
     return current;
   }
@@ -465,7 +508,9 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
       return;
     }
     if (thrown != null && gate.excusesFailure(waiting)) {
-      redelivery.pause(waiting); // The later ones of its sender could not be confirmed before it.
+      if (run.kept() == null) {
+        redelivery.pause(waiting); // The later ones of its sender could not be confirmed before it.
+      }
       return;
     }
     if (thrown != null && stored != null && host.redeliverOnFailure()) {
@@ -478,6 +523,10 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     }
     if (stored != null) {
       stored.handled();
+    } else if (run.kept() != null) {
+      synchronized (this) {
+        backlog.finish(run.kept(), thrown != null);
+      }
     } else {
       acknowledgements.add(waiting.message.number(), thrown != null);
     }

@@ -20,6 +20,7 @@ import java.util.function.LongConsumer;
 
 /** A {@link MessageInbox} in virtual time. Its messages come from one sender, and count from 1. */
 final class InboxBench implements MessageInbox.Outcomes {
+  static final String SELF = "truck";
   static final Duration DEADLINE = Duration.ofMinutes(1);
   static final Duration LIFETIME = Duration.ofHours(1);
 
@@ -45,6 +46,7 @@ final class InboxBench implements MessageInbox.Outcomes {
   InboxBench(boolean redeliverOnFailure) {
     MessageInbox.Host host =
         new MessageInbox.Host(
+            SELF,
             (delay, task) -> timeouts.add(new Timeout(nanos + delay.toNanos(), task)),
             new InboxProblems(input -> input.accept(core, new Now(nanos, 0))),
             redeliverOnFailure);
