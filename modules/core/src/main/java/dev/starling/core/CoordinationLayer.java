@@ -62,9 +62,11 @@ final class CoordinationLayer {
             new Contacts(
                 network.discovery,
                 () -> network.connector.isContacting() || network.peers.isAnyoneJoining(),
+                network.connector::isBeingAdmitted,
                 network.connector::isAnyoneSilent,
                 later::isViewIncomplete,
-                network.connector::refusals),
+                network.connector::refusals,
+                network.connector::listed),
             new TopologyManager.Disk(
                 start.kept().vote(),
                 this::store,

@@ -44,7 +44,8 @@ public final class SwarmLockProvider implements ExtensibleLockProvider, AutoClos
   /**
    * Creates a provider on a node that the caller closes.
    *
-   * @throws IllegalStateException if the node refuses locks because no quorum is chosen
+   * @throws IllegalStateException if the node refuses locks because no quorum is chosen, or a
+   *     quorum size above 1
    */
   public SwarmLockProvider(Swarm swarm) {
     String refusal = HostedNode.of(swarm).quorumRefusal();

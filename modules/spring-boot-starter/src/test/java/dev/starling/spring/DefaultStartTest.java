@@ -89,6 +89,18 @@ class DefaultStartTest {
   }
 
   @ParameterizedTest
+  @ValueSource(classes = {Locked.class, ShedLockUser.class, RegistryUser.class})
+  void locksWithAFixedQuorumEndTheStartButJobsDoNot(Class<?> bean) {
+    String fixed = "starling.quorum-size=2";
+    RuntimeException failure =
+        assertThrows(RuntimeException.class, () -> contexts.start("a", with(bean), fixed));
+    String text = NestedExceptionUtils.getMostSpecificCause(failure).toString();
+    assertTrue(text.contains("Set starling.voters in its place"), text);
+
+    assertTrue(contexts.start("a", with(Job.class), fixed).isRunning());
+  }
+
+  @ParameterizedTest
   @ValueSource(classes = {Job.class, Locked.class, ShedLockUser.class, RegistryUser.class})
   void jobsAndLocksWithoutAQuorumEndTheStartAndNameTheProperties(Class<?> bean) {
     RuntimeException failure =

@@ -88,7 +88,7 @@ class GuardedWritesTest {
   @Test
   @Tag("long")
   void aLockedMethodThrowsIfItsWriteReachesNoMajority() {
-    String[] voters = {"starling.quorum-size=2", "starling.leave-timeout=1s"};
+    String[] voters = {"starling.voters=3", "starling.leave-timeout=1s"};
     var other = start("a", voters);
     var holder = start("b", voters);
     Swarm swarm = holder.getBean(Swarm.class);

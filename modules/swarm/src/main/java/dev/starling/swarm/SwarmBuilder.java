@@ -557,8 +557,8 @@ public final class SwarmBuilder {
    * lease store}.
    *
    * <p>Above 1, the size must be the same on all nodes and more than half of their number;
-   * otherwise two partitions can each have a commander. Locks and updates are refused while more
-   * than {@code 2 * size - 1} nodes that could vote are known.
+   * otherwise two partitions can each have a commander. It elects a commander, but locks, shards,
+   * singletons and atomic calls are refused; they need {@link Quorum#majorityOf}.
    */
   public SwarmBuilder quorumSize(int size) {
     return quorum(Quorum.ofSize(size));
@@ -614,9 +614,10 @@ public final class SwarmBuilder {
    * <p>Without voters, it goes on at once if it was the only node apart from leaves and observers.
    * Otherwise the others may be running behind a partition. It then waits until it meets one that
    * was ready under the same swarm name, or a leaf or observer tells it of the last leader. A node
-   * whose directory has a table of locks does not wait, so only voters rule out a second leader. If
-   * the others are gone for good, start one node once without this setting. A node that has only
-   * run alone, with neither a swarm name nor shared data, counts as a new one.
+   * whose directory has a table of locks does not wait, so only voters rule out a second leader. A
+   * new node waits until it meets the leader, or a node that could take over. If the others are
+   * gone for good, start one node once without this setting. A node that has only run alone, with
+   * neither a swarm name nor shared data, counts as a new one.
    */
   public SwarmBuilder joinOnly(boolean joinOnly) {
     this.joinOnly = joinOnly;

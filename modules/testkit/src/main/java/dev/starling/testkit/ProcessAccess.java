@@ -66,6 +66,11 @@ record ProcessAccess(SimulatedProcess process, EventHubs hubs, SharedIndex share
   }
 
   @Override
+  public @Nullable String lockRefusal() {
+    return process.core().topology().mandate(process.now()).lastingLockRefusal();
+  }
+
+  @Override
   public boolean followsStore() {
     return process.core().topology().mandate(process.now()).followsStore();
   }

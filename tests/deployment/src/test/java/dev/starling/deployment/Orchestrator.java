@@ -27,6 +27,10 @@ final class Orchestrator {
     CommandLine line = new CommandLine(options).setCaseInsensitiveEnumValuesAllowed(true);
     try {
       line.parseArgs(arguments);
+      if (options.quorumSize && (options.counter || options.devices)) {
+        throw new CommandLine.ParameterException(
+            line, "--quorum-size refuses the locks of --counter and --devices");
+      }
       if (options.spring && (options.from != null || options.quorumSize)) {
         throw new CommandLine.ParameterException(
             line, "--spring cannot be combined with --from or --quorum-size");

@@ -2,11 +2,9 @@ package dev.starling.simulator;
 
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Commander;
-import dev.starling.core.api.LockException;
 import dev.starling.core.api.Quorum;
 import dev.starling.testkit.VirtualSwarm;
 import java.util.List;
@@ -44,7 +42,7 @@ class JoinBeforeCutTest {
   @ParameterizedTest
   @ValueSource(strings = {"c", "f"})
   @Tag("full")
-  void aVoterThatHasLostItsLocksWaitsForTheOthers(String replacement) throws InterruptedException {
+  void aVoterThatHasLostItsVoteWaitsForTheOthers(String replacement) {
     VirtualSwarm swarm = new VirtualSwarm(1, true, new Quorum(3, 0));
     swarm.add("a", "b", "c", "d", "e", "f");
     for (String node : List.of("a", "b", "c", "d", "e")) {
@@ -55,14 +53,13 @@ class JoinBeforeCutTest {
       swarm.cut("a", node);
       swarm.cut("b", node);
     }
-    swarm.node("a").lock("n").atMost(ofSeconds(3_600)).acquire(ofSeconds(30));
     swarm.kill("c");
     swarm.cut("a", replacement);
     swarm.cut("b", replacement);
     swarm.start(replacement);
     swarm.advance(ofSeconds(100));
 
-    assertThrows(LockException.class, () -> swarm.node("d").lock("n").acquire(ofSeconds(30)));
+    assertEquals(Optional.empty(), swarm.node("d").topology().commander());
   }
 
   @Test

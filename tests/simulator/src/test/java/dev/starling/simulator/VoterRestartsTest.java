@@ -19,7 +19,7 @@ class VoterRestartsTest {
 
   @Test
   void theRestartOfAFollowerThatHasStoredLocksCostsNoTerm() {
-    for (Quorum quorum : List.of(Quorum.majorityOf(3), Quorum.ofSize(2), Quorum.ONE)) {
+    for (Quorum quorum : List.of(Quorum.majorityOf(3), Quorum.ONE)) {
       Service service = new Service(3, quorum, true).start("a", "b", "c");
       service.on("a", (core, now) -> core.locks().shards(now).join(now, "g", 1, owned -> {}));
       long terms = service.checker.terms();

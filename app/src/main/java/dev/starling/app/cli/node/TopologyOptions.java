@@ -81,8 +81,8 @@ public final class TopologyOptions {
       description =
           "For a fixed set of nodes, in place of --voters: number of votes that a commander needs,"
               + " including its own. Must be the same on all"
-              + " nodes, and more than half of the voters. 1: no vote, each partition has its own"
-              + " commander (default: 1).")
+              + " nodes, and more than half of the voters. Above 1, locks, shards and atomic calls"
+              + " are refused. 1: no vote, each partition has its own commander (default: 1).")
   private @Nullable Integer quorumSize;
 
   @Option(

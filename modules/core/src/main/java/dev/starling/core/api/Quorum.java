@@ -28,7 +28,8 @@ public record Quorum(int size, int seats) {
 
   /**
    * Returns a quorum of {@code size} votes among any number of voters. With more than {@code 2 *
-   * size - 1} voters, two partitions can each have a commander.
+   * size - 1} voters, two partitions can each have a commander. So above 1, locks, shards,
+   * singletons and atomic calls are refused.
    */
   public static Quorum ofSize(int size) {
     return new Quorum(size, 0);

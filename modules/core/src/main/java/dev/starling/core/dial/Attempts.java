@@ -111,6 +111,18 @@ final class Attempts {
     return failure != null && failure.mayBeOutage();
   }
 
+  /** Returns whether a handshake has succeeded, and the node has neither answered nor refused. */
+  boolean isUnanswered() {
+    return wasConnected()
+        && !hasAnswered()
+        && refusal == null
+        && (failure == null || failure == DialFailure.SUPERSEDED || failure == DialFailure.STALLED);
+  }
+
+  boolean hasAnswered() {
+    return answeredNanos != null;
+  }
+
   boolean wasConnected() {
     return connectedNanos != null;
   }

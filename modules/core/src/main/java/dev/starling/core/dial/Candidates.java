@@ -2,6 +2,7 @@ package dev.starling.core.dial;
 
 import dev.starling.core.dial.Candidate.Standing;
 import dev.starling.core.port.Now;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -60,6 +61,10 @@ final class Candidates {
 
   int size() {
     return byName.size();
+  }
+
+  Collection<Candidate> all() {
+    return Collections.unmodifiableCollection(byName.values());
   }
 
   /** Returns a view of the candidates that lack a needed connection. */

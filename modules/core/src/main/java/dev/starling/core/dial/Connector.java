@@ -95,6 +95,9 @@ public final class Connector implements PeerListener, Timed {
   /** The addresses that are being dialed for {@link #seekOtherBases}. */
   private final Set<String> searched = new HashSet<>();
 
+  /** The strategies that report only members of the swarm. Others report whoever is near. */
+  private final Set<String> lists = new HashSet<>(Set.of("epmd", "dns", "kubernetes", "lease"));
+
   private boolean completesMesh;
 
   private boolean left;
@@ -169,6 +172,14 @@ public final class Connector implements PeerListener, Timed {
       candidate = add(now, node);
     }
     candidate.sighting.add(now, strategy, holds);
+    if (lists.contains(strategy)) {
+      candidate.sighting.markListed();
+    }
+  }
+
+  /** A strategy reports only members of the swarm from now on. */
+  public void addList(String strategy) {
+    lists.add(strategy);
   }
 
   /**
@@ -402,6 +413,9 @@ public final class Connector implements PeerListener, Timed {
     Candidate candidate = candidates.get(node);
     if (host != null && candidate != null) {
       candidate.sighting.add(now, host.sighting.strategy(), Sighting.FOREVER);
+      if (host.sighting.isListed()) {
+        candidate.sighting.markListed();
+      }
     }
   }
 
@@ -619,6 +633,46 @@ public final class Connector implements PeerListener, Timed {
         .filter(each -> !each.isOnlyRecalled())
         .anyMatch(
             each -> each.attempts.failure() != null && !each.attempts.failure().confirmsDeath());
+  }
+
+  /**
+   * Returns the nodes that a list of members names now, and for each whether a Starling node may be
+   * running under that name.
+   */
+  public Map<String, Boolean> listed(Now now) {
+    Map<String, Boolean> listed = new HashMap<>();
+    for (Candidate each : candidates.all()) {
+      if (each.sighting.isListed() && each.sighting.holds(now)) {
+        DialFailure failure = each.attempts.failure();
+        // A hidden BEAM node answers, but never becomes a member.
+        boolean isBeam =
+            members.isBeam(each.node)
+                || (each.isConnected() && each.isStranger() && each.attempts.hasAnswered());
+        listed.put(each.node, !isBeam && (failure == null || failure.mayHideNode()));
+      }
+    }
+    return listed;
+  }
+
+  /**
+   * Returns whether a node that discovery has named runs, and is slow to admit this one. That lasts
+   * across the pauses between two attempts. A stalled handshake may also be with a process that
+   * hangs for good, so those count only until this node and its members outnumber them.
+   */
+  public boolean isBeingAdmitted() {
+    if (!peers.joinsMesh()) {
+      return false;
+    }
+    int stalled = 0;
+    for (Candidate each : candidates.all()) {
+      if (each.isStranger() && each.sighting.isNamed() && !hasLeft(each.node)) {
+        if (each.attempts.isUnanswered()) {
+          return true;
+        }
+        stalled += each.attempts.failure() == DialFailure.STALLED ? 1 : 0;
+      }
+    }
+    return stalled > candidates.connected().filter(Candidate::isListed).count();
   }
 
   /** Returns whether the first dial of a candidate is due or has no result yet. */

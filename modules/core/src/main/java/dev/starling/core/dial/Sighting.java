@@ -2,15 +2,11 @@ package dev.starling.core.dial;
 
 import dev.starling.core.port.Now;
 import java.time.Duration;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Who says that a node exists, and for how long that counts. */
 final class Sighting {
   static final Duration FOREVER = Duration.ofDays(36_525);
-
-  /** The strategies that report only members of the swarm. Others report whoever is near. */
-  private static final Set<String> LISTS = Set.of("epmd", "dns", "kubernetes", "lease");
 
   private @Nullable String strategy;
   private @Nullable Long untilNanos;
@@ -21,7 +17,6 @@ final class Sighting {
   /** Takes a report of a strategy, or with null that of a member or the program. */
   void add(Now now, @Nullable String by, Duration holds) {
     strategy = strategy == null ? by : strategy;
-    listed |= by != null && LISTS.contains(by);
     onlyRecalled = false;
     if (holds.compareTo(FOREVER) >= 0) {
       configured = true;
@@ -31,6 +26,11 @@ final class Sighting {
     if (untilNanos == null || nanos - untilNanos > 0) {
       untilNanos = nanos;
     }
+  }
+
+  /** The last report came from a list of members. */
+  void markListed() {
+    listed = true;
   }
 
   /** Takes a name from the disk of this node. */

@@ -308,7 +308,7 @@ public final class Lifecycle implements Protocol {
     own.setShutOut(now, refusedBy != null || isAmongTooOld);
     if (mustBeSure && !hasSource) {
       hasAll &= unloaded.isEmpty() && !own.isAnyoneAway() && sessions.twinRefusal() == null;
-      hasAll &= refusedBy == null && !isAmongTooOld;
+      hasAll &= refusedBy == null && !isAmongTooOld && !sessions.isAnyoneUngreeted();
     }
     expectsData = !hasAll;
     // The commander counts no vote before its node has the data, so meeting it must be enough.

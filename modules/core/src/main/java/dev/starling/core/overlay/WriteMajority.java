@@ -117,6 +117,10 @@ public final class WriteMajority implements PeerListener, Majority {
   public boolean isMajority(Now now, boolean withSelf, Predicate<String> has) {
     ElectionView elected = election.get();
     List<String> voters = voters(elected);
+    if (voters.isEmpty()
+        && elected.needsVoters(node -> node.equals(self) ? withSelf : has.test(node))) {
+      return false; // The voters may be running behind a partition.
+    }
     if (voters.isEmpty() && peers.isLeaf()) {
       // No holder asks a leaf for its data, and a leaf is never a swarm by itself.
       int least = holdsLease.test(now) ? others / 2 + 1 : 1;
@@ -130,8 +134,11 @@ public final class WriteMajority implements PeerListener, Majority {
 
   private List<String> voters(ElectionView elected) {
     List<String> voters = elected.voterNames();
-    // An observer may have no quorum, and a majority of the members need not have any disk.
-    return hasMetDurable && voters.isEmpty() ? elected.announcedVoterNames() : voters;
+    // An observer may have no quorum, and a majority of the members need not have a voter or a
+    // disk.
+    return voters.isEmpty() && (hasMetDurable || elected.needsVoters(any -> true))
+        ? elected.announcedVoterNames()
+        : voters;
   }
 
   @Override

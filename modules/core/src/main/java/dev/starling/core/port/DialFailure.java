@@ -15,7 +15,9 @@ public enum DialFailure {
   /** The other side is connecting to this node, or has done so. */
   SUPERSEDED(false),
   /** Its host has answered, but the handshake did not end in time. */
-  STALLED(false);
+  STALLED(false),
+  /** Its host has answered, and has no EPMD. A node that has lost its EPMD can keep running. */
+  NO_EPMD(false);
 
   private final boolean confirmsDeath;
 
@@ -25,7 +27,12 @@ public enum DialFailure {
 
   /** Returns whether the end of an outage may cure it. */
   public boolean mayBeOutage() {
-    return this == TIMEOUT || this == STALLED || this == UNREACHABLE;
+    return this == TIMEOUT || this == STALLED || this == UNREACHABLE || this == NO_EPMD;
+  }
+
+  /** Returns whether the node may be serving others, for example behind a partition. */
+  public boolean mayHideNode() {
+    return !confirmsDeath && this != NO_EPMD && this != SUPERSEDED;
   }
 
   /** Returns whether the previous process with that node name has certainly ended. */

@@ -2,6 +2,7 @@ package dev.starling.core.port;
 
 import dev.starling.core.api.Voters;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * What any protocol may read about the election. Those that are created before it get a {@code
@@ -20,6 +21,16 @@ public interface ElectionView {
   /** The same as other members announce them, for an observer that has no quorum of its own. */
   default List<String> announcedVoterNames() {
     return List.of();
+  }
+
+  /**
+   * Returns whether some nodes, however many, are no majority as long as this node knows no set of
+   * voters. That is so if none of them could command without such a set.
+   *
+   * @param has whether a node is among them; also asked for this node
+   */
+  default boolean needsVoters(Predicate<String> has) {
+    return false;
   }
 
   /** Returns the voters as users see them. */

@@ -248,6 +248,11 @@ public final class Sessions implements PeerView {
     return !pending.isEmpty();
   }
 
+  /** The same, including the peers that are overdue. */
+  public boolean isAnyoneUngreeted() {
+    return !pending.isEmpty() || !overdue.isEmpty();
+  }
+
   @Override
   public Rights rights() {
     return rights;

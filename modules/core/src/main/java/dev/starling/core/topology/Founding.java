@@ -1,12 +1,13 @@
 package dev.starling.core.topology;
 
+import dev.starling.core.api.Commander;
 import dev.starling.core.message.Profile.Beginning;
 import dev.starling.core.port.LastReady;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a node without voters may command although it has heard of no commander. A
- * join-only node must not found a swarm, but has to resume its own after a stop of all nodes.
+ * Decides whether a node without voters may command although it has met no commander. A join-only
+ * node must not found a swarm, but has to resume its own after a stop of all nodes.
  *
  * <p>The eldest node commands, and that may be one that has to wait. So a node tells the others
  * when it may begin, which lets them go on, too.
@@ -18,6 +19,9 @@ final class Founding {
   private final Electorate electorate;
   private final String swarm;
   private final @Nullable LastReady last;
+
+  /** Whether this node has been allowed to command in a swarm that has had a commander. */
+  private boolean joined;
 
   /**
    * Starts with what the data directory remembers.
@@ -31,16 +35,36 @@ final class Founding {
   }
 
   boolean isAllowed() {
-    return electorate.highest() != null
-        || own() == Beginning.ALLOWED
-        || ofMembers() == Beginning.ALLOWED;
+    return joined || own() == Beginning.ALLOWED || ofMembers() == Beginning.ALLOWED;
+  }
+
+  /**
+   * Notes whether this node has joined. A new one must meet the commander, or a member that could
+   * take over: an observer or a leaf also tells of a commander that runs behind a partition.
+   */
+  void update() {
+    if (!joined && electorate.highest() != null) {
+      joined =
+          isAllowed()
+              || own() == Beginning.RETURNED
+              || electorate.peers.live().stream().anyMatch(this::isAtCommander);
+    }
+  }
+
+  private boolean isAtCommander(PeerState peer) {
+    Commander followed = peer.state.commander();
+    return electorate.isVoter(peer)
+        && followed != null
+        && followed.token().term() > 0
+        && peer.state.path().size() <= 1;
   }
 
   /** Returns what the members should know: nothing while a running swarm may still be found. */
-  Beginning announced() {
-    return electorate.highest() == null && electorate.search.isOver() && electorate.selfVotes()
-        ? own()
-        : Beginning.NONE;
+  Beginning announced(boolean commanded) {
+    if (commanded || !electorate.search.isOver() || !electorate.selfVotes()) {
+      return Beginning.NONE;
+    }
+    return joined ? Beginning.ALLOWED : own();
   }
 
   private Beginning own() {

@@ -23,6 +23,7 @@ final class QuorumReport {
 
   private final Electorate electorate;
   private final Contacts contacts;
+  private final SilentNodes silent;
   private final VoteRecovery recovery;
   private final Vacancy vacancy;
 
@@ -38,9 +39,15 @@ final class QuorumReport {
   private String lastDenial = "";
   private @Nullable String refusal;
 
-  QuorumReport(Electorate electorate, Contacts contacts, VoteRecovery recovery, Vacancy vacancy) {
+  QuorumReport(
+      Electorate electorate,
+      Contacts contacts,
+      SilentNodes silent,
+      VoteRecovery recovery,
+      Vacancy vacancy) {
     this.electorate = electorate;
     this.contacts = contacts;
+    this.silent = silent;
     this.recovery = recovery;
     this.vacancy = vacancy;
   }
@@ -67,7 +74,8 @@ final class QuorumReport {
     List<Voters.Voter> seats = set == null ? List.of() : seats(set);
     int present =
         set == null ? electorate.openVoters(electorate.peers.reachable()) : present(seats);
-    boolean met = present >= quorum.size();
+    // Nodes that wait for silent ones are ready like a single one, or the next might never start.
+    boolean met = present >= quorum.size() && (commanded || silent.objection() == null);
     hadMajority |= commanded && met;
     boolean longVacant =
         vacancy.lengthNanos(now) > LASTING_LEASES * Math.max(electorate.leaseNanos, 5_000_000_000L);
@@ -194,6 +202,10 @@ final class QuorumReport {
     if (present < quorum.size()) {
       return count + "; start more nodes, or check that discovery finds them";
     }
+    String objection = silent.objection();
+    if (objection != null) {
+      return objection;
+    }
     List<String> failing = votersWithFailingDisks();
     if (present - failing.size() < quorum.size()) {
       return "a commander needs %s voters, and the disk of %s cannot store a vote; free space there, or repair it"
@@ -225,7 +237,7 @@ final class QuorumReport {
 
   private String justStarted() {
     if (recovery.awaitsAnswers()) {
-      return "this node has no stored vote, and the missing voters may know votes or locks that it"
+      return "this node has no stored vote, and the missing voters may know votes that it"
           + " has lost. Restore the network, or start them. A node that was added before the cut"
           + " also votes once they are down";
     }

@@ -46,8 +46,12 @@ final class Search {
     return over;
   }
 
-  /** Returns whether the search has ended with this call. */
-  boolean advance(Now now, Contacts contacts) {
+  /**
+   * Returns whether the search has ended with this call.
+   *
+   * @param isLagging whether this node is late itself, so that its failed attempts show nothing
+   */
+  boolean advance(Now now, Contacts contacts, boolean isLagging) {
     if (over || endNanos == null || now.nanos() - endNanos < 0) {
       return false;
     }
@@ -58,9 +62,10 @@ final class Search {
       start(now);
       return false;
     }
+    long failingNanos = isLagging ? PENDING_NANOS : FAILING_NANOS;
     boolean waits =
         (lateNanos < PENDING_NANOS && contacts.isSearching())
-            || (lateNanos < FAILING_NANOS && contacts.isSearchFailing());
+            || (lateNanos < failingNanos && contacts.isSearchFailing());
     over = !discovers || !waits;
     return over;
   }

@@ -84,13 +84,14 @@ final class SeniorityElection implements Election {
       }
     }
     String unready = null;
+    boolean waits = !commanded && !founding.isAllowed();
     if (present == 0) {
       unready = "this node sees 0 of the 1 voters that a commander needs; it is an observer";
-    } else if (!founding.isAllowed()) {
+    } else if (waits) {
       unready = founding.refusal();
     }
     String why = unready != null ? unready : "the nodes are still looking for each other";
-    String problem = !founding.isAllowed() && electorate.search.isOver() ? unready : null;
+    String problem = waits && electorate.search.isOver() ? unready : null;
     return new ElectionStatus(
         electorate.config.quorum(),
         present,
@@ -189,6 +190,7 @@ final class SeniorityElection implements Election {
     if (reconnected) {
       unheard.remove(peer.node);
     }
+    founding.update(); // The commander may give way to this node before its next decision.
   }
 
   private boolean awaitsAnswers(Now now) {
@@ -205,8 +207,10 @@ final class SeniorityElection implements Election {
 
   @Override
   public LeaderView advance(Now now) {
+    founding.update();
     LeaderView view = choose(now);
-    electorate.notes.setBeginning(founding.announced());
+    founding.update();
+    electorate.notes.setBeginning(founding.announced(view.commanding() != null));
     return view;
   }
 

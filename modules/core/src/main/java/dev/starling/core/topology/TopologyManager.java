@@ -567,6 +567,11 @@ public final class TopologyManager implements Protocol, ElectionView {
   }
 
   @Override
+  public boolean needsVoters(Predicate<String> has) {
+    return running != null && running.mandate.needsVoters(has);
+  }
+
+  @Override
   public Voters voters() {
     return running == null ? Voters.NONE : running.participation.status().voters();
   }
@@ -599,7 +604,7 @@ public final class TopologyManager implements Protocol, ElectionView {
     if (run.joinOrder.mayHaveToWait(now)) {
       run.dirty |= run.joinOrder.setContacting(isContacting(run));
     }
-    run.urgent |= run.electorate.search.advance(now, contacts);
+    run.urgent |= run.electorate.search.advance(now, contacts, slowness.isLagging());
     boolean diskRefuses =
         run.election.hasVoters() && (disk.refuses().test(now) || disk.watch().isSilent());
     run.urgent |= run.election.hasVoters() && run.electorate.notes.follow(now, disk.watch());

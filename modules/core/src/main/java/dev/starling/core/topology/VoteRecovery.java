@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class VoteRecovery {
   private final Electorate electorate;
+  private final SilentNodes silent;
   private final ProtocolEffects effects;
   private final boolean hasStoredVote;
   private final long startNanos;
@@ -35,8 +36,9 @@ final class VoteRecovery {
   /** The longest lease that an earlier incarnation may have granted, with a margin for clocks. */
   private long waitNanos;
 
-  VoteRecovery(Now now, Electorate electorate, ProtocolEffects effects) {
+  VoteRecovery(Now now, Electorate electorate, SilentNodes silent, ProtocolEffects effects) {
     this.electorate = electorate;
+    this.silent = silent;
     this.effects = effects;
     this.hasStoredVote = electorate.voter.recovered.term() > 0;
     this.startNanos = now.nanos();
@@ -78,11 +80,13 @@ final class VoteRecovery {
     }
     boolean mayFound = !electorate.config.joinOnly();
     if (electorate.mode == Profile.Mode.SEATS) {
+      silent.update(now, mayFound && electorate.voters() == null && electorate.selfVotes());
       boolean mayVote =
           electorate.voters() != null
               ? !hasStoredVote || hasWaited(now)
               : mayFound
                   && electorate.search.allowsFounding(now, !electorate.peers.all().isEmpty())
+                  && silent.objection() == null
                   && hasWaited(now);
       memory = mayVote ? VoteMemory.KEPT : VoteMemory.FRESH;
       return;
@@ -154,7 +158,7 @@ final class VoteRecovery {
 
   /**
    * A voter that is new, and replaces nobody, was in no earlier quorum. If it counted, it could not
-   * vote while others stay cut off. Any other may have lost a vote or a lock that only they know.
+   * vote while others stay cut off. Any other may have lost a vote that only they know.
    */
   private boolean isNewBesideDownVoters(String node) {
     PeerStates peers = electorate.peers;

@@ -23,8 +23,8 @@
  *       StateSender} and {@code OwnNotes} announce this node.
  *   <li>Who should command: {@code Electorate}, {@code CandidateOrder}, {@code Rank}, {@code
  *       JoinOrder}, {@code RoleTable}, {@code Jobs} and {@code KnownJobs}.
- *   <li>Whether a new node may begin a swarm: {@code Contacts}, {@code Search} and {@code
- *       Founding}.
+ *   <li>Whether a new node may begin a swarm: {@code Contacts}, {@code Search}, {@code Founding}
+ *       and {@code SilentNodes}.
  *   <li>The result: {@code ElectionStatus}, {@code LeaderView} and {@code CommanderReach}.
  *   <li>{@code MachineSuspension} notices a standby, after which no lease can be trusted.
  * </ul>

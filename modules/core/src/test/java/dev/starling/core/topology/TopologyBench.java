@@ -26,6 +26,7 @@ import dev.starling.core.problem.Problems;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -88,8 +89,10 @@ final class TopologyBench implements ProtocolEffects {
                 new DiscoveryStatus(problems, events::add),
                 () -> false,
                 () -> false,
+                () -> false,
                 () -> isLearning,
-                List::of),
+                List::of,
+                now -> Map.of()),
             new TopologyManager.Disk(kept, this::keep, true, now -> false, new DiskWatch()),
             () -> locks,
             new SplittableRandom(3),

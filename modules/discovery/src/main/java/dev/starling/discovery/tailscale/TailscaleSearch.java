@@ -5,6 +5,7 @@ import dev.starling.discovery.internal.Options;
 import dev.starling.discovery.tailscale.TailscaleStatus.Peer;
 import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
+import dev.starling.swarm.internal.host.MemberLists;
 import dev.starling.swarm.internal.host.NetworkDiagnosis;
 import java.io.IOException;
 import java.util.List;
@@ -36,6 +37,9 @@ final class TailscaleSearch implements DiscoveryStrategy.Running, NetworkDiagnos
   TailscaleSearch(Tailscale strategy, Poller.Timing timing, DiscoveryContext context) {
     this.strategy = strategy;
     this.localNode = context.localNode();
+    if (!strategy.tags().isEmpty() && context instanceof MemberLists lists) {
+      lists.listsMembers();
+    }
     this.poller = Poller.start(Options.TAILSCALE, timing, context, this::poll);
   }
 

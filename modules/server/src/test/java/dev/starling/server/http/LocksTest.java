@@ -55,6 +55,13 @@ class LocksTest {
     swarm.close();
   }
 
+  @Test
+  void aFixedQuorumRefusesLocksAndNamesVoters() {
+    try (ServedNode node = new ServedNode(it -> it.quorumSize(2))) {
+      node.assertRefused(403, "--voters", "POST locks/crane?ttlMs=5000", "");
+    }
+  }
+
   private static JsonNode call(int status, String method, String path) throws Exception {
     HttpResponse<String> answer =
         api.send(method, LOCKS + path, "", "Authorization", "Bearer " + TOKEN);

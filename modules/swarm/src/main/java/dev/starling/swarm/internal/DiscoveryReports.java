@@ -104,6 +104,12 @@ final class DiscoveryReports implements DiscoveryRunner.Reports {
   }
 
   @Override
+  public void listsMembers(DiscoveryStrategy strategy) {
+    String name = strategy.name();
+    loop.input((core, now) -> core.connector().addList(name));
+  }
+
+  @Override
   public void failed(String strategy, String detail) {
     loop.input((core, now) -> core.discovery().handleFailed(now, strategy, detail));
   }

@@ -8,6 +8,7 @@ import dev.starling.swarm.discovery.DiscoveryContext;
 import dev.starling.swarm.discovery.DiscoveryException;
 import dev.starling.swarm.discovery.DiscoveryProvider;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
+import dev.starling.swarm.internal.host.MemberLists;
 import dev.starling.swarm.internal.host.NetworkDiagnosis;
 import dev.starling.swarm.internal.host.Providers;
 import java.lang.System.Logger;
@@ -45,6 +46,9 @@ final class DiscoveryRunner implements AutoCloseable {
     void succeeded(String strategy);
 
     void searching(String strategy);
+
+    /** The strategy reports only nodes of this swarm. */
+    void listsMembers(DiscoveryStrategy strategy);
 
     void failed(String strategy, String detail);
   }
@@ -140,7 +144,7 @@ final class DiscoveryRunner implements AutoCloseable {
   record LocalNode(ErlNode node, int epmdPort, boolean isLeaf) {}
 
   private record Context(DiscoveryStrategy strategy, String label, LocalNode place, Reports reports)
-      implements DiscoveryContext {
+      implements DiscoveryContext, MemberLists {
     @Override
     public String localNode() {
       return place.node.name();
@@ -194,6 +198,11 @@ final class DiscoveryRunner implements AutoCloseable {
     @Override
     public void searching() {
       reports.searching(label);
+    }
+
+    @Override
+    public void listsMembers() {
+      reports.listsMembers(strategy);
     }
   }
 }

@@ -18,8 +18,6 @@ import dev.starling.testkit.support.Star;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commanders and locks in a fleet behind NAT. */
 class LeafElectionTest {
@@ -61,10 +59,9 @@ class LeafElectionTest {
     assertEquals(4, count("t2"));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aLeafTakesTheVotersFromItsBases(boolean seats) throws InterruptedException {
-    star.bases(seats ? Quorum.majorityOf(3) : Quorum.ofSize(2), "a", "b", "c");
+  @Test
+  void aLeafTakesTheVotersFromItsBases() throws InterruptedException {
+    star.bases(Quorum.majorityOf(3), "a", "b", "c");
     String commander = star.commander("a");
     star.leaf("t1", "a", "b", "c");
     star.leaf("t2", commander);

@@ -309,16 +309,6 @@ class LocksTest {
   }
 
   @Test
-  void worksWithAnOpenQuorum() {
-    swarm = start(Quorum.ofSize(2));
-    Lease lease = take(on("c"));
-    swarm.kill("a");
-    swarm.advance(ofSeconds(30));
-    assertTrue(lease.isCurrent());
-    assertTrue(on("b").tryAcquire().isEmpty());
-  }
-
-  @Test
   void withoutVotersTheTableIsSmall() {
     swarm = start(Quorum.ONE);
     List<Lease> leases = new ArrayList<>();

@@ -146,7 +146,7 @@ class PlatformsTest {
     Collections.addAll(all, "--tls-cert", certificates.resolve("127.0.0.1.pem"));
     Collections.addAll(all, "--tls-key", certificates.resolve("127.0.0.1-key.pem"));
     Collections.addAll(all, "--strategy", "epmd", "--hosts", BASE + "," + VOTER);
-    all.add(name.equals(TRUCK) ? "--leaf" : "--quorum-size=2");
+    all.add(name.equals(TRUCK) ? "--leaf" : "--voters=3");
     return all;
   }
 

@@ -326,7 +326,7 @@ public final class ShardClient {
     Commander commander = link.mandate.commander();
     String refusal = link.mayLock() ? null : link.whyNotAllowed();
     if (refusal == null && claim.leaveEnd == null) {
-      refusal = link.mandate.quorumRefusal();
+      refusal = link.mandate.lockRefusal();
     }
     if (refusal != null) {
       report(now, claim, refusal);

@@ -22,7 +22,6 @@ public final class PropertyAdvice implements UnaryOperator<String> {
           Map.entry("grantsCarryData(false)", "--grants-carry-data=false"),
           Map.entry("waitForAbsent (--wait-for-absent)", "--wait-for-absent=true"),
           Map.entry("--voters, or Quorum.majorityOf,", "--voters"),
-          Map.entry("with quorumSize and", "with --quorum-size and"),
           Map.entry("hidden(true) or --hidden", "starling.hidden=true"),
           Map.entry(LockAdvice.FOR_PROGRAM, LockAdvice.FOR_CLIENT),
           Map.entry("--inbox=false", "starling.http.inbox=false"),

@@ -41,7 +41,7 @@ public interface HostedNode {
   /** Returns the source of an inbox for clients. */
   ClientInbox.Source inboxes();
 
-  /** Returns why this node refuses jobs and locks until a quorum is chosen; otherwise null. */
+  /** Returns why this node refuses locks until another quorum is chosen; otherwise null. */
   @Nullable String quorumRefusal();
 
   /** Returns the problems that a leaf has reported to this node; none for any other node. */

@@ -19,7 +19,7 @@ public interface JobBoard {
   /** Ends all tasks of the commander, of singletons and of shards, and starts no more. */
   void endTasks();
 
-  /** Returns why this node refuses jobs and locks until a quorum is chosen; otherwise null. */
+  /** Returns why this node refuses locks until another quorum is chosen; otherwise null. */
   @Nullable String quorumRefusal();
 
   /** Announces a job, and runs its task while this node commands. */

@@ -196,7 +196,7 @@ public final class TopologyView implements Topology, JobBoard {
 
   @Override
   public @Nullable String quorumRefusal() {
-    String refusal = loop.quorumRefusal();
+    String refusal = loop.lockRefusal();
     return refusal == null ? null : Advice.of(refusal);
   }
 

@@ -100,10 +100,6 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
             locks.core.afterInput(() -> granted.cancel(false));
             return;
           }
-          String warning = core.locks().takeWarning(now);
-          if (warning != null) {
-            Locks.LOG.log(Level.WARNING, "locks: {0}", warning);
-          }
           Claim.Caller caller = locks.caller(granted, answer -> this);
           claim =
               core.locks().client(now).acquire(now, terms, waitMillis * 1_000_000, this, caller);

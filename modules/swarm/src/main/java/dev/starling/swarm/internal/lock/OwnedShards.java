@@ -9,7 +9,6 @@ import dev.starling.swarm.ShardTask;
 import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.leader.CommanderTasks;
 import dev.starling.swarm.internal.leader.TaskSlot;
-import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -73,10 +72,6 @@ final class OwnedShards implements CommanderTasks.Duty {
     tasks.add(this);
     locks.core.input(
         (core, now) -> {
-          String warning = core.locks().takeWarning(now);
-          if (warning != null) {
-            Locks.LOG.log(Level.WARNING, "locks and shards: {0}", warning);
-          }
           // Another thread may have closed the last task, and its input may have come first.
           ShardClient client = core.locks().shards(now);
           claim = left ? null : client.join(now, name, count, next -> handleChanged(client, next));

@@ -90,7 +90,7 @@ public final class ShardGroups {
 
   private Subscription add(String name, int count, ShardTask task) {
     locks.calls.requireOpen();
-    locks.core.requireQuorum();
+    locks.core.requireLocks();
     OwnedShards own;
     OwnedShards.Registration registration;
     boolean first;

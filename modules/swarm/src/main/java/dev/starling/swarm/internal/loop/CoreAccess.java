@@ -43,6 +43,11 @@ public interface CoreAccess {
     return null;
   }
 
+  /** The same for locks and shards, which a fixed quorum refuses, too. */
+  default @Nullable String lockRefusal() {
+    return null;
+  }
+
   /** Returns whether a lease store chooses the commander. */
   default boolean followsStore() {
     return false;
@@ -50,7 +55,15 @@ public interface CoreAccess {
 
   /** Throws an {@link IllegalStateException} with the {@link #quorumRefusal}, if there is one. */
   default void requireQuorum() {
-    String refusal = quorumRefusal();
+    failWith(quorumRefusal());
+  }
+
+  /** The same with the {@link #lockRefusal}. */
+  default void requireLocks() {
+    failWith(lockRefusal());
+  }
+
+  private static void failWith(@Nullable String refusal) {
     if (refusal != null) {
       throw new IllegalStateException(Advice.of(refusal));
     }

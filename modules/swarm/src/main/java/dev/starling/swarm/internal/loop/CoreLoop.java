@@ -203,6 +203,11 @@ public final class CoreLoop implements CoreAccess {
   }
 
   @Override
+  public @Nullable String lockRefusal() {
+    return snapshots.lockRefusal;
+  }
+
+  @Override
   public boolean followsStore() {
     return snapshots.followsStore;
   }

@@ -49,6 +49,7 @@ final class CoreSnapshots {
   private boolean wasReady;
   volatile boolean knowsSwarm;
   volatile @Nullable String quorumRefusal;
+  volatile @Nullable String lockRefusal;
   volatile boolean followsStore;
   volatile List<NodeHealth> nodes = List.of();
   volatile Set<String> leaves;
@@ -101,6 +102,7 @@ final class CoreSnapshots {
     wasReady |= latest.isReady();
     keepsServing = latest.isReady() || (wasReady && core.lifecycle().lacksAtMostVote());
     quorumRefusal = core.topology().mandate(now).quorumRefusal();
+    lockRefusal = core.topology().mandate(now).lastingLockRefusal();
     followsStore = core.topology().mandate(now).followsStore();
     readiness = latest;
     unsentWrites = core.unsentWrites();

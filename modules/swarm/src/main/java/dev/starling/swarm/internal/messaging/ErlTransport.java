@@ -293,7 +293,8 @@ public final class ErlTransport implements Transport {
     return switch (failure) {
       case NOT_IN_EPMD -> DialFailure.NAME_GONE;
       case REFUSED, WRONG_NODE -> DialFailure.REFUSED;
-      case EPMD_UNREACHABLE, UNREACHABLE, CLOSED, LISTENING, TLS_BUSY -> DialFailure.UNREACHABLE;
+      case EPMD_UNREACHABLE -> DialFailure.NO_EPMD;
+      case UNREACHABLE, CLOSED, LISTENING, TLS_BUSY -> DialFailure.UNREACHABLE;
       case TIMEOUT -> DialFailure.TIMEOUT;
       case STALLED, TLS_STALLED -> DialFailure.STALLED;
       case COOKIE_REJECTED,
