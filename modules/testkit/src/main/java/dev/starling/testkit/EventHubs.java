@@ -1,5 +1,6 @@
 package dev.starling.testkit;
 
+import dev.starling.swarm.internal.messaging.InboxClient;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
@@ -80,7 +81,8 @@ final class EventHubs {
               process.node(),
               access::after,
               new InboxProblems(access::input),
-              process.redeliversOnFailure());
+              process.redeliversOnFailure(),
+              InboxClient.inMemory());
       this.inbox =
           new MessageInbox(
               Runnable::run,

@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.swarm.internal.messaging.InboxClient;
 import dev.starling.core.CoreConfig;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Right;
@@ -175,7 +176,8 @@ final class NodeParts {
                 node.name(),
                 loop::after,
                 inboxProblems,
-                settings.messaging().redeliverOnFailure()));
+                settings.messaging().redeliverOnFailure(),
+                new InboxClient(settings.storage().dataDirectory(), executor::executeInternal)));
     inbox.setEarly(settings.awaitsData());
     this.commanderWatch =
         new CommanderWatch(

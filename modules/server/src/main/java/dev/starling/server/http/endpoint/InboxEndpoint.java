@@ -29,9 +29,12 @@ record InboxEndpoint(NodeHandle node) {
   private void read(Exchange exchange) throws InterruptedException, ExecutionException {
     int limit = new Query(exchange).number("limit", MAX_LIMIT, DEFAULT_LIMIT);
     ClientInbox inbox = node.inbox();
+    boolean willAct = exchange.mayChange() && exchange.method().equals("GET");
+    if (willAct) {
+      inbox.noteClient();
+    }
     List<ClientInbox.Entry> entries = List.of();
     if (LongWait.of(exchange).completes(inbox.filled())) {
-      boolean willAct = exchange.mayChange() && exchange.method().equals("GET");
       entries = willAct ? inbox.read(limit) : inbox.peek(limit);
     }
     exchange

@@ -31,6 +31,12 @@ public interface ClientInbox {
   record Entry(String id, MessageReceived message, boolean wasRead, @Nullable Duration remaining) {}
 
   /**
+   * A client that will act on messages asks for them. BEAM subscribers confirm none from now on,
+   * with a data directory also after a restart. It may wait for the disk.
+   */
+  void noteClient();
+
+  /**
    * Returns the next messages, critical ones first, for a client that will act on them. The list
    * ends early at about 4 MiB.
    */

@@ -32,6 +32,7 @@ final class HeldMessages implements ClientInbox {
   private final MessageInbox.Outcomes outcomes;
   private final LongSupplier nanoClock;
   private final Consumer<Boolean> stalls;
+  private final InboxClient client;
   private boolean reportedStall;
   private boolean wasAsked;
   private long activeNanos;
@@ -47,13 +48,15 @@ final class HeldMessages implements ClientInbox {
       Predicate<Waiting> mayStart,
       MessageInbox.Outcomes outcomes,
       LongSupplier nanoClock,
-      Consumer<Boolean> stalls) {
+      Consumer<Boolean> stalls,
+      InboxClient client) {
     this.inbox = inbox;
     this.messages = messages;
     this.mayStart = mayStart;
     this.outcomes = outcomes;
     this.nanoClock = nanoClock;
     this.stalls = stalls;
+    this.client = client;
     this.activeNanos = nanoClock.getAsLong() - ABSENT_NANOS;
   }
 
@@ -91,6 +94,11 @@ final class HeldMessages implements ClientInbox {
             && messages.peek(isOwed) != null;
       }
     };
+  }
+
+  @Override
+  public void noteClient() {
+    client.remember();
   }
 
   @Override

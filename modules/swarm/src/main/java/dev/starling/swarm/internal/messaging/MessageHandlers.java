@@ -31,6 +31,10 @@ final class MessageHandlers {
     return new MessageHandlers(all.stream().filter(handler::equals).toList(), failures);
   }
 
+  int size() {
+    return all.size();
+  }
+
   boolean isEmpty() {
     return all.isEmpty();
   }

@@ -73,6 +73,9 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
   /** Null until all beans exist. */
   private volatile @Nullable Runnable handlerAdded;
 
+  /** When the program was last seen starting. It may still open an inbox for some time. */
+  private long startingNanos;
+
   /** Only for the thread that adds messages. */
   private boolean wakeScheduled;
 
@@ -95,7 +98,11 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
 
   /** What the inbox needs of its real or simulated node. */
   public record Host(
-      String self, Timer timer, InboxProblems problems, boolean redeliverOnFailure) {}
+      String self,
+      Timer timer,
+      InboxProblems problems,
+      boolean redeliverOnFailure,
+      InboxClient client) {}
 
   /**
    * One call of the handlers.
@@ -118,7 +125,12 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
         outcomes,
         maxWait,
         nanoClock,
-        new Host("", (delay, task) -> {}, new InboxProblems(input -> {}), false));
+        new Host(
+            "",
+            (delay, task) -> {},
+            new InboxProblems(input -> {}),
+            false,
+            InboxClient.inMemory()));
   }
 
   /**
@@ -140,6 +152,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     this.maxWaitNanos = maxWait.toNanos();
     this.nanoClock = nanoClock;
     this.host = host;
+    this.startingNanos = nanoClock.getAsLong();
     this.redelivery = new Redelivery(this, messages, host);
     this.acknowledgements = new Acknowledgements(outcomes, host.timer());
     this.backlog = new StartBacklog(acknowledgements, host.self(), maxBytes);
@@ -179,7 +192,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
 
   /**
    * Confirms messages for a BEAM process that gets them as events. That includes those for clients,
-   * unless one has asked for them.
+   * unless one has asked for them, in this run or an earlier one.
    */
   Subscription confirmForSubscriber() {
     synchronized (this) {
@@ -189,8 +202,8 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     Subscription handler = subscribe(message -> {});
     return subscriptions.add(
         () -> {
+          handler.close(); // First, or it would count as a handler of the program for a moment.
           change(() -> subscribers--);
-          handler.close();
         });
   }
 
@@ -202,7 +215,7 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
   /** Lets clients take all messages from now on, also those that wait. */
   synchronized HeldMessages hold(Consumer<Boolean> stalls) {
     if (held == null) {
-      held = new HeldMessages(this, messages, mayStart, outcomes, nanoClock, stalls);
+      held = new HeldMessages(this, messages, mayStart, outcomes, nanoClock, stalls, host.client());
       if (!handlers.isEmpty()) {
         warnings.idleHandlers();
       }
@@ -310,6 +323,10 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
   }
 
   private boolean runsHandlers() {
+    if (host.client().isKnown()) {
+      // Subscribers can return before the program has opened the inbox.
+      return held == null && handlers.size() > subscribers;
+    }
     return !handlers.isEmpty() && (held == null || (subscribers > 0 && !held.wasAsked()));
   }
 
@@ -332,6 +349,11 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
       // The start may be waiting for a confirmation, and the sender would soon give up.
       warnings.slowStart();
       backlog.release();
+    }
+    if (gate.isStarting() || lastEarly == Long.MAX_VALUE) {
+      startingNanos = nowNanos;
+    } else if (held == null && host.client().isKnown() && startingNanos - longAgoNanos <= 0) {
+      change(host.client()::forget); // The program has not opened an inbox this time.
     }
     String stall = null;
     if (held != null) {

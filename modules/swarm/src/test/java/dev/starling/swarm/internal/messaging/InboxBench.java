@@ -44,12 +44,17 @@ final class InboxBench implements MessageInbox.Outcomes {
   private long numbers;
 
   InboxBench(boolean redeliverOnFailure) {
+    this(redeliverOnFailure, InboxClient.inMemory());
+  }
+
+  InboxBench(boolean redeliverOnFailure, InboxClient client) {
     MessageInbox.Host host =
         new MessageInbox.Host(
             SELF,
             (delay, task) -> timeouts.add(new Timeout(nanos + delay.toNanos(), task)),
             new InboxProblems(input -> input.accept(core, new Now(nanos, 0))),
-            redeliverOnFailure);
+            redeliverOnFailure,
+            client);
     inbox = new MessageInbox(tasks::add, 10_000, this, DEADLINE, () -> nanos, host);
     stored =
         inbox.takeStored(
