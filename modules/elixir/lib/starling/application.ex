@@ -1,6 +1,7 @@
 defmodule Starling.Application do
   @moduledoc false
-  # Supervises what all users of the package share: the scope of `Starling.Name`, and the directory.
+  # Supervises what all users of the package share: the leases of children, the scope of
+  # `Starling.Name`, and the directory.
   #
   # In a script that starts no application, the first use starts the same supervisor.
 
@@ -42,7 +43,8 @@ defmodule Starling.Application do
 
   @spec start_link() :: {:ok, pid()} | {:error, term()}
   defp start_link do
-    children = [%{id: :names, start: {:pg, :start_link, [Starling.Name]}}, Starling.Directory]
+    names = %{id: :names, start: {:pg, :start_link, [Starling.Name]}}
+    children = [Starling.Lease, names, Starling.Directory]
     Supervisor.start_link(children, strategy: :one_for_one, name: @supervisor, max_restarts: 20)
   end
 end

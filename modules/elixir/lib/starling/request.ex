@@ -4,10 +4,13 @@ defmodule Starling.Request do
   #
   # A request goes on to the next node only if it has had no effect or has none by nature. Before
   # it goes to another node than earlier ones did, that node catches up with theirs.
+  #
+  # The descendants of a singleton or shard prefer the node of their lease. Their writes name that
+  # lease, and go to no other node, since none could guard them.
 
   alias Starling.Client.Peer
   alias Starling.Lock.Losses
-  alias Starling.{Client, Telemetry, Wire}
+  alias Starling.{Client, Lease, Telemetry, Wire}
 
   # Time for the answer to arrive, beyond what the request itself may take.
   @margin_ms 5_000
@@ -29,6 +32,9 @@ defmodule Starling.Request do
   @catch_up_ms 2_000
   @busy_pause_ms 5
   @boot_pause_ms 20
+
+  # The functions and requests that can replace a value. An addition to a counter cannot.
+  @guarded [:put, :delete, :add, :remove, :update, :begin_update, :put_new, :take, :replace]
 
   @typedoc "With `:next`, the request may go to another node. With `:final`, it never does."
   @type attempt ::
@@ -93,14 +99,14 @@ defmodule Starling.Request do
     end
   end
 
-  @doc "Same as `on_any/4` for a function of the package, which it reports to telemetry."
+  @doc "Same as `on_any/5` for a function of the package, which it reports to telemetry."
   @spec run(Starling.nodes(), atom(), non_neg_integer(), attempt(), timeout() | nil) :: term()
   def run(nodes, name, duration_ms, attempt, limit \\ nil) do
     began = System.monotonic_time()
 
     {client, answer} =
       case Client.find(nodes) do
-        {:ok, client} -> {client.name, on_any(client, duration_ms, attempt, limit)}
+        {:ok, client} -> {client.name, on_any(client, duration_ms, attempt, limit, name)}
         error -> {nodes, error}
       end
 
@@ -117,12 +123,16 @@ defmodule Starling.Request do
   Makes an attempt on one node after the other, until one has a final answer. `limit` is the time
   of the request, or four seconds if it has none. It bounds the wait for a client's first node.
   """
-  @spec on_any(Client.t(), non_neg_integer(), attempt(), timeout() | nil) :: term()
-  def on_any(client, duration_ms, attempt, limit) do
+  @spec on_any(Client.t(), non_neg_integer(), attempt(), timeout() | nil, atom()) :: term()
+  def on_any(client, duration_ms, attempt, limit, name \\ nil) do
     now = Wire.now()
+    lease = Lease.of_caller()
 
     call = %{
       client: client,
+      lease: lease,
+      # Another client may be that of another swarm.
+      pinned: lease != nil and lease.client == client.name and name in @guarded,
       attempt: attempt,
       began: now,
       limit: millis(:timeout, limit || @timeout_ms),
@@ -134,7 +144,7 @@ defmodule Starling.Request do
 
   @spec next(map(), [pid()], {:error, term()} | nil) :: term()
   defp next(call, tried, failure) do
-    case {Enum.find(Client.routes(call.client), &(&1.watcher not in tried)), failure} do
+    case {Enum.find(routes(call), &(&1.watcher not in tried)), failure} do
       {nil, {:error, {:not_ready, _}}} ->
         Process.sleep(50)
         if Wire.now() - call.began < @not_ready_ms, do: next(call, [], failure), else: failure
@@ -148,6 +158,14 @@ defmodule Starling.Request do
       {route, _} ->
         try_on(call, route, tried, failure)
     end
+  end
+
+  @spec routes(map()) :: [Peer.route()]
+  defp routes(%{lease: nil} = call), do: Client.routes(call.client)
+
+  defp routes(%{lease: lease} = call) do
+    routes = Client.routes(call.client)
+    Enum.sort_by(routes, &(&1.node != lease.node or &1.state != hd(routes).state))
   end
 
   @spec await_node(map(), [pid()], {:error, term()} | nil) :: term()
@@ -169,6 +187,9 @@ defmodule Starling.Request do
   end
 
   @spec try_on(map(), Peer.route(), [pid()], {:error, term()} | nil) :: term()
+  defp try_on(%{pinned: true} = call, route, tried, earlier) when route.node != call.lease.node,
+    do: next(call, [route.watcher | tried], earlier)
+
   defp try_on(call, route, tried, earlier) do
     if route.state != :joining, do: catch_up(call.client, route)
 
@@ -204,8 +225,20 @@ defmodule Starling.Request do
 
   @doc "Sends a request to one node. Gives up as soon as the client does."
   @spec ask(Peer.route(), term(), integer()) :: term()
-  def ask(route, request, duration_ms \\ 0),
-    do: exchange(route, request, Wire.now() + duration_ms + @margin_ms)
+  def ask(%{node: node} = route, request, duration_ms \\ 0) do
+    deadline = Wire.now() + duration_ms + @margin_ms
+
+    case name(request) in @guarded and Lease.of_caller() do
+      %{node: ^node, id: lease} ->
+        # A node of protocol 2 guards no children.
+        with {:error, {:unknown_request, _}} <-
+               exchange(route, {:guarded, lease, request}, deadline),
+             do: exchange(route, request, deadline)
+
+      _ ->
+        exchange(route, request, deadline)
+    end
+  end
 
   @doc """
   Gives something back to the node of a lease, whose connection may have another watcher by now.

@@ -8,7 +8,7 @@ defmodule Starling.Runner do
 
   require Logger
 
-  alias Starling.{Child, Request, Tree, Wire}
+  alias Starling.{Child, Lease, Request, Tree, Wire}
 
   @pause_ms 1_000
   @slow_start_ms 15_000
@@ -37,7 +37,9 @@ defmodule Starling.Runner do
       # The grant has brought what earlier holders wrote to that node, and the release takes along
       # what it has. The child may use another one.
       Request.used(client, route.node)
-      outcome = run(state)
+      Lease.begin(job, client, route.node)
+      %{outcome: outcome, times: {stop_at, _}} = run(state)
+      Lease.finish(Wire.now() < stop_at)
       Request.catch_up(client, Request.refresh(client, route))
       exit({:shutdown, outcome})
     end)
@@ -52,7 +54,7 @@ defmodule Starling.Runner do
   def stop(runner), do: send(runner, :stop)
 
   # `tree` has the processes that must still end, `ended` when the parent did.
-  @spec run(map()) :: Child.outcome()
+  @spec run(map()) :: map()
   defp run(state) do
     slow = Process.send_after(self(), :slow_start, @slow_start_ms)
     child = %{parent: Child.start_link(state.job), pid: nil, shutdown_ms: 5_000, tree: %{}}
@@ -65,16 +67,19 @@ defmodule Starling.Runner do
       do: send(state.owner, {:failed, self()})
 
     cond do
-      not state.stay or state.outcome == :stopped -> state.outcome
+      not state.stay or state.outcome == :stopped -> state
       state.outcome in [:failed, :crashed, :again] -> pause(state, Wire.now() + @pause_ms)
       true -> pause(state, :infinity)
     end
   end
 
-  @spec pause(map(), integer() | :infinity) :: Child.outcome()
+  @spec pause(map(), integer() | :infinity) :: map()
   defp pause(state, until) do
     state = wait(state, &min(stop_at(&1), until), fn _ -> false end)
-    if state.wanted and Wire.now() < stop_at(state), do: run(state), else: :stopped
+
+    if state.wanted and Wire.now() < stop_at(state),
+      do: run(state),
+      else: %{state | outcome: :stopped}
   end
 
   @spec stop_at(map()) :: integer()

@@ -18,6 +18,9 @@ defmodule Starling.Shards do
 
   A swarm with `--quorum-size 1` has an owner on each side of a partition. A node that was
   suspended stops its children only after it has resumed; the token protects against that.
+
+  What a child and its descendants write to shared data is guarded, so that a late write cannot
+  replace a value of the next owner. Such writes go only through the JVM node of the shard.
   """
 
   use GenServer

@@ -26,6 +26,8 @@ defmodule Starling.Singleton do
 
   A swarm with `--quorum-size 1` grants the lock on each side of a partition. A node that
   was suspended stops its child only after it has resumed; the token protects against that.
+
+  What the child and its descendants write to shared data is guarded, as in `Starling.Shards`.
   """
 
   use GenServer

@@ -88,6 +88,7 @@ defmodule Starling.Test.Fake do
   end
 
   @spec keys(term()) :: [term()]
+  defp keys({:guarded, _lease, write}), do: [:guarded | keys(write)]
   defp keys({:ack, _level, _millis, write}), do: keys(write)
   defp keys(request) when is_atom(request), do: [request]
 

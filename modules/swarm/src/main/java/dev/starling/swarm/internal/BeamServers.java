@@ -4,6 +4,7 @@ import dev.starling.erldist.node.ErlNode;
 import dev.starling.swarm.Self;
 import dev.starling.swarm.internal.beam.AtomicRequests;
 import dev.starling.swarm.internal.beam.BoundedExecutor;
+import dev.starling.swarm.internal.beam.GuardedRequests;
 import dev.starling.swarm.internal.beam.LocalSwarm;
 import dev.starling.swarm.internal.beam.LockRequests;
 import dev.starling.swarm.internal.beam.NodeRequests;
@@ -55,7 +56,8 @@ public final class BeamServers {
     NodeRequests.addTo(requests, self, swarm);
     StarlingRequests general = new StarlingRequests(swarm, subscribers, reads);
     general.addTo(requests);
-    locks = new LockRequests(node, swarm.locks());
+    GuardedRequests guarded = new GuardedRequests();
+    locks = new LockRequests(node, swarm.locks(), guarded);
     locks.addTo(requests);
     OpenCalls open = new OpenCalls(node, swarm);
     UpdateRequests updates = new UpdateRequests(swarm, open);
@@ -69,12 +71,13 @@ public final class BeamServers {
           general.handleRightsChanged();
         };
     swarm.permissions().whenChanged(() -> node.eventLoop().execute(revoke));
-    new ShardRequests(node, swarm).addTo(requests);
+    new ShardRequests(node, swarm, guarded).addTo(requests);
     status = new StatusRequests(node, loop);
     status.addTo(requests);
     requests.wrap(
         (name, handler) -> locks.underLeasesOfCaller(updates.underUpdatesOfCaller(handler)));
     requests.wrap(new NotReady(loop::knowsSwarm, calls::refusesNew, subscribers)::guard);
+    guarded.addTo(requests); // Its inner request passes the wrappers.
     requests.registerFunctions(node, STARLING);
     RemoteShell.register(node);
     QuantumProbe.register(node);

@@ -66,6 +66,7 @@ public final class LockRequests implements ProcessHandler {
 
   private final ErlNode node;
   private final Locks locks;
+  private final GuardedRequests guarded;
   private final Map<Key, Holder> holders = new HashMap<>();
 
   /** Those of each process that have got their lock, also if they have lost it since. */
@@ -76,9 +77,10 @@ public final class LockRequests implements ProcessHandler {
 
   private record Key(Pid pid, String name) {}
 
-  public LockRequests(ErlNode node, Locks locks) {
+  public LockRequests(ErlNode node, Locks locks, GuardedRequests guarded) {
     this.node = node;
     this.locks = locks;
+    this.guarded = guarded;
     this.watcher = node.spawn(this).permanent();
   }
 
@@ -394,10 +396,15 @@ public final class LockRequests implements ProcessHandler {
       if (holders.get(key) == this) {
         endGuards(key.pid, earlier -> earlier.key.equals(key));
         leases.computeIfAbsent(key.pid, first -> new ArrayList<>()).add(this);
+        guarded.begin(idOf(granted), Guard.of(granted));
       }
       process.link(key.pid);
       granted.onLost(why -> handleLost(granted, why));
       return TupleTerm.of(Atom.OK, StarlingRequests.token(granted.token()));
+    }
+
+    private GuardedRequests.Id idOf(Lease granted) {
+      return GuardedRequests.Id.ofLock(key.pid, key.name, granted.token());
     }
 
     private Term refuse(Throwable failure) {
@@ -454,6 +461,9 @@ public final class LockRequests implements ProcessHandler {
     private void forget() {
       if (holders.remove(key, this)) {
         watcher.demonitor(monitor);
+        if (lease != null) {
+          guarded.end(idOf(lease));
+        }
         if (!keepsGuard) {
           endGuards(key.pid, this::equals);
         }

@@ -7,6 +7,7 @@ import dev.starling.core.api.ShardGroup;
 import dev.starling.core.api.Token;
 import dev.starling.core.lock.client.Ownership;
 import dev.starling.core.lock.client.ShardClaim;
+import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.port.Now;
 import dev.starling.core.problem.ProblemCause;
 import dev.starling.erldist.node.ErlNode;
@@ -22,6 +23,7 @@ import dev.starling.erldist.term.Reference;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.Shards;
+import dev.starling.swarm.internal.host.Guard;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import java.util.HashMap;
 import java.util.List;
@@ -48,14 +50,16 @@ public final class ShardRequests implements ProcessHandler {
 
   private final LocalSwarm swarm;
   private final CoreAccess loop;
+  private final GuardedRequests guarded;
   private final LocalProcess process;
   private final Map<Key, Participant> participants = new HashMap<>();
 
   private record Key(Pid pid, String name) {}
 
-  public ShardRequests(ErlNode node, LocalSwarm swarm) {
+  public ShardRequests(ErlNode node, LocalSwarm swarm, GuardedRequests guarded) {
     this.swarm = swarm;
     this.loop = swarm.loop();
+    this.guarded = guarded;
     this.process = node.spawn(this).permanent();
   }
 
@@ -245,6 +249,7 @@ public final class ShardRequests implements ProcessHandler {
     /** Also called for each renewal of the lease, so silence needs no timer. */
     private void handleChanged(Ownership next) {
       boolean differs = !next.owned().equals(ownership.owned());
+      followLeases(next);
       ownership = next;
       loop.afterInput(
           () -> {
@@ -254,6 +259,34 @@ public final class ShardRequests implements ProcessHandler {
             }
             loop.input(this::leaveIfSilent);
           });
+    }
+
+    private void followLeases(Ownership next) {
+      Map<Integer, Token> before = running(ownership);
+      Map<Integer, Token> after = running(next);
+      before.forEach(
+          (shard, token) -> {
+            if (!token.equals(after.get(shard))) {
+              guarded.end(GuardedRequests.Id.ofShard(key.pid, key.name, shard, token));
+            }
+          });
+      after.entrySet().removeAll(before.entrySet());
+      after.forEach(
+          (shard, token) -> {
+            WriteGuard writeGuard = next.writeGuards().get(shard);
+            guarded.begin(
+                GuardedRequests.Id.ofShard(key.pid, key.name, shard, token),
+                writeGuard == null ? null : new Guard(loop.shared(), writeGuard));
+          });
+      if (!after.isEmpty()) {
+        loop.afterInput(loop.shared()::dropSucceeded);
+      }
+    }
+
+    private static Map<Integer, Token> running(Ownership ownership) {
+      Map<Integer, Token> shards = new HashMap<>(ownership.owned());
+      shards.putAll(ownership.stopping());
+      return shards;
     }
 
     private void leaveIfSilent(SwarmCore core, Now now) {

@@ -12,11 +12,16 @@ import org.jspecify.annotations.Nullable;
  * @param node the shared data of the node that has the lease, as its identity
  * @param keys null unless the guard narrows when its holder learns of the loss
  * @param term null unless a thread works in this term, which can end before the lease
+ * @param ofTask whether it guards the work of a job, a shard or a singleton
  */
 public record Guard(
-    Object node, WriteGuard writeGuard, @Nullable GuardedKeys keys, @Nullable TaskTerm term) {
+    Object node,
+    WriteGuard writeGuard,
+    @Nullable GuardedKeys keys,
+    @Nullable TaskTerm term,
+    boolean ofTask) {
   public Guard(Object node, WriteGuard writeGuard) {
-    this(node, writeGuard, null, null);
+    this(node, writeGuard, null, null, false);
   }
 
   /** Returns where the holder's reads are to be noted; null if nowhere. */

@@ -43,14 +43,22 @@ public final class LeaseScope implements AutoCloseable {
   public static LeaseScope enter(Lease lease, GuardedKeys keys) {
     Guard guard = Guard.of(lease);
     return new LeaseScope(
-        guard == null ? null : new Guard(guard.node(), guard.writeGuard(), keys, null));
+        guard == null ? null : new Guard(guard.node(), guard.writeGuard(), keys, null, false));
   }
 
   /** The same for a term. Has no effect unless it stems from a node. */
   public static LeaseScope enter(TaskTerm term) {
-    Guard guard = Guard.of(term);
+    return enterTask(Guard.of(term), term);
+  }
+
+  /** The same for a task that runs in another process. Has no effect without a guard. */
+  public static LeaseScope enterTask(@Nullable Guard guard) {
+    return enterTask(guard, null);
+  }
+
+  private static LeaseScope enterTask(@Nullable Guard guard, @Nullable TaskTerm term) {
     return new LeaseScope(
-        guard == null ? null : new Guard(guard.node(), guard.writeGuard(), null, term));
+        guard == null ? null : new Guard(guard.node(), guard.writeGuard(), null, term, true));
   }
 
   /** Returns the guards of the calling thread, on all nodes of this process. */

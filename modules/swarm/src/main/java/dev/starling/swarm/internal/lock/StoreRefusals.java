@@ -51,7 +51,7 @@ public final class StoreRefusals {
   /** A narrow guard is that of a lost lock, whose thread may have gone on to other work. */
   private boolean isOfLock(Guard guard) {
     return guard.node().equals(locks.core.shared())
-        && guard.term() == null
+        && !guard.ofTask()
         && guard.narrowKeys() == null;
   }
 
