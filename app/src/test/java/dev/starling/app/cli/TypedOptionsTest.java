@@ -198,6 +198,5 @@ class TypedOptionsTest {
     assertEquals(Duration.ofMinutes(1), options.pollInterval());
     assertTrue(options.flag("flag"));
     assertEquals(List.of("a", "b", "c"), options.words("list"));
-    assertEquals(List.of("a b", "c"), options.list("list"));
   }
 }

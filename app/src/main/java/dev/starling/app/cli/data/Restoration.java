@@ -52,23 +52,8 @@ final class Restoration {
     this.overwrite = overwrite;
   }
 
-  /**
-   * Writes the values, and prints how many were written.
-   *
-   * @return whether the node accepted all of them
-   */
-  boolean write(Map<OverlayKey, Value.Dictionary> saved)
-      throws NotReachableException, ApiException {
-    Map<OverlayKey, Value.Dictionary> values = sorted(saved);
-    if (!overwrite) {
-      values.keySet().removeAll(present(saved.keySet()).keySet());
-    }
-    Outcome outcome = writeAll(values);
-    report(outcome, saved.size() - values.size() + outcome.kept().size());
-    return outcome.refused().isEmpty();
-  }
 
-  /** Same as {@link #write}, but names the keys that keep another value, which may be older. */
+  /** Writes the values, and names the keys that keep another. Returns whether none was refused. */
   boolean recover(Map<OverlayKey, Value.Dictionary> saved)
       throws NotReachableException, ApiException {
     Map<OverlayKey, Value.Dictionary> values = sorted(saved);
@@ -89,7 +74,7 @@ final class Restoration {
   }
 
   /**
-   * Same as {@link #write}, but only an equal value counts as being there already.
+   * Same as {@link #recover}, but only an equal value counts as being there already.
    *
    * @return the keys that do not have their saved value afterwards
    */

@@ -35,13 +35,6 @@ public final class StrategyOptions {
     }
   }
 
-  /** Returns the comma-separated values; an empty list if the option is absent. */
-  public List<String> list(String option) {
-    String value = options.get(option);
-    return value == null
-        ? List.of()
-        : Stream.of(value.split(",", -1)).map(String::strip).filter(s -> !s.isEmpty()).toList();
-  }
 
   /**
    * As {@link #list}, for values without blanks. Also accepts {@code a b}, {@code [a, b]} and
@@ -72,13 +65,6 @@ public final class StrategyOptions {
     return interval;
   }
 
-  /**
-   * Returns a duration above zero, such as {@code 500ms}, {@code 1h30m} or {@code PT5S}; {@code
-   * otherwise} if the option is absent.
-   */
-  public Duration duration(String option, Duration otherwise) {
-    return duration(option, otherwise, "a duration above zero such as 500ms, 5s, 1m or 1h");
-  }
 
   private Duration duration(String option, Duration otherwise, String accepted) {
     String value = options.get(option);

@@ -34,11 +34,9 @@ class StrategyOptionsTest {
   }
 
   @Test
-  void parsesListsAndFlags() {
+  void parsesFlags() {
     StrategyOptions options =
-        new StrategyOptions(Map.of("list", " a, b ,,c", "yes", "true", "no", "false", "odd", "2"));
-    assertEquals(List.of("a", "b", "c"), options.list("list"));
-    assertEquals(List.of(), options.list("absent"));
+        new StrategyOptions(Map.of("yes", "true", "no", "false", "odd", "2"));
     assertTrue(options.flag("yes"));
     assertFalse(options.flag("no"));
     assertFalse(options.flag("absent"));

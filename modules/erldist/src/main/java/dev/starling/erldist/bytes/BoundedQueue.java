@@ -87,7 +87,4 @@ public final class BoundedQueue<E> {
     return entry.item();
   }
 
-  public boolean isEmpty() {
-    return entries.isEmpty();
-  }
 }

@@ -59,8 +59,7 @@ public final class EpmdClient {
             Channels.close(answered.channel());
             result.completeExceptionally(refused(epmd, entry));
           } else {
-            long creation = answered.answer().creation().getAsLong();
-            result.complete(new EpmdRegistration(answered.channel(), creation));
+            result.complete(new EpmdRegistration(answered.channel()));
           }
         });
     return result;

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * Configured ports for use without an EPMD: one per listed node, and optionally one for all others.
+ * Configured ports for use without an EPMD: one per listed node, or one for all.
  */
 public final class FixedPorts {
   private static final FixedPorts NONE = new FixedPorts(Map.of(), OptionalInt.empty());
@@ -33,10 +33,6 @@ public final class FixedPorts {
     return new FixedPorts(Map.copyOf(ports), OptionalInt.empty());
   }
 
-  /** Returns these ports with {@code port} for all nodes that are not listed. */
-  public FixedPorts otherwise(int port) {
-    return new FixedPorts(ports, OptionalInt.of(check(port)));
-  }
 
   OptionalInt portOf(String node) {
     Integer port = ports.get(node);

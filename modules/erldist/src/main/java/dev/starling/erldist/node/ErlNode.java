@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  * by other nodes that have the cookie. Other nodes can send messages to the processes of this node
  * and call its registered functions. They cannot run any other code in this JVM.
  *
- * <p>One event loop runs the node. It calls all handlers, listeners, and functions that have no
- * executor of their own; none of these may block. Functions attached to the stages that this class
+ * <p>One event loop runs the node. It calls all handlers, listeners and functions; none of these may block. Functions attached to the stages that this class
  * returns run on {@link ErlNodeBuilder#callbackExecutor} and may block. This class is thread-safe.
  */
 public final class ErlNode implements AutoCloseable {
@@ -48,7 +47,7 @@ public final class ErlNode implements AutoCloseable {
 
   ErlNode(ErlNodeBuilder options) {
     System.Logger logger = BackgroundLogger.of(ErlNode.class.getName());
-    NodeLoop loop = NodeLoop.of(options.eventLoop, options.busyPolling);
+    NodeLoop loop = NodeLoop.of(options.busyPolling);
     Atom name = Atom.of(options.name.toString());
     this.creation = options.creation;
     this.cookies = options.cookies;
@@ -290,10 +289,6 @@ public final class ErlNode implements AutoCloseable {
     return core.send(core.clientPid(), name, node, message);
   }
 
-  /** Same as {@link #send(Pid, Term)}, to the process that created {@code alias}. */
-  public boolean send(Reference alias, Term message) {
-    return core.send(core.clientPid(), alias, message);
-  }
 
   /** Same as {@code gen_server:cast}. See {@link #send(String, String, Term)}. */
   public boolean cast(String name, String node, Term request) {
@@ -357,13 +352,7 @@ public final class ErlNode implements AutoCloseable {
    * @param body called on the event loop, so it must not block
    */
   public void registerFunction(String module, String function, int arity, TermFunction body) {
-    core.functions().register(module, function, arity, null, FunctionTable.async(body));
-  }
-
-  /** Registers a function that runs on {@code executor} and may block. */
-  public void registerFunction(
-      String module, String function, int arity, Executor executor, TermFunction body) {
-    core.functions().register(module, function, arity, executor, FunctionTable.async(body));
+    core.functions().register(module, function, arity, FunctionTable.async(body));
   }
 
   /** Registers a function for all numbers of arguments that have no registration of their own. */
@@ -376,7 +365,7 @@ public final class ErlNode implements AutoCloseable {
    */
   public void registerAsyncFunction(
       String module, String function, int arity, AsyncTermFunction body) {
-    core.functions().register(module, function, arity, null, body);
+    core.functions().register(module, function, arity, body);
   }
 
   /** Removes a function. Later calls fail with {@code undef}. */

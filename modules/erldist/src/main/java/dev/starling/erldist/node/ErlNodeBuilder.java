@@ -47,7 +47,6 @@ public final class ErlNodeBuilder {
   @Nullable Integer epmdPort;
   @Nullable FixedPorts fixedPorts;
   NodeLimits limits = NodeLimits.DEFAULTS;
-  @Nullable EventLoop eventLoop;
   boolean busyPolling;
   Executor callbackExecutor = CALLBACKS;
   Consumer<DistEndpointBuilder> connections = endpoint -> {};
@@ -131,19 +130,11 @@ public final class ErlNodeBuilder {
     return this;
   }
 
-  /**
-   * The event loop that runs the node, of type NIO or epoll. Closing the node does not shut it
-   * down. Default: a new event loop that ends with the node, using epoll if it is available.
-   */
-  public ErlNodeBuilder eventLoop(EventLoop value) {
-    eventLoop = value;
-    return this;
-  }
 
   /**
    * Whether the event loop polls its sockets for up to 200 µs before it sleeps. This shortens round
    * trips on one host or a fast network, and keeps a core busy while messages follow each other
-   * closely. Has no effect on a given {@link #eventLoop}, or on one processor. Default: false.
+   * closely. Has no effect on one processor. Default: false.
    */
   public ErlNodeBuilder busyPolling(boolean value) {
     busyPolling = value;

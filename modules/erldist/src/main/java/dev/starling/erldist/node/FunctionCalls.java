@@ -46,9 +46,9 @@ final class FunctionCalls {
    * loop, possibly before this method returns.
    */
   void start(RemoteCall call, Consumer<CallOutcome> done) {
-    FunctionTable.Entry entry =
+    AsyncTermFunction function =
         functions.find(call.module(), call.function(), call.arguments().size());
-    if (entry == null) {
+    if (function == null) {
       noteUndefined(call);
       done.accept(undefined(call));
       return;
@@ -74,15 +74,7 @@ final class FunctionCalls {
                   context.messageMemory().release(reserved);
                   done.accept(outcome);
                 });
-    if (entry.executor() == null) {
-      invoke(entry.function(), call, finish);
-      return;
-    }
-    try {
-      entry.executor().execute(() -> invoke(entry.function(), call, finish));
-    } catch (RejectedExecutionException | OutOfMemoryError e) {
-      finish.accept(raised(call, ErrorClass.ERROR, Atoms.SYSTEM_LIMIT));
-    }
+    invoke(function, call, finish);
   }
 
   private void invoke(AsyncTermFunction function, RemoteCall call, Consumer<CallOutcome> finish) {

@@ -10,21 +10,17 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class FunctionTable {
-  /** Matches all numbers of arguments that have no entry of their own. */
+  /** Matches all numbers of arguments that have no body of their own. */
   static final int ANY_ARITY = -1;
 
   private static final int MAX_ARITY = 255;
 
-  private final Registry<Key, Entry> entries;
+  private final Registry<Key, AsyncTermFunction> functions;
 
   FunctionTable(int limit) {
-    this.entries = new Registry<>(limit);
+    this.functions = new Registry<>(limit);
   }
 
-  /**
-   * @param executor runs the function; null to run it on the event loop
-   */
-  record Entry(AsyncTermFunction function, @Nullable Executor executor) {}
 
   private record Key(Atom module, Atom function, int arity) {}
 
@@ -32,27 +28,26 @@ final class FunctionTable {
       String module,
       String function,
       int arity,
-      @Nullable Executor executor,
       AsyncTermFunction body) {
     if (arity < ANY_ARITY || arity > MAX_ARITY) {
       throw new IllegalArgumentException(
           "a function has 0 to " + MAX_ARITY + " arguments, got " + arity);
     }
     Key key = new Key(Atom.of(module), Atom.of(function), arity);
-    entries.put(key, new Entry(body, executor));
+    functions.put(key, body);
   }
 
   void unregister(String module, String function, int arity) {
     Key key = new Key(Atom.of(module), Atom.of(function), arity);
-    Entry entry = entries.get(key);
-    if (entry != null) {
-      entries.remove(key, entry);
+    AsyncTermFunction body = functions.get(key);
+    if (body != null) {
+      functions.remove(key, body);
     }
   }
 
-  @Nullable Entry find(Atom module, Atom function, int arity) {
-    Entry exact = entries.get(new Key(module, function, arity));
-    return exact != null ? exact : entries.get(new Key(module, function, ANY_ARITY));
+  @Nullable AsyncTermFunction find(Atom module, Atom function, int arity) {
+    AsyncTermFunction exact = functions.get(new Key(module, function, arity));
+    return exact != null ? exact : functions.get(new Key(module, function, ANY_ARITY));
   }
 
   static AsyncTermFunction async(TermFunction body) {

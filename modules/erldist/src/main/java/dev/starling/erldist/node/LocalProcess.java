@@ -150,10 +150,6 @@ public final class LocalProcess {
     core.endAfterSignals(this, reason);
   }
 
-  /** Sends an exit signal to another process, like {@code erlang:exit/2}. */
-  public void exit(Pid other, Term reason) {
-    core.signal(pid, other.node().name(), () -> core.links().sendExit(this, other, reason));
-  }
 
   @Override
   public String toString() {

@@ -22,7 +22,6 @@ public final class Mailbox implements AutoCloseable {
   private final NodeContext context;
   private final LocalProcess process;
   private final BoundedQueue<Term> queue;
-  private final LongAdder dropped = new LongAdder();
 
   Mailbox(NodeCore core, int capacity) {
     this.context = core.context();
@@ -53,10 +52,6 @@ public final class Mailbox implements AutoCloseable {
     return queue.poll();
   }
 
-  /** Number of messages that were dropped because the queue was full. */
-  public long dropped() {
-    return dropped.sum();
-  }
 
   /** Ends the process. Queued messages can still be taken. */
   @Override
@@ -72,7 +67,6 @@ public final class Mailbox implements AutoCloseable {
     @Override
     public void message(LocalProcess self, Term message) {
       if (!queue.offer(message, TermMemory.bytes(message))) {
-        dropped.increment();
         context
             .anomalies()
             .report(Anomaly.LIMIT_REACHED, () -> "the mailbox of " + self + " is full");

@@ -6,25 +6,16 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The event loop of a node.
- *
- * @param own the group to shut down with the node; null if the event loop was provided by the user
- */
-record NodeLoop(EventLoop eventLoop, @Nullable MultiThreadIoEventLoopGroup own) {
+/** The event loop of a node, and the group that ends with the node. */
+record NodeLoop(EventLoop eventLoop, MultiThreadIoEventLoopGroup group) {
   private static final long MAX_SHUTDOWN_MILLIS = 1_000;
 
-  static NodeLoop of(@Nullable EventLoop shared, boolean busyPolling) {
-    if (shared != null) {
-      return new NodeLoop(shared, null);
-    }
+  static NodeLoop of(boolean busyPolling) {
     MultiThreadIoEventLoopGroup group = SocketTransport.best().newNodeLoop(busyPolling);
     return new NodeLoop(group.next(), group);
   }
 
   void end() {
-    if (own != null) {
-      var unused = own.shutdownGracefully(0, MAX_SHUTDOWN_MILLIS, TimeUnit.MILLISECONDS);
-    }
+    var unused = group.shutdownGracefully(0, MAX_SHUTDOWN_MILLIS, TimeUnit.MILLISECONDS);
   }
 }

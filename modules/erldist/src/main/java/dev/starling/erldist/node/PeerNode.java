@@ -166,10 +166,6 @@ final class PeerNode {
     return withReason(Operation.PAYLOAD_EXIT, Operation.EXIT, from, to, reason);
   }
 
-  /** Sends an exit signal from {@code from} to {@code to}, like {@code erlang:exit/2}. */
-  boolean exit2(Pid from, Pid to, Term reason) {
-    return withReason(Operation.PAYLOAD_EXIT2, Operation.EXIT2, from, to, reason);
-  }
 
   /** Requests a monitor. {@code target} is a pid or the atom of a registered name. */
   boolean monitor(Pid from, Term target, Reference reference) {

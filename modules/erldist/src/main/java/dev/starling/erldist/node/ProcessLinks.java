@@ -67,12 +67,6 @@ final class ProcessLinks {
     }
   }
 
-  void sendExit(LocalProcess from, Pid to, Term reason) {
-    PeerNode peer = peers.find(to.node());
-    if (peer != null) {
-      peer.exit2(from.pid(), to, reason);
-    }
-  }
 
   // --- signals from peers
 

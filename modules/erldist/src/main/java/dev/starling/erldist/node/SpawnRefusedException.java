@@ -6,11 +6,9 @@ import dev.starling.erldist.term.Atom;
 public final class SpawnRefusedException extends CallException {
   private static final long serialVersionUID = 1L;
 
-  private final transient Atom reason;
 
   SpawnRefusedException(Atom reason) {
     super("the called node refused to spawn: " + reason.name() + cure(reason));
-    this.reason = reason;
   }
 
   private static String cure(Atom reason) {
@@ -20,8 +18,4 @@ public final class SpawnRefusedException extends CallException {
         : "";
   }
 
-  /** Returns the peer's reason, such as {@code notsup} or {@code system_limit}. */
-  public Atom reason() {
-    return reason;
-  }
 }

@@ -43,17 +43,6 @@ public record IntegerTerm(long small, @Nullable BigInteger big) implements Term 
     return big == null && (small & ~0xffL) == 0;
   }
 
-  /**
-   * Returns the value.
-   *
-   * @throws ArithmeticException if it does not fit into a {@code long}
-   */
-  public long longValueExact() {
-    if (big != null) {
-      throw new ArithmeticException("integer of " + big.bitLength() + " bits does not fit a long");
-    }
-    return small;
-  }
 
   public BigInteger bigValue() {
     return big != null ? big : BigInteger.valueOf(small);

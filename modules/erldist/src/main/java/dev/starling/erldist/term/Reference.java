@@ -15,9 +15,6 @@ public final class Reference implements Term, Comparable<Reference> {
   private final long creation;
   private final int[] words;
 
-  public Reference(Atom node, long creation, List<Integer> words) {
-    this(node, creation, words.stream().mapToInt(Integer::intValue).toArray());
-  }
 
   private Reference(Atom node, long creation, int[] words) {
     if (words.length < 1 || words.length > MAX_WORDS) {
@@ -51,13 +48,6 @@ public final class Reference implements Term, Comparable<Reference> {
     return creation;
   }
 
-  public List<Integer> words() {
-    List<Integer> list = new ArrayList<>(words.length);
-    for (int word : words) {
-      list.add(word);
-    }
-    return List.copyOf(list);
-  }
 
   public int wordCount() {
     return words.length;

@@ -24,7 +24,6 @@ class BoundedQueueTest {
     assertEquals("c", queue.poll());
     assertNull(queue.poll());
     assertEquals(0, memory.usedBytes());
-    assertTrue(queue.isEmpty());
   }
 
   @Test

@@ -49,7 +49,6 @@ class DeepTermTest {
           ByteBuf out = Unpooled.buffer();
           TermEncoder.encode(term, out);
           assertEquals(term, new TermDecoder(TermLimits.DEFAULT).decode(out));
-          assertEquals(term, Terms.of(Terms.toJava(term)));
           // Keys of the same map are compared by their order.
           String pair = nested(open, close, Terms.MAX_DEPTH - 1, "6107") + "6a";
           String next = nested(open, close, Terms.MAX_DEPTH - 1, "6106") + "6a";

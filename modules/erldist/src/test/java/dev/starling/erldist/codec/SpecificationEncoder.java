@@ -255,8 +255,8 @@ final class SpecificationEncoder {
       out.writeShort(reference.wordCount());
       atom(reference.node());
       creation(reference.creation(), old);
-      for (int word : reference.words()) {
-        out.writeInt(word);
+      for (int i = 0; i < reference.wordCount(); i++) {
+        out.writeInt(reference.word(i));
       }
     } else if (term instanceof ExportFun fun) {
       out.write(113);

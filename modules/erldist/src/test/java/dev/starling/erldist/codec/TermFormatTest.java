@@ -158,7 +158,8 @@ class TermFormatTest {
       for (Buffers kind : List.of(Buffers.HEAP, Buffers.DIRECT, Buffers.COMPOSITE)) {
         TermFormatException e =
             assertThrows(TermFormatException.class, () -> kind.decode(cut), kind + " " + length);
-        assertTrue(e.offset() >= 0 && e.offset() <= length, e.getMessage());
+        int offset = Integer.parseInt(e.getMessage().replaceAll(".*\\(at offset (-?\\d+).*", "$1"));
+ assertTrue(offset >= 0 && offset <= length, e.getMessage());
       }
     }
   }

@@ -94,8 +94,8 @@ class TermRefusalTest {
           assertThrows(
               TermFormatException.class, () -> kind.decode(HexFormat.of().parseHex(hex)), hex);
       assertTrue(e.getMessage().contains(reason), e.getMessage());
-      assertEquals(offset, e.offset(), e.getMessage());
-      assertEquals(tag, e.tag(), e.getMessage());
+      String inTag = tag == TermFormatException.NO_TAG ? "" : ", in tag " + tag;
+      assertTrue(e.getMessage().endsWith("(at offset " + offset + inTag + ")"), e.getMessage());
     }
   }
 

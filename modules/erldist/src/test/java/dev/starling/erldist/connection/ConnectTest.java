@@ -126,7 +126,7 @@ class ConnectTest {
         TestNode c = TestNode.start("c@127.0.0.1")) {
       ConnectException failure = Await.failure(a.knows(b).endpoint.connect(b.name));
       assertEquals(ConnectFailure.COOKIE_REJECTED, failure.failure());
-      assertEquals(b.name, failure.node());
+      assertEquals(b.name + ": " + failure.reason(), failure.getMessage());
       c.connect(b);
       b.handler.awaitEvents("connected c@127.0.0.1");
       assertEquals(List.of(), a.handler.events);

@@ -53,7 +53,6 @@ class EpmdClientTest {
       assertEquals("001078" + "13884d00" + "00060005" + "0003666f6f" + "0000", socket.read(18));
       socket.send("76 00 fedcba98");
       EpmdRegistration registration = Loop.await(stage);
-      assertEquals(0xfedcba98L, registration.creation());
       registration.close();
       assertEquals("", socket.readAll());
       Loop.await(registration.ended());
@@ -69,7 +68,6 @@ class EpmdClientTest {
       socket.read(11);
       socket.send("79 00 0002");
       registration = Loop.await(stage);
-      assertEquals(2, registration.creation());
     }
     Loop.await(registration.ended());
   }

@@ -97,7 +97,7 @@ class EpmdResolverTest {
   void unregisteredNodeIsReported() {
     EpmdService service = host.member(EpmdPolicy.AUTO).register("a", 5001).service();
     ConnectException e = failure(ConnectFailure.NOT_IN_EPMD, service.resolve("b@127.0.0.1"));
-    assertEquals("b@127.0.0.1", e.node());
+    assertEquals("b@127.0.0.1: " + e.reason(), e.getMessage());
   }
 
   @Test

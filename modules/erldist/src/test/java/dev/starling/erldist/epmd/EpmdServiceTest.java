@@ -225,7 +225,7 @@ class EpmdServiceTest {
             builder ->
                 builder
                     .mode(EpmdPolicy.NONE)
-                    .fixedPorts(FixedPorts.of(Map.of("a@127.0.0.1", 7001)).otherwise(7000)));
+                    .fixedPorts(FixedPorts.of(Map.of("a@127.0.0.1", 7001, "b@127.0.0.1", 7000))));
     member.register("a", 7001);
     assertEquals(List.of(), host.names("127.0.0.1"), "nothing is served");
     assertEquals(7001, Loop.await(member.service().resolve("a@127.0.0.1")).getPort());
@@ -237,7 +237,7 @@ class EpmdServiceTest {
     EpmdService service = host.member(EpmdPolicy.NONE).service();
     ConnectException e = Loop.failureOf(ConnectException.class, service.resolve("a@127.0.0.1"));
     assertEquals(ConnectFailure.NOT_IN_EPMD, e.failure());
-    assertEquals("a@127.0.0.1", e.node());
+    assertEquals("a@127.0.0.1: " + e.reason(), e.getMessage());
   }
 
   @Test

@@ -136,7 +136,7 @@ class CallsTest {
 
     CompletableFuture<Term> cut = call(atom("store"), atom("get"));
     node.disconnect(beam);
-    assertEquals(BEAM, failure(NodeDownException.class, cut).node());
+    assertEquals("not connected to " + BEAM, failure(NodeDownException.class, cut).getMessage());
     failure(NodeDownException.class, call(atom("store"), atom("get")));
   }
 
@@ -240,20 +240,20 @@ class CallsTest {
     RemoteErrorException thrown =
         failure(
             RemoteErrorException.class, rpcEndedBy(res -> tuple(res, atom("throw"), atom("ball"))));
-    assertEquals(ErrorClass.THROW, thrown.errorClass());
+    assertEquals("the called function raised throw:ball", thrown.getMessage());
     assertEquals(atom("ball"), thrown.reason());
 
     RemoteErrorException error =
         failure(
             RemoteErrorException.class,
             rpcEndedBy(res -> tuple(res, atom("error"), atom("undef"), list())));
-    assertEquals(ErrorClass.ERROR, error.errorClass());
+    assertEquals("the called function raised error:undef", error.getMessage());
     assertEquals(atom("undef"), error.reason());
 
     RemoteErrorException exit =
         failure(
             RemoteErrorException.class, rpcEndedBy(res -> tuple(res, atom("exit"), atom("stop"))));
-    assertEquals(ErrorClass.EXIT, exit.errorClass());
+    assertEquals("the called function raised exit:stop", exit.getMessage());
 
     failure(ProcessExitException.class, rpcEndedBy(res -> atom("killed")));
     failure(ProcessExitException.class, rpcEndedBy(res -> tuple(res, atom("odd"), atom("x"))));
@@ -265,7 +265,7 @@ class CallsTest {
     CompletableFuture<Term> result = rpc();
     Reference request = reference(beam.taken(), 0, 1);
     node.receive(beam, integer(31), request, us, integer(0), atom("notsup"));
-    assertEquals(atom("notsup"), failure(SpawnRefusedException.class, result).reason());
+    assertEquals("the called node refused to spawn: notsup", failure(SpawnRefusedException.class, result).getMessage());
 
     node.connect("old@127.0.0.1", 0);
     CompletableFuture<Term> old = new CompletableFuture<>();

@@ -135,7 +135,7 @@ class ErlNodeTest {
     failure(NodeDownException.class, a.ping(B, SOON));
     process.exit(Atom.OK);
     ConnectException gone = failure(ConnectException.class, b.connect(A));
-    assertEquals(A, gone.node());
+    assertEquals(A + ": " + gone.reason(), gone.getMessage());
     try (ErlNode again = get(builder(A).build().start())) {
       assertEquals(A, get(b.connect(A)).node());
       assertTrue(again.creation() != a.creation());
@@ -144,21 +144,10 @@ class ErlNodeTest {
   }
 
   @Test
-  void closeDoesNotShutDownASharedEventLoop() throws Exception {
-    MultiThreadIoEventLoopGroup group =
-        new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-    try {
-      ErlNode a = get(builder(A).eventLoop(group.next()).build().start());
-      ErlNode b = get(builder(B).eventLoop(group.next()).build().start());
-      assertEquals(B, get(a.connect(B)).node());
-      assertEquals(a.eventLoop(), b.eventLoop());
-      a.eventLoop().submit(a::close).get(10, TimeUnit.SECONDS);
-      b.close();
-      assertFalse(group.isShuttingDown());
-      assertEquals(5, group.next().submit(() -> 5).get(10, TimeUnit.SECONDS));
-    } finally {
-      group.shutdownGracefully(0, 1, TimeUnit.SECONDS).get();
-    }
+  void closeOnTheEventLoopDoesNotBlockIt() throws Exception {
+    ErlNode a = get(builder(A).build().start());
+    a.eventLoop().submit(a::close).get(10, TimeUnit.SECONDS);
+    assertTrue(a.eventLoop().terminationFuture().await(10, TimeUnit.SECONDS));
   }
 
   @Test

@@ -20,13 +20,12 @@ class MailboxTest {
       for (int i = 0; i < 3; i++) {
         send(node, peer, "one", new byte[10]);
       }
-      assertEquals(1, one.dropped());
+      assertEquals(1, node.stats().refusedAtLimit());
       send(node, peer, "two", new byte[900]);
-      assertEquals(1, two.dropped());
+      assertEquals(2, node.stats().refusedAtLimit());
       assertNotNull(one.poll());
       assertNotNull(one.poll());
       send(node, peer, "two", new byte[900]);
-      assertEquals(1, two.dropped());
       assertEquals(2, node.core.context().anomalies().total(Anomaly.LIMIT_REACHED));
     }
   }

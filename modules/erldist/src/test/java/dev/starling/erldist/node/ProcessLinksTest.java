@@ -93,18 +93,13 @@ class ProcessLinksTest {
   }
 
   @Test
-  void exitSignalsAreSent() {
-    alice.exit(BOB, atom("stop"));
-    assertSent(beam, frameWith(atom("stop"), integer(26), alice.pid(), BOB));
-
+  void anOldNodeGetsTheReasonOfAnExitInTheControlMessage() {
     FakeConnection old = node.connect("old@127.0.0.1", 0);
     Pid there = new Pid(atom("old@127.0.0.1"), 1, 0, 1);
-    alice.exit(there, atom("stop"));
     alice.link(there);
     alice.exit(atom("bye"));
     assertSent(
         old,
-        frame(integer(8), alice.pid(), there, atom("stop")),
         frame(integer(1), alice.pid(), there),
         frame(integer(3), alice.pid(), there, atom("bye")));
   }

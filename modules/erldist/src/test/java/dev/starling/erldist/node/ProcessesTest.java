@@ -127,7 +127,6 @@ class ProcessesTest {
     for (int i = 1; i <= 3; i++) {
       node.receiveWith(beam, integer(i), integer(2), NONE, mailbox.process().pid());
     }
-    assertEquals(1, mailbox.dropped());
     assertEquals(1, node.stats().refusedAtLimit());
     assertEquals(integer(1), mailbox.poll());
     assertEquals(integer(2), mailbox.poll());

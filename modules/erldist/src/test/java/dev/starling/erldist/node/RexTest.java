@@ -129,7 +129,7 @@ class RexTest {
     Fixture small = new Fixture(new NodeLimits(100, 100, 100, 100, 100, 100, 1_000));
     FakeConnection peer = small.connect();
     CompletableFuture<Term> first = new CompletableFuture<>();
-    small.core.functions().register("m", "f", ErlNode.ANY_ARITY, null, call -> first);
+    small.core.functions().register("m", "f", ErlNode.ANY_ARITY, call -> first);
     Term arguments = list(BinaryTerm.wrap(new byte[600]));
     for (int i = 0; i < 2; i++) {
       small.receiveWith(
@@ -151,7 +151,7 @@ class RexTest {
   void runningCallsHaveALimit() {
     Fixture small = new Fixture(new NodeLimits(100, 100, 100, 100, 1, 100, 1 << 20));
     FakeConnection peer = small.connect();
-    small.core.functions().register("m", "f", 0, null, call -> new CompletableFuture<>());
+    small.core.functions().register("m", "f", 0, call -> new CompletableFuture<>());
     for (int i = 0; i < 2; i++) {
       small.receiveWith(
           peer,

@@ -66,7 +66,6 @@ class SignalOrderTest {
     UNLINK(Operation.UNLINK_ID),
     MONITOR(Operation.MONITOR_P),
     DEMONITOR(Operation.DEMONITOR_P),
-    EXIT(Operation.PAYLOAD_EXIT2),
     END(Operation.PAYLOAD_MONITOR_P_EXIT);
 
     final int operation;
@@ -82,7 +81,6 @@ class SignalOrderTest {
         case UNLINK -> process.unlink(BOB);
         case MONITOR -> process.monitor(BOB);
         case DEMONITOR -> process.demonitor(monitor);
-        case EXIT -> process.exit(BOB, BOOM);
         case END -> process.exit(BOOM);
       }
     }

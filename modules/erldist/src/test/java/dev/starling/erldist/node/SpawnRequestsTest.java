@@ -162,7 +162,7 @@ class SpawnRequestsTest {
   @Test
   void functionCanReturnItsResultLater() {
     CompletableFuture<Term> later = new CompletableFuture<>();
-    node.core.functions().register("slow", "f", 0, null, call -> later);
+    node.core.functions().register("slow", "f", 0, call -> later);
     request(EXECUTE_CALL, MONITOR, call("slow", "f"));
     Pid spawned = (Pid) beam.taken().get(0).control().get(4);
     later.completeExceptionally(new ErlangException(ErrorClass.THROW, atom("ball")));
@@ -174,7 +174,7 @@ class SpawnRequestsTest {
   @Test
   void resultWithoutWaitingCallerIsDropped() {
     CompletableFuture<Term> later = new CompletableFuture<>();
-    node.core.functions().register("slow", "f", 0, null, call -> later);
+    node.core.functions().register("slow", "f", 0, call -> later);
     request(EXECUTE_CALL, MONITOR, call("slow", "f"));
     Pid spawned = (Pid) beam.taken().get(0).control().get(4);
     node.receive(beam, integer(20), BOB, spawned, REF);
@@ -183,29 +183,6 @@ class SpawnRequestsTest {
     assertSent(beam);
   }
 
-  @Test
-  void functionsRunOnTheirExecutor() {
-    Deque<Runnable> tasks = new ArrayDeque<>();
-    node.core.functions().register("slow", "f", 0, tasks::add, call -> done(integer(1)));
-    request(EXECUTE_CALL, MONITOR, call("slow", "f"));
-    assertEquals(1, beam.taken().size());
-    tasks.remove().run();
-    assertEquals(tuple(RESULT, atom("return"), integer(1)), beam.taken().get(0).payload());
-
-    node.core
-        .functions()
-        .register(
-            "full",
-            "f",
-            0,
-            task -> {
-              throw new RejectedExecutionException();
-            },
-            call -> done(integer(1)));
-    Term stack = list(tuple(atom("full"), atom("f"), integer(0), list()));
-    assertEquals(
-        tuple(RESULT, atom("error"), atom("system_limit"), stack), callAndExit(call("full", "f")));
-  }
 
   @Test
   void castsCallTheFunctionWithoutReply() {
@@ -271,7 +248,7 @@ class SpawnRequestsTest {
   private void assertRefusedAtLimit(NodeLimits limits, Term options) {
     Fixture small = new Fixture(limits);
     FakeConnection peer = small.connect();
-    small.core.functions().register("slow", "f", 0, null, call -> new CompletableFuture<>());
+    small.core.functions().register("slow", "f", 0, call -> new CompletableFuture<>());
     Reference second = Reference.of(atom("beam@127.0.0.1"), 3, 71);
     for (Reference request : List.of(REF, second)) {
       small.receiveWith(
@@ -294,15 +271,15 @@ class SpawnRequestsTest {
   @Test
   void registrationsHaveALimitAndAreChecked() {
     FunctionTable functions = new FunctionTable(1);
-    functions.register("m", "f", 0, null, call -> done(integer(1)));
-    functions.register("m", "f", 0, null, call -> done(integer(2)));
+    functions.register("m", "f", 0, call -> done(integer(1)));
+    functions.register("m", "f", 0, call -> done(integer(2)));
     assertThrows(
         LimitExceededException.class,
         () -> functions.register("m", "g", 0, null, call -> done(integer(1))));
     String message =
         assertThrows(
                 IllegalArgumentException.class,
-                () -> functions.register("m", "f", 256, null, call -> done(integer(1))))
+                () -> functions.register("m", "f", 256, call -> done(integer(1))))
             .getMessage();
     assertTrue(message.contains("256"));
   }

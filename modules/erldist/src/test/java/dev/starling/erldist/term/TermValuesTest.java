@@ -56,9 +56,6 @@ class TermValuesTest {
         IntegerTerm.of(Long.MIN_VALUE), IntegerTerm.of(BigInteger.valueOf(Long.MIN_VALUE)));
     assertFalse(IntegerTerm.of(BigInteger.ONE.shiftLeft(63)).isLong());
     assertTrue(IntegerTerm.of(BigInteger.ONE.shiftLeft(63).negate()).isLong());
-    assertThrows(
-        ArithmeticException.class,
-        () -> IntegerTerm.of(BigInteger.ONE.shiftLeft(63)).longValueExact());
     assertRejected(() -> new IntegerTerm(0, BigInteger.ONE));
     assertTrue(IntegerTerm.of(255).isByte() && IntegerTerm.of(0).isByte());
     assertFalse(IntegerTerm.of(256).isByte() || IntegerTerm.of(-1).isByte());
@@ -149,8 +146,7 @@ class TermValuesTest {
     assertEquals(Reference.of(NODE, 1, 7).hashCode(), three.hashCode());
     assertNotEquals(Reference.of(NODE, 1, 7, 0, 1), three);
     assertNotEquals(Reference.of(NODE, 2, 7), three);
-    assertEquals(List.of(7, 0, 0), three.words());
-    assertEquals(three, new Reference(NODE, 1, List.of(7, 0, 0)));
+    assertEquals(3, three.wordCount());
   }
 
   @Test

@@ -19,70 +19,9 @@ import org.junit.jupiter.api.Test;
 class TermsTest {
   private static final BigInteger BIG = BigInteger.ONE.shiftLeft(80);
 
-  @Test
-  void fromJava() {
-    assertEquals(Atom.NIL, Terms.of(null));
-    assertEquals(Atom.TRUE, Terms.of(true));
-    assertEquals(Atom.FALSE, Terms.of(false));
-    for (Object seven : List.of((byte) 7, (short) 7, 7, 7L, BigInteger.valueOf(7))) {
-      assertEquals(IntegerTerm.of(7), Terms.of(seven));
-    }
-    assertEquals(IntegerTerm.of(BIG), Terms.of(BIG));
-    assertEquals(FloatTerm.of(1.5), Terms.of(1.5f));
-    assertEquals(FloatTerm.of(-0.0), Terms.of(-0.0));
-    assertEquals(BinaryTerm.utf8("é"), Terms.of("é"));
-    assertEquals(BinaryTerm.utf8("ab"), Terms.of(new StringBuilder("ab")));
-    byte[] bytes = {1, 2};
-    Term binary = Terms.of(bytes);
-    bytes[0] = 9;
-    assertEquals(BinaryTerm.of(new byte[] {1, 2}), binary);
-    assertEquals(ListTerm.of(IntegerTerm.of(1), Atom.NIL), Terms.of(Arrays.asList(1, null)));
-    assertEquals(ListTerm.of(IntegerTerm.of(1)), Terms.of(new LinkedHashSet<>(List.of(1))));
-    assertEquals(
-        MapTerm.of(BinaryTerm.utf8("a"), ListTerm.EMPTY), Terms.of(Map.of("a", List.of())));
-    assertSame(Atom.OK, Terms.of(Atom.OK));
-  }
 
-  @Test
-  void rejectsValuesWithoutAnErlangCounterpart() {
-    assertMessage("java.lang.Object", () -> Terms.of(new Object()));
-    assertMessage("java.util.Date", () -> Terms.of(List.of(new Date(0))));
-    assertMessage("finite", () -> Terms.of(Double.NaN));
-    assertMessage("finite", () -> Terms.of(Map.of("x", Float.POSITIVE_INFINITY)));
-    assertMessage("the key 1 twice", () -> Terms.of(Map.of(1, "a", 1L, "b")));
-    List<Object> itself = new ArrayList<>();
-    itself.add(itself);
-    assertMessage("deeper than 256", () -> Terms.of(itself));
-  }
 
-  @Test
-  void toJava() {
-    assertNull(Terms.toJava(Atom.NIL));
-    assertEquals(true, Terms.toJava(Atom.TRUE));
-    assertEquals(false, Terms.toJava(Atom.of("false")));
-    assertEquals(Atom.UNDEFINED, Terms.toJava(Atom.UNDEFINED));
-    assertEquals(7L, Terms.toJava(IntegerTerm.of(7)));
-    assertEquals(BIG, Terms.toJava(IntegerTerm.of(BIG)));
-    assertEquals(1.5, Terms.toJava(FloatTerm.of(1.5)));
-    assertEquals("é", Terms.toJava(BinaryTerm.utf8("é")));
-    BinaryTerm noText = BinaryTerm.of(new byte[] {(byte) 0xff});
-    assertEquals(noText, Terms.toJava(noText));
-    assertEquals(List.of(104L, 105L), Terms.toJava(ListTerm.wrapBytes(new byte[] {104, 105})));
-    assertEquals(
-        Collections.singletonMap(null, Arrays.asList("x", null)),
-        Terms.toJava(MapTerm.of(Atom.NIL, ListTerm.of(BinaryTerm.utf8("x"), Atom.NIL))));
-    TupleTerm tuple = TupleTerm.of(Atom.TRUE);
-    assertSame(tuple, Terms.toJava(tuple));
-  }
 
-  @Test
-  void roundTripPreservesTheValue() {
-    RandomTerms terms = new RandomTerms(1);
-    for (int i = 0; i < 2_000; i++) {
-      Term term = terms.next(3);
-      assertEquals(term, Terms.of(Terms.toJava(term)));
-    }
-  }
 
   @Test
   void text() {
@@ -111,15 +50,14 @@ class TermsTest {
 
   @Test
   void readsTermsOfAnExpectedType() {
-    assertEquals("ok", Terms.atom(Atom.OK));
     assertEquals(-5, Terms.integer(IntegerTerm.of(-5)));
     assertEquals(2, Terms.tuple(TupleTerm.of(Atom.OK, Atom.NIL), 2).arity());
-    assertMessage("expected an atom, got {ok,[1]}", () -> Terms.atom(okAndOne()));
-    assertMessage("expected an integer of at most 64 bits", () -> Terms.integer(Terms.of(BIG)));
+    assertMessage("got {ok,[1]}", () -> Terms.integer(okAndOne()));
+    assertMessage("expected an integer of at most 64 bits", () -> Terms.integer(IntegerTerm.of(BIG)));
     assertMessage("expected a tuple of 3 elements", () -> Terms.tuple(okAndOne(), 3));
     Term longText = BinaryTerm.utf8("x".repeat(10_000));
     assertTrue(
-        assertThrows(IllegalArgumentException.class, () -> Terms.atom(longText))
+        assertThrows(IllegalArgumentException.class, () -> Terms.integer(longText))
                 .getMessage()
                 .length()
             < 150);

@@ -40,7 +40,6 @@ class RpcBeamTest {
   private static final String US = "us@127.0.0.1";
   private static final Duration SOON = Duration.ofSeconds(10);
   private static final List<Term> CAST = new CopyOnWriteArrayList<>();
-  private static final ExecutorService EXECUTOR = Executors.newSingleThreadExecutor();
 
   private static Epmd epmd;
   private static Beam beam;
@@ -52,7 +51,7 @@ class RpcBeamTest {
     beam = Beam.start(ERL, COOKIE, epmd.port());
     node = ErlNodes.start(US, epmd.port());
     node.registerFunction("java", "size", call -> IntegerTerm.of(call.arguments().size()));
-    node.registerFunction("java", "slow", 0, EXECUTOR, call -> Atom.of("done"));
+    node.registerFunction("java", "slow", 0, call -> Atom.of("done"));
     node.registerAsyncFunction("java", "never", 0, call -> new CompletableFuture<>());
     node.registerFunction("java", "raise", 2, RpcBeamTest::raise);
     node.registerFunction(
@@ -77,7 +76,6 @@ class RpcBeamTest {
     node.close();
     beam.close();
     epmd.close();
-    EXECUTOR.shutdownNow();
   }
 
   private static String evalHere(String call) {
@@ -199,13 +197,13 @@ class RpcBeamTest {
     RemoteErrorException undef =
         assertInstanceOf(
             RemoteErrorException.class, failure(node.rpc(ERL, "no", "such", List.of(), SOON)));
-    assertEquals(ErrorClass.ERROR, undef.errorClass());
+    assertTrue(undef.getMessage().contains("raised error:"), undef.getMessage());
     assertEquals(Atom.of("undef"), undef.reason());
     RemoteErrorException thrown =
         assertInstanceOf(
             RemoteErrorException.class,
             failure(node.rpc(ERL, "erlang", "throw", List.of(Atom.of("ball")), SOON)));
-    assertEquals(ErrorClass.THROW, thrown.errorClass());
+    assertTrue(thrown.getMessage().contains("raised throw:"), thrown.getMessage());
     assertInstanceOf(
         CallTimeoutException.class,
         failure(

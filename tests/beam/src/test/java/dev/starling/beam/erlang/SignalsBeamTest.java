@@ -199,25 +199,8 @@ class SignalsBeamTest {
     assertTrue(box.process().isAlive());
     beam.eval("exit(B, kill)");
     Await.until("the mailbox was killed", SOON, () -> !box.process().isAlive());
-
-    Pid erlangProcess = endErlangProcess(localProcess("P3"));
-    assertFalse(erlangProcess.node().name().isEmpty());
   }
 
-  /**
-   * Starts an Erlang process, ends it by an exit signal of {@code process}, and returns its pid.
-   */
-  private Pid endErlangProcess(LocalProcess process) throws Exception {
-    beam.eval("V = spawn(fun() -> receive never -> ok end end), VM = monitor(process, V)");
-    Mailbox second = node.mailbox(1);
-    second.process().register("second");
-    beam.eval("{second, 'us@127.0.0.1'} ! V");
-    Pid victim = (Pid) second.receive(SOON);
-    assertNotNull(victim);
-    process.exit(victim, Atom.of("die"));
-    assertEquals("die", beam.eval("receive {'DOWN', VM, process, V, VR} -> VR end"));
-    return victim;
-  }
 
   @Test
   void endOfANodeFiresAllMonitorsAndLinks() throws Exception {

@@ -3,13 +3,12 @@ package dev.starling.erldist.connection.contract;
 import java.util.List;
 
 /**
- * Thrown when no connection to {@link #node()} could be made; {@link #failure()} says why. The
+ * Thrown when no connection to a node could be made; {@link #failure()} says why. The
  * message consists of the name of the node and the {@link #reason()}.
  */
 public final class ConnectException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  private final String node;
   private final ConnectFailure failure;
   private final String reason;
   private final List<String> nodesFound;
@@ -24,15 +23,11 @@ public final class ConnectException extends Exception {
   public ConnectException(
       String node, ConnectFailure failure, String reason, List<String> nodesFound) {
     super(node + ": " + reason);
-    this.node = node;
     this.failure = failure;
     this.reason = reason;
     this.nodesFound = List.copyOf(nodesFound);
   }
 
-  public String node() {
-    return node;
-  }
 
   public ConnectFailure failure() {
     return failure;
@@ -44,7 +39,7 @@ public final class ConnectException extends Exception {
   }
 
   /**
-   * Returns the nodes that were found at the address of {@link #node()}, one of which may be the
+   * Returns the nodes that were found at the address of the dialed one, one of which may be the
    * intended one: the node that answered the dial, or the nodes of the form {@code
    * alive-anything@host} in the host's EPMD. These names come from the remote host and are not
    * verified.

@@ -95,9 +95,6 @@ public enum SocketTransport {
     };
   }
 
-  public Class<? extends Channel> socket() {
-    return socket;
-  }
 
   /**
    * Prepares a server that runs on one event loop, and accepts many waiting connections in each
@@ -119,7 +116,4 @@ public enum SocketTransport {
     return new Bootstrap().group(loop).channel(of(loop).socket);
   }
 
-  public Class<? extends ServerChannel> serverSocket() {
-    return serverSocket;
-  }
 }
