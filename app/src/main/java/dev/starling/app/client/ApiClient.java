@@ -154,16 +154,11 @@ public final class ApiClient {
   /**
    * Saves the response to a GET request in a file, which it replaces.
    *
+   * @param received is told how many bytes have arrived
    * @throws NotReachableException if no node answers
    * @throws ApiException if the node refuses
    * @throws IOException if the file cannot be written
    */
-  public void download(String path, Path file)
-      throws NotReachableException, ApiException, IOException {
-    download(path, file, bytes -> {});
-  }
-
-  /** Same as {@link #download(String, Path)}, and reports how many bytes have arrived. */
   public void download(String path, Path file, LongConsumer received)
       throws NotReachableException, ApiException, IOException {
     try (OutputStream out = Files.newOutputStream(file);

@@ -238,7 +238,7 @@ class ProxiesTest {
   @Test
   void promtoolAcceptsTheMetrics() throws Exception {
     Path metrics = folder.resolve("metrics");
-    client(server.url().toString()).download("/metrics", metrics);
+    client(server.url().toString()).download("/metrics", metrics, bytes -> {});
 
     Process check =
         HttpProgram.command("promtool", "check", "metrics").redirectInput(metrics.toFile()).start();

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.MissingNode;
 
 class FeedTest {
   @Test
@@ -23,6 +24,6 @@ class FeedTest {
       nodes.addObject().put("node", "n" + i + "@h").put("leaf", areLeaves);
     }
     JsonNode none = nodes.objectNode();
-    return Feed.restAfter(ModelReader.report(none, nodes, none, none));
+    return Feed.restAfter(ModelReader.report(none, nodes, none, none, MissingNode.getInstance()));
   }
 }

@@ -394,7 +394,7 @@ class DurabilityTest {
   /** An image does not contain them, so the next image would delete the only copy on the disk. */
   @Test
   void supersededWritesAreStoredAgainAfterAFailure() {
-    Durability durability = new Durability(paper, () -> StateJournal.Image.EMPTY);
+    Durability durability = new Durability(paper, () -> StateJournal.Image.EMPTY, false);
     StateJournal.Superseded first = new StateJournal.Superseded(CausalStore.empty());
     StateJournal.Superseded second = new StateJournal.Superseded(CausalStore.empty());
     durability.storeAside(first);

@@ -52,7 +52,6 @@ final class Restoration {
     this.overwrite = overwrite;
   }
 
-
   /** Writes the values, and names the keys that keep another. Returns whether none was refused. */
   boolean recover(Map<OverlayKey, Value.Dictionary> saved)
       throws NotReachableException, ApiException {

@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 
 /**
  * Converts responses of a node to the model. Removes control characters from all text, and ignores
@@ -27,15 +26,7 @@ public final class ModelReader {
 
   private ModelReader() {}
 
-  /**
-   * Converts the responses of {@code /node}, {@code /nodes}, {@code /topology} and {@code /links}.
-   */
-  public static NodeStatusReport report(
-      JsonNode node, JsonNode nodes, JsonNode topology, JsonNode links) {
-    return report(node, nodes, topology, links, MissingNode.getInstance());
-  }
-
-  /** Same as {@link #report(JsonNode, JsonNode, JsonNode, JsonNode)}, with {@code /voters}. */
+  /** Converts the responses of the routes with these names. */
   public static NodeStatusReport report(
       JsonNode node, JsonNode nodes, JsonNode topology, JsonNode links, JsonNode voters) {
     // Current time of the node's clock, which also produced the other timestamps.
@@ -149,12 +140,7 @@ public final class ModelReader {
     return ages;
   }
 
-  /** Converts the response of {@code /overlay}. */
-  public static List<Place> places(JsonNode overlay, long nowMillis) {
-    return places(overlay, nowMillis, Map.of());
-  }
-
-  /** The same with the {@link #ages} of entities. */
+  /** Converts the response of {@code /overlay}, with the {@link #ages} of entities. */
   public static List<Place> places(JsonNode overlay, long nowMillis, Map<String, Long> ages) {
     List<Place> places = new ArrayList<>();
     overlay

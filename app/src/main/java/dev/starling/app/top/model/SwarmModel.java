@@ -50,11 +50,6 @@ public final class SwarmModel {
   }
 
   /** Replaces the shared state. Keeps the time of the last change of unchanged places. */
-  public void places(List<Place> all) {
-    places(all, false);
-  }
-
-  /** Same as {@link #places(List)}, and records whether the node has more. */
   public void places(List<Place> all, boolean hasMore) {
     isPartial = hasMore;
     Map<String, Place> before = new TreeMap<>(places);

@@ -7,8 +7,10 @@ import dev.starling.app.top.model.SwarmModel;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
 
 /** A swarm of four nodes, created from JSON responses. */
 final class Fixture {
@@ -63,7 +65,8 @@ final class Fixture {
               'via':'eagle@127.0.0.1','sent':0,'dropped':0,'queued':0,
               'connection':{'node':'eagle@127.0.0.1','sentBitsPerSecond':2400,
                 'rateBitsPerSecond':1200000,'queueDelayMs':0.2,'overloaded':false}}]
-            """));
+            """),
+        MissingNode.getInstance());
   }
 
   static SwarmModel model() {
@@ -79,7 +82,9 @@ final class Fixture {
                  'waypoints':[{'id':'base','label':'Base','position':[8.54,47.40]}],
                  'annotations':{'a':{'text':'Ice','position':[8.49,47.42,3.0]}}}
                 """),
-            NOW));
+            NOW,
+            Map.of()),
+        false);
     for (JsonNode event : events()) {
       model.line(ModelReader.line(event));
     }

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Compares whole screens with reviewed captures. {@code -Dstarling.docs=write} updates them. */
@@ -162,7 +163,8 @@ class ScreenTest {
                 Fixture.json(node.formatted(NOW)),
                 Fixture.json(others),
                 Fixture.json(topology.formatted(NOW - 300_000)),
-                Fixture.json("[]")),
+                Fixture.json("[]"),
+                MissingNode.getInstance()),
             NOW);
 
     String screen = draw(model, new Controls(), 130, 24, NOW);
@@ -244,7 +246,9 @@ class ScreenTest {
         [{'node':'truck1@fleet','status':'healthy','problems':[]},
          {'node':'truck2@fleet','status':'healthy','problems':[{'code':'handler-retrying'}]}]
         """);
-    SwarmModel model = new SwarmModel("", ModelReader.report(none, nodes, none, none), NOW);
+    SwarmModel model =
+        new SwarmModel(
+            "", ModelReader.report(none, nodes, none, none, MissingNode.getInstance()), NOW);
 
     String screen = draw(model, new Controls(), 80, 24, NOW);
 

@@ -862,11 +862,6 @@ public final class TacticalOverlay implements Protocol {
     return Math.min(until, Math.min(acks.untilNextNanos(now), counters.untilNextNanos(now)));
   }
 
-  /** Returns how far the time of the swarm is ahead of this node's clock, in milliseconds. */
-  public long clockOffsetMillis(Now now) {
-    return time().offsetMillis(now);
-  }
-
   /** Returns the time of the swarm, which follows the clocks in the states of members. */
   public SwarmTime time() {
     return replica.time();

@@ -249,7 +249,8 @@ public final class OverlayBench {
                 made[0].handleStored(now(node), number);
               }
             },
-            () -> StateJournal.Image.EMPTY);
+            () -> StateJournal.Image.EMPTY,
+            false);
     return made[0];
   }
 

@@ -224,7 +224,8 @@ class SynchronizerTest {
     assertEquals("of a", bench.text("d", "x"), "the write that has seen the other one wins");
     assertEquals("of b", bench.text("d", "y"), "the write that has seen the other one wins");
     bench.advance(Duration.ofSeconds(2));
-    assertTrue(bench.overlays.get("d").clockOffsetMillis(bench.now("d")) < -86_000_000, "reported");
+    assertTrue(
+        bench.overlays.get("d").time().offsetMillis(bench.now("d")) < -86_000_000, "reported");
     for (String node : List.of("a", "b", "c")) {
       bench.disconnect(node, "d");
     }

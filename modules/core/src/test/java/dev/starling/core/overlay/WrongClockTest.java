@@ -112,10 +112,10 @@ class WrongClockTest {
       long off = Math.abs(stamped - bench.now("b").epochMillis());
       assertTrue(off <= BOUND_MILLIS, id + " is stamped " + off + " ms off");
     }
-    assertEquals(0, bench.overlays.get("a").clockOffsetMillis(bench.now("a")), 100);
+    assertEquals(0, bench.overlays.get("a").time().offsetMillis(bench.now("a")), 100);
     assertEquals(
         -Duration.ofHours(hours).toMillis(),
-        bench.overlays.get("x").clockOffsetMillis(bench.now("x")),
+        bench.overlays.get("x").time().offsetMillis(bench.now("x")),
         100);
   }
 }

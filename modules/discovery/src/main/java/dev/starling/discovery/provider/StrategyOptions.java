@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +33,6 @@ public final class StrategyOptions {
       taker.accept(value);
     }
   }
-
 
   /**
    * As {@link #list}, for values without blanks. Also accepts {@code a b}, {@code [a, b]} and
@@ -64,7 +62,6 @@ public final class StrategyOptions {
     }
     return interval;
   }
-
 
   private Duration duration(String option, Duration otherwise, String accepted) {
     String value = options.get(option);

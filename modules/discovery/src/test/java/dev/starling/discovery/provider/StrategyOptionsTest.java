@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.discovery.Poller;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,8 +34,7 @@ class StrategyOptionsTest {
 
   @Test
   void parsesFlags() {
-    StrategyOptions options =
-        new StrategyOptions(Map.of("yes", "true", "no", "false", "odd", "2"));
+    StrategyOptions options = new StrategyOptions(Map.of("yes", "true", "no", "false", "odd", "2"));
     assertTrue(options.flag("yes"));
     assertFalse(options.flag("no"));
     assertFalse(options.flag("absent"));

@@ -86,5 +86,4 @@ public final class BoundedQueue<E> {
     memory.release(entry.bytes());
     return entry.item();
   }
-
 }

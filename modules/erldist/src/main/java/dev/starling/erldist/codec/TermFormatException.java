@@ -10,7 +10,6 @@ public final class TermFormatException extends Exception {
 
   private static final long serialVersionUID = 1L;
 
-
   /** The offset counts from the first byte decoded, or from the first one that was decompressed. */
   TermFormatException(String problem, int offset, int tag) {
     super(
@@ -19,6 +18,4 @@ public final class TermFormatException extends Exception {
         false,
         false);
   }
-
-
 }

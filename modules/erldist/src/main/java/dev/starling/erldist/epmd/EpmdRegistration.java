@@ -14,7 +14,6 @@ public final class EpmdRegistration {
     channel.closeFuture().addListener(closed -> ended.complete(null));
   }
 
-
   /** Completes when either side has ended the registration. */
   public CompletionStage<Void> ended() {
     return ended;

@@ -3,9 +3,7 @@ package dev.starling.erldist.epmd;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/**
- * Configured ports for use without an EPMD: one per listed node, or one for all.
- */
+/** Configured ports for use without an EPMD: one per listed node, or one for all. */
 public final class FixedPorts {
   private static final FixedPorts NONE = new FixedPorts(Map.of(), OptionalInt.empty());
 
@@ -32,7 +30,6 @@ public final class FixedPorts {
     ports.values().forEach(FixedPorts::check);
     return new FixedPorts(Map.copyOf(ports), OptionalInt.empty());
   }
-
 
   OptionalInt portOf(String node) {
     Integer port = ports.get(node);

@@ -9,7 +9,6 @@ import dev.starling.erldist.connection.contract.PeerInfo;
 import dev.starling.erldist.internal.NettyVersion;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.Pid;
-import dev.starling.erldist.term.Reference;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import io.netty.channel.EventLoop;
@@ -30,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  * by other nodes that have the cookie. Other nodes can send messages to the processes of this node
  * and call its registered functions. They cannot run any other code in this JVM.
  *
- * <p>One event loop runs the node. It calls all handlers, listeners and functions; none of these may block. Functions attached to the stages that this class
- * returns run on {@link ErlNodeBuilder#callbackExecutor} and may block. This class is thread-safe.
+ * <p>One event loop runs the node. It calls all handlers, listeners and functions; none of these
+ * may block. Functions attached to the stages that this class returns run on {@link
+ * ErlNodeBuilder#callbackExecutor} and may block. This class is thread-safe.
  */
 public final class ErlNode implements AutoCloseable {
   /** The arity of functions that accept any number of arguments. */
@@ -288,7 +288,6 @@ public final class ErlNode implements AutoCloseable {
   public boolean send(String name, String node, Term message) {
     return core.send(core.clientPid(), name, node, message);
   }
-
 
   /** Same as {@code gen_server:cast}. See {@link #send(String, String, Term)}. */
   public boolean cast(String name, String node, Term request) {

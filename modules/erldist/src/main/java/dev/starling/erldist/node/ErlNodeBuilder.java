@@ -130,7 +130,6 @@ public final class ErlNodeBuilder {
     return this;
   }
 
-
   /**
    * Whether the event loop polls its sockets for up to 200 µs before it sleeps. This shortens round
    * trips on one host or a fast network, and keeps a core busy while messages follow each other

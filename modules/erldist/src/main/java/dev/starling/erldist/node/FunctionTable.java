@@ -2,7 +2,6 @@ package dev.starling.erldist.node;
 
 import dev.starling.erldist.term.Atom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,14 +20,9 @@ final class FunctionTable {
     this.functions = new Registry<>(limit);
   }
 
-
   private record Key(Atom module, Atom function, int arity) {}
 
-  void register(
-      String module,
-      String function,
-      int arity,
-      AsyncTermFunction body) {
+  void register(String module, String function, int arity, AsyncTermFunction body) {
     if (arity < ANY_ARITY || arity > MAX_ARITY) {
       throw new IllegalArgumentException(
           "a function has 0 to " + MAX_ARITY + " arguments, got " + arity);

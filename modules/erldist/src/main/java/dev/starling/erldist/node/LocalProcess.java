@@ -150,7 +150,6 @@ public final class LocalProcess {
     core.endAfterSignals(this, reason);
   }
 
-
   @Override
   public String toString() {
     return "LocalProcess[" + pid.id() + "." + pid.serial() + (alive ? "]" : ", ended]");

@@ -8,7 +8,6 @@ import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TermMemory;
 import dev.starling.erldist.term.TupleTerm;
 import java.time.Duration;
-import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +50,6 @@ public final class Mailbox implements AutoCloseable {
   public @Nullable Term poll() {
     return queue.poll();
   }
-
 
   /** Ends the process. Queued messages can still be taken. */
   @Override

@@ -4,9 +4,7 @@ package dev.starling.erldist.node;
 public final class NodeDownException extends CallException {
   private static final long serialVersionUID = 1L;
 
-
   NodeDownException(String node) {
     super("not connected to " + node);
   }
-
 }

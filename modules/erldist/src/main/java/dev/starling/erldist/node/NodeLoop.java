@@ -4,7 +4,6 @@ import dev.starling.erldist.connection.contract.SocketTransport;
 import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /** The event loop of a node, and the group that ends with the node. */
 record NodeLoop(EventLoop eventLoop, MultiThreadIoEventLoopGroup group) {

@@ -166,7 +166,6 @@ final class PeerNode {
     return withReason(Operation.PAYLOAD_EXIT, Operation.EXIT, from, to, reason);
   }
 
-
   /** Requests a monitor. {@code target} is a pid or the atom of a registered name. */
   boolean monitor(Pid from, Term target, Reference reference) {
     return transmit(from, control(Operation.MONITOR_P, from, target, reference), null);

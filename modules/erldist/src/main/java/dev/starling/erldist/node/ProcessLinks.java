@@ -67,7 +67,6 @@ final class ProcessLinks {
     }
   }
 
-
   // --- signals from peers
 
   void linked(PeerNode peer, Pid from, Pid to) {

@@ -13,7 +13,6 @@ public final class RemoteErrorException extends CallException {
     this.reason = reason;
   }
 
-
   public Term reason() {
     return reason;
   }

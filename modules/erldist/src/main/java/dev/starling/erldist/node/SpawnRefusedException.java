@@ -6,7 +6,6 @@ import dev.starling.erldist.term.Atom;
 public final class SpawnRefusedException extends CallException {
   private static final long serialVersionUID = 1L;
 
-
   SpawnRefusedException(Atom reason) {
     super("the called node refused to spawn: " + reason.name() + cure(reason));
   }
@@ -17,5 +16,4 @@ public final class SpawnRefusedException extends CallException {
             + " at a time and repeat it, or give that node a larger heap or process limit"
         : "";
   }
-
 }

@@ -43,7 +43,6 @@ public record IntegerTerm(long small, @Nullable BigInteger big) implements Term 
     return big == null && (small & ~0xffL) == 0;
   }
 
-
   public BigInteger bigValue() {
     return big != null ? big : BigInteger.valueOf(small);
   }

@@ -1,8 +1,6 @@
 package dev.starling.erldist.term;
 
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * A reference of 1 to 5 unsigned 32-bit words, in wire order. As in Erlang, missing words at the
@@ -14,7 +12,6 @@ public final class Reference implements Term, Comparable<Reference> {
   private final Atom node;
   private final long creation;
   private final int[] words;
-
 
   private Reference(Atom node, long creation, int[] words) {
     if (words.length < 1 || words.length > MAX_WORDS) {
@@ -47,7 +44,6 @@ public final class Reference implements Term, Comparable<Reference> {
   public long creation() {
     return creation;
   }
-
 
   public int wordCount() {
     return words.length;

@@ -1,14 +1,8 @@
 package dev.starling.erldist.term;
 
-import java.math.BigInteger;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Prints terms, and extracts values of an expected type. */
@@ -26,13 +20,6 @@ public final class Terms {
   private static final int MAX_QUOTED_CHARACTERS = 100;
 
   private Terms() {}
-
-
-
-
-
-
-
 
   private static @Nullable String strictUtf8(BinaryTerm binary) {
     try {
@@ -62,7 +49,6 @@ public final class Terms {
   public static String toErlang(Term term, int maxCharacters) {
     return new TermPrinter(maxCharacters).print(term);
   }
-
 
   /**
    * Returns the value of an integer.

@@ -159,7 +159,7 @@ class TermFormatTest {
         TermFormatException e =
             assertThrows(TermFormatException.class, () -> kind.decode(cut), kind + " " + length);
         int offset = Integer.parseInt(e.getMessage().replaceAll(".*\\(at offset (-?\\d+).*", "$1"));
- assertTrue(offset >= 0 && offset <= length, e.getMessage());
+        assertTrue(offset >= 0 && offset <= length, e.getMessage());
       }
     }
   }

@@ -39,7 +39,7 @@ class OverloadTest {
             firstTurn.complete(accepted);
           }
         };
-    EventLoopGroup group = SocketTransport.best().newNodeLoop();
+    EventLoopGroup group = SocketTransport.best().newNodeLoop(false);
     try {
       Channel server =
           SocketTransport.server(group.next())

@@ -30,7 +30,7 @@ class ReusedDescriptorTest {
   private static final String LARGE =
       "000186ae 70 83 68 01 77 02 6f6b 83 6d 000186a0" + "00".repeat(100_000);
 
-  private final EventLoopGroup group = SocketTransport.best().newNodeLoop();
+  private final EventLoopGroup group = SocketTransport.best().newNodeLoop(false);
   private final EventLoop loop = group.next();
   private final RecordingHandler handler = new RecordingHandler();
   private final List<Socket> sockets = new ArrayList<>();

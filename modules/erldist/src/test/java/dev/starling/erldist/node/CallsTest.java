@@ -265,7 +265,9 @@ class CallsTest {
     CompletableFuture<Term> result = rpc();
     Reference request = reference(beam.taken(), 0, 1);
     node.receive(beam, integer(31), request, us, integer(0), atom("notsup"));
-    assertEquals("the called node refused to spawn: notsup", failure(SpawnRefusedException.class, result).getMessage());
+    assertEquals(
+        "the called node refused to spawn: notsup",
+        failure(SpawnRefusedException.class, result).getMessage());
 
     node.connect("old@127.0.0.1", 0);
     CompletableFuture<Term> old = new CompletableFuture<>();

@@ -33,7 +33,6 @@ class RexTest {
             "m",
             "f",
             1,
-            null,
             FunctionTable.async(
                 call -> {
                   if (exception != null) {

@@ -20,13 +20,10 @@ import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Reference;
 import dev.starling.erldist.term.Term;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 
 class SpawnRequestsTest {
@@ -39,9 +36,9 @@ class SpawnRequestsTest {
 
   SpawnRequestsTest() {
     FunctionTable functions = node.core.functions();
-    functions.register("math", "double", 1, null, FunctionTable.async(this::twice));
-    functions.register("math", "any", FunctionTable.ANY_ARITY, null, call -> done(arity(call)));
-    functions.register("math", "any", 2, null, call -> done(atom("two")));
+    functions.register("math", "double", 1, FunctionTable.async(this::twice));
+    functions.register("math", "any", FunctionTable.ANY_ARITY, call -> done(arity(call)));
+    functions.register("math", "any", 2, call -> done(atom("two")));
     node.events();
   }
 
@@ -131,7 +128,6 @@ class SpawnRequestsTest {
             "bad",
             "f",
             0,
-            null,
             call -> {
               throw exception;
             });
@@ -183,7 +179,6 @@ class SpawnRequestsTest {
     assertSent(beam);
   }
 
-
   @Test
   void castsCallTheFunctionWithoutReply() {
     List<Term> called = new ArrayList<>();
@@ -193,7 +188,6 @@ class SpawnRequestsTest {
             "log",
             "f",
             1,
-            null,
             call -> {
               called.add(call.arguments().get(0));
               return done(atom("ok"));
@@ -275,7 +269,7 @@ class SpawnRequestsTest {
     functions.register("m", "f", 0, call -> done(integer(2)));
     assertThrows(
         LimitExceededException.class,
-        () -> functions.register("m", "g", 0, null, call -> done(integer(1))));
+        () -> functions.register("m", "g", 0, call -> done(integer(1))));
     String message =
         assertThrows(
                 IllegalArgumentException.class,

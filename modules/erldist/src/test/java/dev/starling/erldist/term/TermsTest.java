@@ -1,27 +1,15 @@
 package dev.starling.erldist.term;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.math.BigInteger;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
-import java.util.Date;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class TermsTest {
   private static final BigInteger BIG = BigInteger.ONE.shiftLeft(80);
-
-
-
-
 
   @Test
   void text() {
@@ -53,7 +41,8 @@ class TermsTest {
     assertEquals(-5, Terms.integer(IntegerTerm.of(-5)));
     assertEquals(2, Terms.tuple(TupleTerm.of(Atom.OK, Atom.NIL), 2).arity());
     assertMessage("got {ok,[1]}", () -> Terms.integer(okAndOne()));
-    assertMessage("expected an integer of at most 64 bits", () -> Terms.integer(IntegerTerm.of(BIG)));
+    assertMessage(
+        "expected an integer of at most 64 bits", () -> Terms.integer(IntegerTerm.of(BIG)));
     assertMessage("expected a tuple of 3 elements", () -> Terms.tuple(okAndOne(), 3));
     Term longText = BinaryTerm.utf8("x".repeat(10_000));
     assertTrue(

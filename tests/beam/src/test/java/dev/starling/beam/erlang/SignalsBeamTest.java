@@ -3,7 +3,6 @@ package dev.starling.beam.erlang;
 import static dev.starling.beam.support.ErlNodes.COOKIE;
 import static dev.starling.beam.support.ErlNodes.get;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -200,7 +199,6 @@ class SignalsBeamTest {
     beam.eval("exit(B, kill)");
     Await.until("the mailbox was killed", SOON, () -> !box.process().isAlive());
   }
-
 
   @Test
   void endOfANodeFiresAllMonitorsAndLinks() throws Exception {

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class TlsAnswers implements DistHandler {
   private static final BlockingQueue<String> LOG = new LinkedBlockingQueue<>();
 
-  private final EventLoop loop = SocketTransport.best().newNodeLoop().next();
+  private final EventLoop loop = SocketTransport.best().newNodeLoop(false).next();
 
   public static void main(String[] arguments) throws IOException, InterruptedException {
     Logger.getLogger("").addHandler(new Lines());

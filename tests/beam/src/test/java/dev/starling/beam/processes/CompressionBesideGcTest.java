@@ -8,6 +8,7 @@ import dev.starling.beam.support.JavaCommand;
 import dev.starling.core.message.Lane;
 import dev.starling.swarm.internal.wire.BundleReader;
 import dev.starling.swarm.internal.wire.BundleWriter;
+import dev.starling.swarm.internal.wire.Compressors;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
@@ -53,7 +54,7 @@ class CompressionBesideGcTest {
       byte[] noise = new byte[40_000];
       new Random(1).nextBytes(noise);
       Queue<byte[]> bundles = new ArrayDeque<>();
-      BundleWriter writer = new BundleWriter(bundles::add, false);
+      BundleWriter writer = new BundleWriter(bundles::add, false, new Compressors(0));
       BundleReader reader = new BundleReader(noise.length);
       writer.setCompressing(true);
       try {

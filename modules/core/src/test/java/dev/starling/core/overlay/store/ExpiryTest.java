@@ -209,7 +209,7 @@ class ExpiryTest {
             stored.add(number);
           }
         };
-    Durability durability = new Durability(journal, () -> StateJournal.Image.EMPTY);
+    Durability durability = new Durability(journal, () -> StateJournal.Image.EMPTY, false);
     TacticalOverlay overlay = start("a", 1, CausalStore.empty(), durability);
     put(overlay, now(), 1_000);
     durability.handleStored(now(), 1);

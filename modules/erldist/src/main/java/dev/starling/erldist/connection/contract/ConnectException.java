@@ -3,8 +3,8 @@ package dev.starling.erldist.connection.contract;
 import java.util.List;
 
 /**
- * Thrown when no connection to a node could be made; {@link #failure()} says why. The
- * message consists of the name of the node and the {@link #reason()}.
+ * Thrown when no connection to a node could be made; {@link #failure()} says why. The message
+ * consists of the name of the node and the {@link #reason()}.
  */
 public final class ConnectException extends Exception {
   private static final long serialVersionUID = 1L;
@@ -27,7 +27,6 @@ public final class ConnectException extends Exception {
     this.reason = reason;
     this.nodesFound = List.copyOf(nodesFound);
   }
-
 
   public ConnectFailure failure() {
     return failure;

@@ -71,16 +71,11 @@ public enum SocketTransport {
 
   abstract IoHandlerFactory handlerFactory(SelectStrategyFactory strategy);
 
-  /** Returns a group with the one event loop of a node. The caller has to shut it down. */
-  public MultiThreadIoEventLoopGroup newNodeLoop() {
-    return newNodeLoop(false);
-  }
-
   /**
-   * Same as {@link #newNodeLoop()}, with a loop that may poll before it sleeps.
+   * Returns a group with the one event loop of a node. The caller has to shut it down.
    *
-   * @param busyPolling ignored on a single processor, where the polling thread would keep other
-   *     threads from producing the events it waits for
+   * @param busyPolling whether it polls before it sleeps; ignored on a single processor, where the
+   *     polling thread would keep other threads from producing the events it waits for
    */
   public MultiThreadIoEventLoopGroup newNodeLoop(boolean busyPolling) {
     BusyPoll polling =
@@ -94,7 +89,6 @@ public enum SocketTransport {
       }
     };
   }
-
 
   /**
    * Prepares a server that runs on one event loop, and accepts many waiting connections in each
@@ -115,5 +109,4 @@ public enum SocketTransport {
   public static Bootstrap client(EventLoop loop) {
     return new Bootstrap().group(loop).channel(of(loop).socket);
   }
-
 }

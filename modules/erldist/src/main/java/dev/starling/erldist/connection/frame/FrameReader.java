@@ -52,15 +52,6 @@ public final class FrameReader {
     void broken(FrameException e);
   }
 
-  /** Creates a reader that decodes all payloads on the calling thread. */
-  public FrameReader(
-      FrameParser parser,
-      @Nullable FragmentAssembler fragments,
-      FrameParser.Sink sink,
-      ByteBufAllocator allocator) {
-    this(parser, fragments, sink, allocator, null);
-  }
-
   /**
    * @param fragments null if fragments were not negotiated; released together with this reader
    * @param elsewhere null to decode all payloads on the calling thread

@@ -88,7 +88,7 @@ class SocketTransportTest {
   @Test
   void loopOfANodeAcceptsAConnectionWhileTasksWait() throws Exception {
     int tasks = 500;
-    EventLoopGroup group = transport.newNodeLoop();
+    EventLoopGroup group = transport.newNodeLoop(false);
     try (Socket client = new Socket()) {
       AtomicInteger done = new AtomicInteger();
       CompletableFuture<Integer> doneBefore = new CompletableFuture<>();
@@ -155,7 +155,7 @@ class SocketTransportTest {
             waiting.decrementAndGet();
           }
         };
-    EventLoopGroup group = transport.newNodeLoop();
+    EventLoopGroup group = transport.newNodeLoop(false);
     try (Socket client = new Socket()) {
       client.connect(
           server(group, accepted -> accepted.pipeline().addLast(slowEcho))

@@ -52,7 +52,7 @@ class FrameReaderTest {
   private final RecordingSink sink = new RecordingSink(received);
   private final FrameReader reader =
       new FrameReader(
-          new FrameParser(MAX_FRAME_BYTES, new MemoryBudget(1 << 20)), null, sink, allocator);
+          new FrameParser(MAX_FRAME_BYTES, new MemoryBudget(1 << 20)), null, sink, allocator, null);
 
   @AfterEach
   void allMemoryIsReleased() {
@@ -111,7 +111,8 @@ class FrameReaderTest {
               new FragmentAssembler(
                   MAX_FRAME_BYTES, MAX_FRAME_BYTES, new MemoryBudget(1 << 24), allocator),
               sink,
-              allocator);
+              allocator,
+              null);
       for (int from = 0; from < stream.length; ) {
         int length = Math.min(stream.length - from, 1 + random.nextInt(60));
         withHeaders.read(Unpooled.wrappedBuffer(stream, from, length));
@@ -163,7 +164,8 @@ class FrameReaderTest {
             new FragmentAssembler(
                 MAX_FRAME_BYTES, MAX_FRAME_BYTES, new MemoryBudget(1 << 24), allocator),
             sink,
-            allocator);
+            allocator,
+            null);
     FrameException e =
         assertThrows(
             FrameException.class, () -> withHeaders.read(Unpooled.wrappedBuffer(bytes(frame))));
@@ -184,7 +186,8 @@ class FrameReaderTest {
   @Test
   void frameWithoutMemoryIsSkipped() throws FrameException {
     MemoryBudget memory = new MemoryBudget(200_000);
-    FrameReader small = new FrameReader(new FrameParser(1 << 20, memory), null, sink, allocator);
+    FrameReader small =
+        new FrameReader(new FrameParser(1 << 20, memory), null, sink, allocator, null);
     String large = "000493e4 70 83 68 00" + "00".repeat(300_000);
     byte[] stream = bytes(large + FRAME);
     for (int from = 0; from < stream.length; from += 50_000) {
@@ -238,7 +241,8 @@ class FrameReaderTest {
       FragmentAssembler fragments =
           new FragmentAssembler(
               MAX_FRAME_BYTES, 2 * MAX_FRAME_BYTES, new MemoryBudget(1 << 24), allocator);
-      FrameReader fuzzed = new FrameReader(parser, fragments, new RecordingSink(found), allocator);
+      FrameReader fuzzed =
+          new FrameReader(parser, fragments, new RecordingSink(found), allocator, null);
       found.clear();
       try {
         for (int from = 0; from < stream.length; ) {
@@ -279,7 +283,8 @@ class FrameReaderTest {
             new FrameParser(10_000, new MemoryBudget(1 << 20)),
             null,
             new RecordingSink(received),
-            allocator);
+            allocator,
+            null);
     List<Term> expected = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {
       int shape = random.nextInt(5);
@@ -332,7 +337,8 @@ class FrameReaderTest {
             new FrameParser(MAX_FRAME_BYTES, new MemoryBudget(1 << 20)),
             new FragmentAssembler(MAX_FRAME_BYTES, 1 << 20, new MemoryBudget(1 << 24), allocator),
             sink,
-            allocator);
+            allocator,
+            null);
     withHeaders.read(Unpooled.wrappedBuffer(bytes(HEADER_FRAMES)));
     assertEquals(6, received.size());
 

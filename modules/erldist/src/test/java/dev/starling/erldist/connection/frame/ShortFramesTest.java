@@ -31,7 +31,8 @@ class ShortFramesTest {
           new FrameParser(1 << 20, new MemoryBudget(1 << 20)),
           null,
           new RecordingSink(received),
-          ByteBufAllocator.DEFAULT);
+          ByteBufAllocator.DEFAULT,
+          null);
 
   /** Returns how many bytes the message took. */
   private long carry(Pid from, String to, Term payload) throws FrameException {

@@ -84,7 +84,8 @@ class DistributionPageTest {
             new FragmentAssembler(
                 1_000, 1_000, new MemoryBudget(1 << 24), ByteBufAllocator.DEFAULT),
             new RecordingSink(received),
-            ByteBufAllocator.DEFAULT);
+            ByteBufAllocator.DEFAULT,
+            null);
     reader.read(examples.get("tick").duplicate());
     assertEquals(List.of(), received);
     Pid sender = new Pid(Atom.of("a@127.0.0.1"), 5, 0, 77);

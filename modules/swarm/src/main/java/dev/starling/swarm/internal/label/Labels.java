@@ -46,12 +46,8 @@ public final class Labels {
    * Call before the core gets its first input.
    *
    * @param tags the tags with which the process starts
+   * @param hold null to announce them at once
    */
-  public Labels(CoreAccess access, LabelExchange exchange, Map<String, String> tags, Now now) {
-    this(access, exchange, tags, null, now);
-  }
-
-  /** The same for a process that announces its tags only after a hold, if there is one. */
   public Labels(
       CoreAccess access,
       LabelExchange exchange,

@@ -67,11 +67,6 @@ public final class BundleWriter {
   /** Whether the last large piece has kept more than half of its size, as measured numbers do. */
   private boolean dense;
 
-  /** Creates a writer that shares its memory with no other. */
-  public BundleWriter(Consumer<byte[]> out, boolean encrypted) {
-    this(out, encrypted, new Compressors(0));
-  }
-
   /**
    * Creates a writer that does not compress.
    *

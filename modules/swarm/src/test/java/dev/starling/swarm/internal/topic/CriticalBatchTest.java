@@ -33,7 +33,7 @@ class CriticalBatchTest {
   private final CoreLoop loop = LoneCore.on(executor, Rights.ALL, null, event -> {});
   private final TopicHub hub =
       new TopicHub(
-          loop.topics(), new Labels(loop, loop.labels(), Map.of(), CoreLoop.now()), 1 << 20);
+          loop.topics(), new Labels(loop, loop.labels(), Map.of(), null, CoreLoop.now()), 1 << 20);
   private final PendingCalls calls =
       new PendingCalls(() -> new SwarmException("closed"), Runnable::run);
 

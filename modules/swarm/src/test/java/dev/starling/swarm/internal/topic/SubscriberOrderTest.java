@@ -30,7 +30,7 @@ class SubscriberOrderTest {
   private final CoreLoop loop = LoneCore.on(executor, Rights.ALL, null, event -> {});
   private final TopicHub hub =
       new TopicHub(
-          loop.topics(), new Labels(loop, loop.labels(), Map.of(), CoreLoop.now()), 1 << 20);
+          loop.topics(), new Labels(loop, loop.labels(), Map.of(), null, CoreLoop.now()), 1 << 20);
   private final Queue<Runnable> runs = new ArrayDeque<>();
   private final StringBuilder heard = new StringBuilder();
   private final SubscriberQueue<String> queue =

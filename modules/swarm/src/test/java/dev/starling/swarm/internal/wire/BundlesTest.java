@@ -27,7 +27,7 @@ class BundlesTest {
   private final List<byte[]> bundles = new ArrayList<>();
   private final List<String> read = new ArrayList<>();
   private final MemoryBudget memory = new MemoryBudget(100_000);
-  private final BundleWriter writer = new BundleWriter(bundles::add, false);
+  private final BundleWriter writer = new BundleWriter(bundles::add, false, new Compressors(0));
   private final BundleReader reader = new BundleReader(60_000, memory);
 
   private final BundleReader.Messages messages =
@@ -111,7 +111,7 @@ class BundlesTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void withTlsTheSizeOfUserDataTellsNothingOfItsContent(boolean compressingControl) {
-    BundleWriter encrypted = new BundleWriter(bundles::add, true);
+    BundleWriter encrypted = new BundleWriter(bundles::add, true, new Compressors(0));
     encrypted.setCompressing(true);
     encrypted.setCompressingControl(compressingControl);
     for (Lane lane : Lane.values()) {

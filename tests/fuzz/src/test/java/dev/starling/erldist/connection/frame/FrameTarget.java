@@ -96,7 +96,8 @@ public final class FrameTarget implements Target {
             new FrameParser(maxFrameBytes, memory),
             new FragmentAssembler(MAX_MESSAGE_BYTES, MAX_MESSAGE_BYTES, memory, allocator),
             result,
-            allocator);
+            allocator,
+            null);
     try {
       for (int from = 0; from < stream.length; from += pieceBytes) {
         reader.read(

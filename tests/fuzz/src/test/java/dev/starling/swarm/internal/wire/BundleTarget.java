@@ -25,7 +25,7 @@ public final class BundleTarget implements Target {
     List<byte[]> messages = new MessageTarget().seeds();
     List<byte[]> bundles = new ArrayList<>();
     for (boolean compressing : new boolean[] {false, true}) {
-      BundleWriter writer = new BundleWriter(bundles::add, false);
+      BundleWriter writer = new BundleWriter(bundles::add, false, new Compressors(0));
       writer.setCompressing(compressing);
       writer.write(Lane.STATE, Unpooled.wrappedBuffer(messages.get(0)), 10);
       writer.write(Lane.SIGNAL, Unpooled.wrappedBuffer(messages.get(1)), Integer.MAX_VALUE);
