@@ -178,7 +178,9 @@ public enum ProblemCause {
           + " the leaf connects again"),
   CERTIFICATE_BINDS_NO_NAME(Kind.RIGHTS, "certificate-binds-no-name"),
   RESTRICTED_WITHOUT_TLS(
-      Kind.RIGHTS, "restricted-without-tls", "require TLS, with a certificate for each leaf"),
+      Kind.RIGHTS,
+      "restricted-without-tls",
+      "require TLS once each leaf, also a parked one, has its own certificate"),
   UNLISTED_READ(
       Kind.RIGHTS, "unlisted-read", "give each node a line, and remove \"unlisted allow\""),
   SERVED_ELSEWHERE(Kind.RIGHTS, "served-elsewhere", "give all ordinary nodes the same rights"),

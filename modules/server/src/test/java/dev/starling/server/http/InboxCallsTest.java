@@ -140,7 +140,7 @@ class InboxCallsTest {
     Await.until("it is listed", () -> node.swarm.problems().toString().contains("in the inbox"));
 
     String problems = node.swarm.problems().toString();
-    assertTrue(problems.contains("backlog"), problems);
+    assertTrue(problems.contains("backlog") && problems.contains("--inbox=false"), problems);
   }
 
   @Test

@@ -217,7 +217,8 @@ public final class CommsView implements Comms, ClientInbox.Source {
           "a critical message has waited in the inbox for "
               + HeldMessages.STALL.toSeconds()
               + " s; either the client is still working off a backlog, or no client reads"
-              + " GET /api/v1/inbox and deletes what it has handled";
+              + " GET /api/v1/inbox and deletes what it has handled. If no program is to read the"
+              + " messages, start the node with --inbox=false";
       core.problems().report(now.epochMillis(), ProblemCause.INBOX_STALLED, "inbox", text);
     } else {
       core.problems().solved(ProblemCause.INBOX_STALLED, "inbox");
