@@ -42,6 +42,10 @@ class TwoSeatsOfOneNameTest {
 
   private boolean isMajority(String host, String... others) {
     SimulatedProcess process = service.world.requireProcess(host);
-    return process.core().overlay().copies().isMajority(process.now(), List.of(others)::contains);
+    return process
+        .core()
+        .overlay()
+        .copies()
+        .isMajority(process.now(), true, List.of(others)::contains);
   }
 }

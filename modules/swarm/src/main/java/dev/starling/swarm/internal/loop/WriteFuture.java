@@ -48,11 +48,6 @@ public final class WriteFuture<T extends @Nullable Object> extends OffloadedFutu
     return read;
   }
 
-  /** The writer itself waits for this future, and tells the program of a failure. */
-  public void markRead() {
-    origin.read = true;
-  }
-
   private <R> R reading(R stage) {
     origin.read = true;
     return stage;

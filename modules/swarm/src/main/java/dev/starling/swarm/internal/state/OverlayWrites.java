@@ -170,14 +170,6 @@ final class OverlayWrites {
     return new AnyWrite<>(0, List.of(), action).submit();
   }
 
-  /** Same as {@link #write(long, Action)} for a caller that waits, and itself throws a failure. */
-  CompletableFuture<Void> writeAwaited(long bytes, Action<Void> action) {
-    AnyWrite<Void> write = new AnyWrite<>(bytes, List.of(), action);
-    write.outcome.written.markRead();
-    var unused = write.submit();
-    return write.outcome.written;
-  }
-
   /** Same as {@link #write(long, Action)} for one value. The write may become part of a group. */
   CompletionStage<Void> put(OverlayKey key, Value.Dictionary value) {
     return put(key, value, List.of());
