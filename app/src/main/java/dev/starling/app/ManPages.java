@@ -57,13 +57,12 @@ public final class ManPages {
     }
     page.section("OPTIONS");
     OptionSections.of(spec)
-        .forEach(
-            (heading, options) -> {
-              if (!heading.isEmpty()) {
-                page.subsection(heading);
-              }
-              options(page, labels, options);
-            });
+        .forEach((heading, options) -> {
+          if (!heading.isEmpty()) {
+            page.subsection(heading);
+          }
+          options(page, labels, options);
+        });
 
     if (!children(command).isEmpty()) {
       page.section("COMMANDS");

@@ -27,10 +27,9 @@ final class PrintedCookiesTest {
     for (String folder : List.of("docs", "examples", "deploy")) {
       try (Stream<Path> files = Files.walk(Path.of("..", folder))) {
         files
-            .filter(
-                file ->
-                    file.toString().endsWith(".md")
-                        && !file.toString().matches(".*/(node_modules|deps)/.*"))
+            .filter(file ->
+                file.toString().endsWith(".md")
+                    && !file.toString().matches(".*/(node_modules|deps)/.*"))
             .forEach(pages::add);
       }
     }

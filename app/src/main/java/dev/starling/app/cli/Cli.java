@@ -69,11 +69,10 @@ public final class Cli {
     commandLine.registerConverter(int.class, text -> (int) whole(text, Integer.MAX_VALUE));
     commandLine.registerConverter(long.class, text -> whole(text, Long.MAX_VALUE));
     // The help shows a default duration as a user would write it.
-    commandLine.setDefaultValueProvider(
-        option ->
-            option.initialValue() instanceof Duration time && !time.isZero()
-                ? DurationText.format(time)
-                : null);
+    commandLine.setDefaultValueProvider(option ->
+        option.initialValue() instanceof Duration time && !time.isZero()
+            ? DurationText.format(time)
+            : null);
     // By default, picocli would change or misinterpret some values.
     commandLine.setExpandAtFiles(false);
     commandLine.setSplitQuotedStrings(true);

@@ -21,12 +21,11 @@ final class ExposedSecrets {
     return settings.stream()
         .filter(setting -> setting.origin().isEmpty())
         .filter(setting -> Secret.is(setting.option()) || setting.value().contains("secret="))
-        .map(
-            setting ->
-                setting.option().longestName()
-                    + ": other users of this machine can read the value in the list of processes;"
-                    + " use a file or "
-                    + OptionReader.variableOf(setting.option()))
+        .map(setting ->
+            setting.option().longestName()
+                + ": other users of this machine can read the value in the list of processes;"
+                + " use a file or "
+                + OptionReader.variableOf(setting.option()))
         .distinct()
         .toList();
   }

@@ -128,22 +128,20 @@ final class OptionReader {
   private void separateFencingToken(CommandLine command) {
     OptionSpec fencing = find(command, LocksCommand.FENCING_TOKEN);
     if (fencing != null) {
-      given.replaceAll(
-          setting ->
-              setting.option().longestName().equals("--token")
-                      && setting.value().matches("\\d+\\.\\d+\\..+")
-                  ? new Setting(fencing, setting.value(), setting.origin())
-                  : setting);
+      given.replaceAll(setting ->
+          setting.option().longestName().equals("--token")
+                  && setting.value().matches("\\d+\\.\\d+\\..+")
+              ? new Setting(fencing, setting.value(), setting.origin())
+              : setting);
     }
   }
 
   /** Passes options that precede a subcommand on to it, as in {@code voters --url URL reset}. */
   private void moveTo(CommandLine subcommand) {
-    given.replaceAll(
-        setting -> {
-          OptionSpec option = find(subcommand, setting.option().longestName());
-          return option == null ? setting : new Setting(option, setting.value(), setting.origin());
-        });
+    given.replaceAll(setting -> {
+      OptionSpec option = find(subcommand, setting.option().longestName());
+      return option == null ? setting : new Setting(option, setting.value(), setting.origin());
+    });
   }
 
   /** Warns of options that picocli has parsed, and that hardly do what the user meant. */

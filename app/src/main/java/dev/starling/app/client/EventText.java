@@ -105,12 +105,11 @@ public final class EventText {
   /** Lists the fields of an unknown event type, which a newer node may send. */
   private static String fields(Map<String, @Nullable Object> event) {
     StringBuilder text = new StringBuilder();
-    event.forEach(
-        (name, value) -> {
-          if (!name.equals("at") && !name.equals("type")) {
-            text.append(text.isEmpty() ? "" : " ").append(name).append('=').append(value);
-          }
-        });
+    event.forEach((name, value) -> {
+      if (!name.equals("at") && !name.equals("type")) {
+        text.append(text.isEmpty() ? "" : " ").append(name).append('=').append(value);
+      }
+    });
     return text.toString();
   }
 }

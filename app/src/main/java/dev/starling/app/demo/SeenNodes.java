@@ -23,12 +23,11 @@ final class SeenNodes {
     if (known == null) {
       throw new IllegalArgumentException(observer + " is not a node of this demo");
     }
-    seen.forEach(
-        (node, rttMillis) -> {
-          if (nodes.contains(node)) {
-            known.put(node, rttMillis);
-          }
-        });
+    seen.forEach((node, rttMillis) -> {
+      if (nodes.contains(node)) {
+        known.put(node, rttMillis);
+      }
+    });
   }
 
   List<String> nodes() {

@@ -385,13 +385,12 @@ public final class Doctor {
   private static Voters toVoters(Value answer) {
     List<Voters.Voter> seats =
         answer.get("seats").asList(Value.class).stream()
-            .map(
-                seat ->
-                    new Voters.Voter(
-                        seat.text("node"),
-                        seat.text("state").equals("present")
-                            ? Voters.Voter.State.PRESENT
-                            : Voters.Voter.State.MISSING))
+            .map(seat ->
+                new Voters.Voter(
+                    seat.text("node"),
+                    seat.text("state").equals("present")
+                        ? Voters.Voter.State.PRESENT
+                        : Voters.Voter.State.MISSING))
             .toList();
     return new Voters(
         answer.get("wanted").as(Integer.class),

@@ -58,11 +58,11 @@ class BalancedBasesTest {
   /** The old process of a reload closes its sockets, and only the right server name passes. */
   private static final String STRICTER =
       """
-        tcp-request inspect-delay 30s
-        tcp-request content reject unless { req.ssl_sni localhost }
-    global
-        hard-stop-after 200ms
-    """;
+          tcp-request inspect-delay 30s
+          tcp-request content reject unless { req.ssl_sni localhost }
+      global
+          hard-stop-after 200ms
+      """;
 
   private record Flow(String from, String to, Priority priority) {}
 
@@ -110,14 +110,13 @@ class BalancedBasesTest {
     Swarm swarm = open(builder.start());
     swarm
         .comms()
-        .onMessage(
-            message -> {
-              List<Integer> numbers = handledOf(new Flow(message.from(), name, message.priority()));
-              Integer number = message.body().as(Integer.class);
-              if (!message.redelivered() || !numbers.contains(number)) {
-                numbers.add(number);
-              }
-            });
+        .onMessage(message -> {
+          List<Integer> numbers = handledOf(new Flow(message.from(), name, message.priority()));
+          Integer number = message.body().as(Integer.class);
+          if (!message.redelivered() || !numbers.contains(number)) {
+            numbers.add(number);
+          }
+        });
     swarm.awaitReady(MINUTE);
     running.put(name, swarm);
     return swarm;
@@ -133,16 +132,15 @@ class BalancedBasesTest {
 
   /** Stores an order on each running base, and a report for each base on the truck. */
   private void storeOrders() {
-    running.forEach(
-        (from, swarm) -> {
-          for (String to : from.equals(TRUCK) ? BASES : List.of(TRUCK)) {
-            swarm
-                .outbox()
-                .send(to, next(from, to, Priority.CRITICAL), Duration.ofHours(1))
-                .toCompletableFuture()
-                .join();
-          }
-        });
+    running.forEach((from, swarm) -> {
+      for (String to : from.equals(TRUCK) ? BASES : List.of(TRUCK)) {
+        swarm
+            .outbox()
+            .send(to, next(from, to, Priority.CRITICAL), Duration.ofHours(1))
+            .toCompletableFuture()
+            .join();
+      }
+    });
   }
 
   private static void during(Callable<?> change, Runnable traffic) throws Exception {

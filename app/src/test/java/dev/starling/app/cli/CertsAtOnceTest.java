@@ -124,14 +124,13 @@ class CertsAtOnceTest {
   void threadsMakeOneAuthorityAndLoseNoRevocation() throws Exception {
     List<Callable<Path>> tasks =
         IntStream.range(0, 8)
-            .<Callable<Path>>mapToObj(
-                i ->
-                    () -> {
-                      PrivateAuthority authority = PrivateAuthority.open(certs);
-                      authority.issue(i + "@f", List.of(), Duration.ofDays(1));
-                      authority.revoke(i + "@f");
-                      return authority.certificate();
-                    })
+            .<Callable<Path>>mapToObj(i ->
+                () -> {
+                  PrivateAuthority authority = PrivateAuthority.open(certs);
+                  authority.issue(i + "@f", List.of(), Duration.ofDays(1));
+                  authority.revoke(i + "@f");
+                  return authority.certificate();
+                })
             .toList();
     ExecutorService threads = Executors.newCachedThreadPool();
     try {

@@ -44,12 +44,11 @@ class CliPageTest {
         Cli.commandLine(Map.of()).setUsageHelpAutoWidth(false).setUsageHelpWidth(100);
     StringBuilder commands = new StringBuilder();
     root.getSubcommands()
-        .forEach(
-            (name, command) -> {
-              if (!name.equals("generate-completion")) {
-                commands.append(section("`starling " + name + "`", usage(command)));
-              }
-            });
+        .forEach((name, command) -> {
+          if (!name.equals("generate-completion")) {
+            commands.append(section("`starling " + name + "`", usage(command)));
+          }
+        });
     return HEAD
         + section("Exit codes", help(root).exitCodeList())
         + section("Shared options", String.join("\n", sharedOptions.values()))
@@ -82,12 +81,11 @@ class CliPageTest {
     String synopsis = help.synopsis(0).replace(" [OPTIONS]", "").strip();
     StringBuilder text = new StringBuilder(synopsis + groups + "\n");
     text.append(help.description()).append(help.parameterList()).append(list(help, own));
-    sections.forEach(
-        (heading, options) -> {
-          String first = firstCommandBySection.putIfAbsent(heading, spec.qualifiedName());
-          text.append('\n').append(heading);
-          text.append(first == null ? ":\n" + list(help, options) : ": as in " + first + ".\n");
-        });
+    sections.forEach((heading, options) -> {
+      String first = firstCommandBySection.putIfAbsent(heading, spec.qualifiedName());
+      text.append('\n').append(heading);
+      text.append(first == null ? ":\n" + list(help, options) : ": as in " + first + ".\n");
+    });
     text.append(help.footer());
     command.getSubcommands().values().forEach(sub -> text.append('\n').append(usage(sub)));
     return text.toString();

@@ -246,12 +246,9 @@ class ManifestsTest {
             "startupProbe", "/health/live",
             "livenessProbe", "/health/live",
             "readinessProbe", "/health/ready")
-        .forEach(
-            (probe, path) ->
-                assertEquals(
-                    Map.of("path", path, "port", "http"),
-                    map(container, probe).get("httpGet"),
-                    probe));
+        .forEach((probe, path) ->
+            assertEquals(
+                Map.of("path", path, "port", "http"), map(container, probe).get("httpGet"), probe));
     int voters = Integer.parseInt(environmentOf(container).get("STARLING_VOTERS"));
     int replicas = (Integer) Objects.requireNonNull(map(set, "spec").get("replicas"));
     assertTrue(voters >= 3 && voters <= replicas, voters + " of " + replicas);
@@ -311,10 +308,9 @@ class ManifestsTest {
       Map<?, ?> services, String service, Map<String, String> given) {
     Map<String, String> environment = new LinkedHashMap<>();
     map(services, service, "environment")
-        .forEach(
-            (name, value) ->
-                environment.put(
-                    (String) name, filledIn((String) value, "\\$\\{(\\w+)(?::\\?[^}]*)?}", given)));
+        .forEach((name, value) ->
+            environment.put(
+                (String) name, filledIn((String) value, "\\$\\{(\\w+)(?::\\?[^}]*)?}", given)));
     return environment;
   }
 
@@ -384,9 +380,8 @@ class ManifestsTest {
   private static String filledIn(String value, String reference, Map<String, String> known) {
     return Pattern.compile(reference)
         .matcher(value)
-        .replaceAll(
-            found ->
-                Objects.requireNonNull(known.get(found.group(1)), "not known: " + found.group(1)));
+        .replaceAll(found ->
+            Objects.requireNonNull(known.get(found.group(1)), "not known: " + found.group(1)));
   }
 
   private static Map<String, String> environmentOf(Map<?, ?> container) {

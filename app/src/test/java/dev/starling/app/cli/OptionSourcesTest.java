@@ -68,12 +68,10 @@ class OptionSourcesTest {
             .toList());
     command
         .getSubcommands()
-        .forEach(
-            (name, sub) ->
-                all.putAll(
-                    commands(
-                        sub,
-                        Stream.concat(Stream.of(path), Stream.of(name)).toArray(String[]::new))));
+        .forEach((name, sub) ->
+            all.putAll(
+                commands(
+                    sub, Stream.concat(Stream.of(path), Stream.of(name)).toArray(String[]::new))));
     return all;
   }
 

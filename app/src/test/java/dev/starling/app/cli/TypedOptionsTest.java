@@ -175,9 +175,8 @@ class TypedOptionsTest {
             "--tag-filter=a", "--tag-filter has no effect without --strategy tailscale",
             "--strategy=none --hosts=a@h", "--hosts has no effect without --strategy epmd",
             "--raw-topology=dns\thosts=a@h", "--raw-topology: hosts has no effect on dns")
-        .forEach(
-            (options, warning) ->
-                assertEquals("starling: " + warning + "\n", warningsOf(options.split(" ", -1))));
+        .forEach((options, warning) ->
+            assertEquals("starling: " + warning + "\n", warningsOf(options.split(" ", -1))));
     assertEquals("", warningsOf("--fsync=os", "--data-dir=d", "--hosts=a@h", "--gossip-port=1"));
   }
 

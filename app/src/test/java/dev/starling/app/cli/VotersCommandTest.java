@@ -184,11 +184,10 @@ class VotersCommandTest {
     try (SwarmServer a = server(node -> node.quorum(Quorum.ONE))) {
       a.swarm()
           .topology()
-          .whileCommander(
-              term -> {
-                runs.countDown();
-                mayEnd.acquireUninterruptibly();
-              });
+          .whileCommander(term -> {
+            runs.countDown();
+            mayEnd.acquireUninterruptibly();
+          });
       runs.await();
 
       assertEquals(

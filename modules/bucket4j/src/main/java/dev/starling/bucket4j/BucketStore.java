@@ -81,14 +81,13 @@ final class BucketStore {
       String bucket, Function<Optional<byte[]>, Verdict<byte[], R>> rule) {
     long startNanos = System.nanoTime();
     return map.decideAsync(MapKeys.of(bucket), timeout, rule)
-        .handle(
-            (result, failure) -> {
-              if (failure != null) {
-                throw new CompletionException(
-                    failure instanceof RuntimeException e ? translate(e, startNanos) : failure);
-              }
-              return result;
-            });
+        .handle((result, failure) -> {
+          if (failure != null) {
+            throw new CompletionException(
+                failure instanceof RuntimeException e ? translate(e, startNanos) : failure);
+          }
+          return result;
+        });
   }
 
   /** Returns the exception by which users of Bucket4j know a timeout, if no answer has come. */

@@ -43,12 +43,11 @@ class RealNodesTest {
     for (Optimization each : List.of(Optimization.NONE_OPTIMIZED, Optimizations.batching())) {
       List<AsyncBucketProxy> buckets =
           managers.stream()
-              .map(
-                  manager ->
-                      manager
-                          .builder()
-                          .withOptimization(each)
-                          .build("acme", () -> completedFuture(LIMIT)))
+              .map(manager ->
+                  manager
+                      .builder()
+                      .withOptimization(each)
+                      .build("acme", () -> completedFuture(LIMIT)))
               .toList();
       List<CompletableFuture<Boolean>> decisions =
           IntStream.range(0, 90).mapToObj(i -> buckets.get(i % 3).tryConsume(1)).toList();

@@ -233,11 +233,9 @@ final class Depot {
     }
 
     void tag(String value) {
-      step(
-          (any, now) ->
-              core.labels()
-                  .announce(
-                      now, core.labels().snapshot().own().with(LabelKind.TAG, "state", value)));
+      step((any, now) ->
+          core.labels()
+              .announce(now, core.labels().snapshot().own().with(LabelKind.TAG, "state", value)));
     }
 
     @Nullable NodeStatus statusOf(Vehicle vehicle) {
@@ -264,10 +262,8 @@ final class Depot {
 
     private void accept(String node, long process, Consumer<Message> receiver) {
       receivers.put(node, receiver);
-      step(
-          (any, now) ->
-              core.sessions()
-                  .handleConnected(now, new ConnectedPeer(node, process, true, true, 0)));
+      step((any, now) ->
+          core.sessions().handleConnected(now, new ConnectedPeer(node, process, true, true, 0)));
     }
 
     private void receive(String from, Message message) {
@@ -284,9 +280,8 @@ final class Depot {
       after(
           MILLI_NANOS,
           () ->
-              step(
-                  (any, now) ->
-                      core.connector().handleDialFailed(now, node, DialFailure.NAME_GONE, "gone")));
+              step((any, now) ->
+                  core.connector().handleDialFailed(now, node, DialFailure.NAME_GONE, "gone")));
     }
 
     @Override

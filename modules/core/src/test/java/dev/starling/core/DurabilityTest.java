@@ -123,21 +123,18 @@ class DurabilityTest {
 
   private void joinPeer() {
     bench.connect(PEER, 3);
-    bench.input(
-        (core, now) ->
-            core.sessions()
-                .handleMessage(
-                    now,
-                    PEER,
-                    new SessionMessage.Hello(3, OptionalLong.empty(), "test", List.of("overlay"))));
-    bench.input(
-        (core, now) ->
-            core.sessions()
-                .handleMessage(
-                    now,
-                    PEER,
-                    new OverlayMessage.State(
-                        true, VersionVector.EMPTY, 0, bench.now().epochMillis())));
+    bench.input((core, now) ->
+        core.sessions()
+            .handleMessage(
+                now,
+                PEER,
+                new SessionMessage.Hello(3, OptionalLong.empty(), "test", List.of("overlay"))));
+    bench.input((core, now) ->
+        core.sessions()
+            .handleMessage(
+                now,
+                PEER,
+                new OverlayMessage.State(true, VersionVector.EMPTY, 0, bench.now().epochMillis())));
     bench.settle();
   }
 
@@ -146,18 +143,17 @@ class DurabilityTest {
     OverlayKey key = new OverlayKey(OverlayKind.ENTITY, id);
     Write<OverlayKey, Value.Dictionary> write =
         new Write<>(new Dot(THEIRS, counter), 5, key, value(text));
-    bench.input(
-        (core, now) ->
-            core.sessions()
-                .handleMessage(
-                    now,
-                    PEER,
-                    new OverlayMessage.Changes(
-                        counter,
-                        false,
-                        new Delta<>(
-                            List.of(new Delta.Span(THEIRS, counter - 1, counter)),
-                            List.of(new Delta.Entry<>(key, List.of(), List.of(write)))))));
+    bench.input((core, now) ->
+        core.sessions()
+            .handleMessage(
+                now,
+                PEER,
+                new OverlayMessage.Changes(
+                    counter,
+                    false,
+                    new Delta<>(
+                        List.of(new Delta.Span(THEIRS, counter - 1, counter)),
+                        List.of(new Delta.Entry<>(key, List.of(), List.of(write)))))));
     bench.settle();
   }
 

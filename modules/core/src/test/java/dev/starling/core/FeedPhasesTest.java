@@ -118,10 +118,9 @@ class FeedPhasesTest implements StateJournal {
   }
 
   private void write() {
-    bench.input(
-        (core, now) ->
-            core.overlay()
-                .put(now, OverlayKind.ENTITY, "e", Value.map(Map.of()), WriteCallback.IGNORED));
+    bench.input((core, now) ->
+        core.overlay()
+            .put(now, OverlayKind.ENTITY, "e", Value.map(Map.of()), WriteCallback.IGNORED));
     bench.settle();
     runDisk();
   }
@@ -131,11 +130,10 @@ class FeedPhasesTest implements StateJournal {
     List<String> sent =
         bench.sent.subList(read, bench.sent.size()).stream()
             .filter(each -> each.message() instanceof FeedMessage)
-            .map(
-                each ->
-                    each.message().getClass().getSimpleName().toLowerCase(Locale.ROOT)
-                        + " "
-                        + each.to())
+            .map(each ->
+                each.message().getClass().getSimpleName().toLowerCase(Locale.ROOT)
+                    + " "
+                    + each.to())
             .toList();
     read = bench.sent.size();
     assertEquals(List.of(expected), sent);

@@ -95,9 +95,8 @@ class FleetRightsTest {
         largest =
             Math.max(
                 largest,
-                allocation(
-                    () ->
-                        base.input((core, now) -> core.sessions().handleDisconnected(now, node))));
+                allocation(() ->
+                    base.input((core, now) -> core.sessions().handleDisconnected(now, node))));
       }
       largest = Math.max(largest, allocation(() -> base.stall(Duration.ofMillis(1))));
     }

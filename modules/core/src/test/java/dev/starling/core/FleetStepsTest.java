@@ -52,13 +52,12 @@ class FleetStepsTest {
     Map<String, Long> few = largestSteps.apply(400);
     Map<String, Long> many = largestSteps.apply(4_000);
     List<String> grown = new ArrayList<>();
-    few.forEach(
-        (event, bytes) -> {
-          long ofMany = Objects.requireNonNull(many.get(event));
-          if (ofMany > 2 * bytes) {
-            grown.add(event + ": " + bytes + " and " + ofMany + " bytes");
-          }
-        });
+    few.forEach((event, bytes) -> {
+      long ofMany = Objects.requireNonNull(many.get(event));
+      if (ofMany > 2 * bytes) {
+        grown.add(event + ": " + bytes + " and " + ofMany + " bytes");
+      }
+    });
     assertEquals(List.of(), grown);
   }
 
@@ -315,10 +314,8 @@ class FleetStepsTest {
     List<SendOutcome> order() {
       List<SendOutcome> outcomes = new ArrayList<>();
       for (Vehicle vehicle : depot.vehicles) {
-        first.step(
-            (core, now) ->
-                core.comms()
-                    .send(now, vehicle.name, Value.of(1), Priority.CRITICAL, outcomes::add));
+        first.step((core, now) ->
+            core.comms().send(now, vehicle.name, Value.of(1), Priority.CRITICAL, outcomes::add));
       }
       return outcomes;
     }

@@ -101,17 +101,15 @@ class SessionTest {
 
   @Test
   void aDiscoveredNodeIsDialedWithPausesAfterShortConnections() {
-    bench.input(
-        (core, now) ->
-            core.connector().handleDiscovered(now, "epmd", 1_024, B, Duration.ofHours(1)));
+    bench.input((core, now) ->
+        core.connector().handleDiscovered(now, "epmd", 1_024, B, Duration.ofHours(1)));
     bench.settle();
     for (int i = 0; i < 20; i++) {
       int dialsBefore = bench.dials.size();
       bench.connect(B, 1);
       bench.disconnected(B);
-      bench.input(
-          (core, now) ->
-              core.connector().handleDiscovered(now, "epmd", 1_024, B, Duration.ofHours(1)));
+      bench.input((core, now) ->
+          core.connector().handleDiscovered(now, "epmd", 1_024, B, Duration.ofHours(1)));
       bench.settle();
       assertEquals(dialsBefore, bench.dials.size(), "no pause before dial " + (i + 2));
       bench.advance(Duration.ofSeconds(61));
@@ -149,9 +147,8 @@ class SessionTest {
   void aFullListAcceptsNoMemberAndDialsWithPauses() {
     CoreBench full = new CoreBench(withMaxMembers(1));
     full.join(B, 1);
-    full.input(
-        (core, now) ->
-            core.connector().handleDiscovered(now, "epmd", 1_024, C, Duration.ofHours(1)));
+    full.input((core, now) ->
+        core.connector().handleDiscovered(now, "epmd", 1_024, C, Duration.ofHours(1)));
     full.settle();
     full.disconnects.clear();
     int dials = 0;
@@ -205,9 +202,8 @@ class SessionTest {
     bench.forgetCalls();
 
     bench.disconnected(B);
-    bench.input(
-        (core, now) ->
-            core.connector().handleDiscovered(now, "gossip", 256, C, Duration.ofHours(1)));
+    bench.input((core, now) ->
+        core.connector().handleDiscovered(now, "gossip", 256, C, Duration.ofHours(1)));
     bench.advance(Duration.ofMinutes(5));
     assertEquals(List.of(), bench.dials);
     bench.connect(C, 1);

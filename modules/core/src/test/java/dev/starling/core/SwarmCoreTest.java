@@ -37,9 +37,8 @@ class SwarmCoreTest {
 
   @Test
   void aDiscoveredNodeIsDialedImmediately() {
-    bench.input(
-        (core, now) ->
-            core.connector().handleDiscovered(now, "gossip", 256, B, Duration.ofSeconds(30)));
+    bench.input((core, now) ->
+        core.connector().handleDiscovered(now, "gossip", 256, B, Duration.ofSeconds(30)));
     bench.settle();
 
     assertEquals(List.of(B), bench.dials);
@@ -47,10 +46,9 @@ class SwarmCoreTest {
 
   @Test
   void theNodeItselfIsNotDialed() {
-    bench.input(
-        (core, now) ->
-            core.connector()
-                .handleDiscovered(now, "gossip", 256, CoreBench.SELF, Duration.ofSeconds(30)));
+    bench.input((core, now) ->
+        core.connector()
+            .handleDiscovered(now, "gossip", 256, CoreBench.SELF, Duration.ofSeconds(30)));
     bench.settle();
 
     assertEquals(List.of(), bench.dials);
@@ -237,13 +235,12 @@ class SwarmCoreTest {
     bench.advance(Duration.ofMillis(1));
     RosterEntry restarted =
         new RosterEntry(B, 2, 2_000, false, "", null, RosterEntry.State.HEALTHY, null);
-    bench.input(
-        (core, now) ->
-            assertTrue(
-                core.monitor()
-                    .indirect()
-                    .listed()
-                    .handleEntry(now, restarted, "relay@127.0.0.1", now.nanos(), now.nanos())));
+    bench.input((core, now) ->
+        assertTrue(
+            core.monitor()
+                .indirect()
+                .listed()
+                .handleEntry(now, restarted, "relay@127.0.0.1", now.nanos(), now.nanos())));
 
     bench.dialFailed(B, DialFailure.REFUSED);
 
@@ -261,9 +258,8 @@ class SwarmCoreTest {
     assertEquals(List.of(B), bench.dials);
     MemberRecord record =
         new MemberRecord(B, 2_000, 2, 1, null, LongList.EMPTY, LongList.EMPTY, false);
-    bench.input(
-        (core, now) ->
-            assertTrue(core.monitor().indirect().handlePath(now, record, relay, now.nanos())));
+    bench.input((core, now) ->
+        assertTrue(core.monitor().indirect().handlePath(now, record, relay, now.nanos())));
 
     bench.dialFailed(B, DialFailure.REFUSED);
     bench.input((core, now) -> core.monitor().indirect().handlePathLost(now, B));
@@ -308,9 +304,8 @@ class SwarmCoreTest {
   @Test
   void aNodeThatLeavesIsDownAndForgottenImmediately() {
     bench.join(B, 1);
-    bench.input(
-        (core, now) ->
-            core.connector().handleDiscovered(now, "gossip", 256, B, Duration.ofSeconds(30)));
+    bench.input((core, now) ->
+        core.connector().handleDiscovered(now, "gossip", 256, B, Duration.ofSeconds(30)));
     bench.forgetCalls();
 
     bench.receive(B, new SessionMessage.Leave());
@@ -331,9 +326,8 @@ class SwarmCoreTest {
   void aNodeThatLeftIsDialedIfItIsDiscoveredAgain() {
     bench.join(B, 1);
     bench.receive(B, new SessionMessage.Leave());
-    bench.input(
-        (core, now) ->
-            core.connector().handleDiscovered(now, "gossip", 256, B, Duration.ofSeconds(30)));
+    bench.input((core, now) ->
+        core.connector().handleDiscovered(now, "gossip", 256, B, Duration.ofSeconds(30)));
     bench.advance(SECOND);
 
     assertEquals(List.of(B), bench.dials);

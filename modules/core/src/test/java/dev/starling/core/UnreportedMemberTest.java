@@ -14,9 +14,8 @@ class UnreportedMemberTest {
   @Test
   void aMemberStaysWhenGossipNoLongerReportsItAndThenFails() {
     CoreBench bench = new CoreBench();
-    bench.input(
-        (core, now) ->
-            core.connector().handleDiscovered(now, "gossip", 1, B, Duration.ofSeconds(30)));
+    bench.input((core, now) ->
+        core.connector().handleDiscovered(now, "gossip", 1, B, Duration.ofSeconds(30)));
     bench.settle();
     assertEquals(List.of(B), bench.dials);
     bench.join(B, 1);

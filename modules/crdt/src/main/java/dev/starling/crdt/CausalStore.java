@@ -417,18 +417,17 @@ public final class CausalStore<K, V> {
 
   /** Passes the newest write of each key to {@code action}, in no particular order. */
   public void forEach(Consumer<Write<K, V>> action) {
-    live.forEachGroup(
-        group -> {
-          if (group instanceof Bucket bucket) {
-            for (Leaf leaf : bucket.leaves) {
-              if (newest(bucket.leaves, leaf.key) == leaf) {
-                action.accept(write(leaf));
-              }
-            }
-          } else {
-            action.accept(write((Leaf) group));
+    live.forEachGroup(group -> {
+      if (group instanceof Bucket bucket) {
+        for (Leaf leaf : bucket.leaves) {
+          if (newest(bucket.leaves, leaf.key) == leaf) {
+            action.accept(write(leaf));
           }
-        });
+        }
+      } else {
+        action.accept(write((Leaf) group));
+      }
+    });
   }
 
   /**

@@ -277,11 +277,10 @@ final class Recovery {
         .flatMap(renamed -> Stream.ofNullable(FileName.parse(renamed.group(1))))
         .max(Comparator.comparing(FileName::generation))
         .filter(snapshot -> lastSetAside(snapshot) == null)
-        .ifPresent(
-            snapshot -> {
-              noteMissing(snapshot);
-              noteMissing(FileName.of(FileKind.LOG, snapshot.generation()));
-            });
+        .ifPresent(snapshot -> {
+          noteMissing(snapshot);
+          noteMissing(FileName.of(FileKind.LOG, snapshot.generation()));
+        });
   }
 
   private void noteMissing(FileName name) {

@@ -21,10 +21,8 @@ public record RecoveryReport(
   /** Returns whether the files show no loss of records. */
   public boolean isComplete() {
     return findings.stream()
-        .allMatch(
-            finding ->
-                finding.kind() == Finding.Kind.NOT_CLOSED
-                    || finding.kind() == Finding.Kind.REPAIRED);
+        .allMatch(finding ->
+            finding.kind() == Finding.Kind.NOT_CLOSED || finding.kind() == Finding.Kind.REPAIRED);
   }
 
   @Override

@@ -19,11 +19,10 @@ final class Salvage {
     this.storage = storage;
     this.names =
         Recovery.list(storage).stream()
-            .filter(
-                name ->
-                    name.isLive()
-                        || name.numberSetAside(Recovery.DAMAGED) > 0
-                        || name.numberSetAside(Recovery.CUT) > 0)
+            .filter(name ->
+                name.isLive()
+                    || name.numberSetAside(Recovery.DAMAGED) > 0
+                    || name.numberSetAside(Recovery.CUT) > 0)
             .toList();
   }
 

@@ -71,12 +71,11 @@ final class BuiltProperties implements BeanFactoryPostProcessor {
     if (HttpAddress.of(environment).orElse("").isEmpty()) {
       present.remove(HttpAddress.PROPERTY); // With or without the bean, nothing is served.
     }
-    present.forEach(
-        (name, isOn) -> {
-          if (!built.getOrDefault(name, isOn).equals(isOn)) {
-            LOG.log(System.Logger.Level.WARNING, warning(name, isOn));
-          }
-        });
+    present.forEach((name, isOn) -> {
+      if (!built.getOrDefault(name, isOn).equals(isOn)) {
+        LOG.log(System.Logger.Level.WARNING, warning(name, isOn));
+      }
+    });
   }
 
   private static String warning(String name, boolean isOn) {

@@ -136,11 +136,10 @@ final class PropertyCheck {
     int size = name.getNumberOfElements();
     ConfigurationPropertyName whole = name.isNumericIndex(size - 1) ? name.chop(size - 1) : name;
     return known.entrySet().stream()
-        .anyMatch(
-            each ->
-                each.getKey().equals(whole)
-                    || (each.getValue() && each.getKey().isAncestorOf(name))
-                    || (isVariable && letters(each.getKey()).equals(letters(whole))));
+        .anyMatch(each ->
+            each.getKey().equals(whole)
+                || (each.getValue() && each.getKey().isAncestorOf(name))
+                || (isVariable && letters(each.getKey()).equals(letters(whole))));
   }
 
   /** Returns a warning for each property that has no effect with the others. */
@@ -153,12 +152,11 @@ final class PropertyCheck {
         warnings.add(name + " has no effect without " + String.join(" or ", needs));
       }
     }
-    YIELDS_TO.forEach(
-        (name, other) -> {
-          if (isSet(name) && isSet(other)) {
-            warnings.add(name + " has no effect beside " + other);
-          }
-        });
+    YIELDS_TO.forEach((name, other) -> {
+      if (isSet(name) && isSet(other)) {
+        warnings.add(name + " has no effect beside " + other);
+      }
+    });
     for (String option : discovery.unusedOptions()) {
       warnings.add(
           "%s has no effect unless starling.discovery.strategies has %s"

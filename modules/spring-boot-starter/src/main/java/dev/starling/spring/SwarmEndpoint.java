@@ -98,24 +98,22 @@ public final class SwarmEndpoint {
         commander == null ? null : commander.token().toString(),
         swarm.topology().quorum(),
         swarm.monitor().all().stream()
-            .map(
-                each ->
-                    new Member(
-                        each.node(),
-                        each.kind().name().toLowerCase(Locale.ROOT),
-                        each.status().name().toLowerCase(Locale.ROOT),
-                        each.connected(),
-                        swarm.monitor().tags(each.node())))
+            .map(each ->
+                new Member(
+                    each.node(),
+                    each.kind().name().toLowerCase(Locale.ROOT),
+                    each.status().name().toLowerCase(Locale.ROOT),
+                    each.connected(),
+                    swarm.monitor().tags(each.node())))
             .toList(),
         swarm.problems().stream()
-            .map(
-                each ->
-                    new Report(
-                        each.sinceMillis(),
-                        each.kind(),
-                        each.subject(),
-                        Advice.of(each.text()),
-                        each.code()))
+            .map(each ->
+                new Report(
+                    each.sinceMillis(),
+                    each.kind(),
+                    each.subject(),
+                    Advice.of(each.text()),
+                    each.code()))
             .toList(),
         swarm.monitor().tags(swarm.self().name()),
         swarm.topics(),

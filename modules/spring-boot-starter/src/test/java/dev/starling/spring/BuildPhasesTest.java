@@ -204,9 +204,8 @@ class BuildPhasesTest {
       String conditional = Conditional.class.getName();
       Stream.concat(Stream.of(type), type.getAnnotatedMethods(conditional).stream())
           .flatMap(each -> each.getAnnotations().stream(conditional))
-          .flatMap(
-              annotation ->
-                  Stream.of(annotation.asMap(MergedAnnotation.Adapt.CLASS_TO_STRING).get("value")))
+          .flatMap(annotation ->
+              Stream.of(annotation.asMap(MergedAnnotation.Adapt.CLASS_TO_STRING).get("value")))
           .flatMap(names -> Stream.of((String[]) names))
           .map(name -> name.substring(name.lastIndexOf('.') + 1))
           .forEach(conditions::add);

@@ -192,11 +192,10 @@ class CacheViewTest {
     Cache shared = a.cache();
     assertNull(shared.get(2));
     assertNull(shared.get(3));
-    elsewhere(
-        () -> {
-          List.of(2, 3).forEach(b.prices::evict);
-          assertNull(shared.get(3));
-        });
+    elsewhere(() -> {
+      List.of(2, 3).forEach(b.prices::evict);
+      assertNull(shared.get(3));
+    });
     shared.putIfAbsent(2, "old");
     shared.put(3, "old");
     assertEquals("null null", a.cached(2) + " " + a.cached(3), "with one that threads share");
@@ -209,29 +208,27 @@ class CacheViewTest {
 
   @Test
   void aTransactionReadsTheStateOfItsBeginning() {
-    transaction.executeWithoutResult(
-        status -> {
-          elsewhere(() -> b.prices.evict(1));
-          a.prices.read(1, () -> "old");
-          assertNull(a.cached(1));
-          a.prices.readOnce(1, () -> "old");
-          assertNull(a.cached(1));
-        });
+    transaction.executeWithoutResult(status -> {
+      elsewhere(() -> b.prices.evict(1));
+      a.prices.read(1, () -> "old");
+      assertNull(a.cached(1));
+      a.prices.readOnce(1, () -> "old");
+      assertNull(a.cached(1));
+    });
   }
 
   @Test
   void othersEvictAfterTheCommit() {
     fillBoth(1);
     fillBoth(2);
-    transaction.executeWithoutResult(
-        status -> {
-          a.prices.evict(1);
-          a.prices.write(2, () -> "new");
-          assertEquals("new", a.prices.read(1, () -> "new"), "it reads its own write");
-          assertEquals("null null", a.cached(1) + " " + a.cached(2), "which no other thread sees");
-          assertEquals("old old", b.cached(1) + " " + b.cached(2));
-          elsewhere(() -> List.of(1, 2).forEach(key -> a.prices.read(key, () -> "old")));
-        });
+    transaction.executeWithoutResult(status -> {
+      a.prices.evict(1);
+      a.prices.write(2, () -> "new");
+      assertEquals("new", a.prices.read(1, () -> "new"), "it reads its own write");
+      assertEquals("null null", a.cached(1) + " " + a.cached(2), "which no other thread sees");
+      assertEquals("old old", b.cached(1) + " " + b.cached(2));
+      elsewhere(() -> List.of(1, 2).forEach(key -> a.prices.read(key, () -> "old")));
+    });
     assertEquals("null new", a.cached(1) + " " + a.cached(2));
     assertEquals("null null", b.cached(1) + " " + b.cached(2));
   }
@@ -239,21 +236,19 @@ class CacheViewTest {
   @Test
   void aRollbackReachesOthersOnlyIfAnInnerTransactionMayHaveCommitted() {
     fillBoth(1);
-    transaction.executeWithoutResult(
-        status -> {
-          a.prices.write(1, () -> "new");
-          status.setRollbackOnly();
-        });
+    transaction.executeWithoutResult(status -> {
+      a.prices.write(1, () -> "new");
+      status.setRollbackOnly();
+    });
     assertEquals("null old", a.cached(1) + " " + b.cached(1));
 
     var inner =
         new TransactionTemplate(Objects.requireNonNull(transaction.getTransactionManager()));
     inner.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
-    transaction.executeWithoutResult(
-        status -> {
-          a.prices.write(1, () -> Objects.requireNonNull(inner.execute(any -> "new")));
-          status.setRollbackOnly();
-        });
+    transaction.executeWithoutResult(status -> {
+      a.prices.write(1, () -> Objects.requireNonNull(inner.execute(any -> "new")));
+      status.setRollbackOnly();
+    });
     assertEquals("null null", a.cached(1) + " " + b.cached(1));
   }
 
@@ -275,11 +270,10 @@ class CacheViewTest {
             inner.executeWithoutResult(any -> a.prices.evict(1));
           }
         };
-    transaction.executeWithoutResult(
-        status -> {
-          TransactionSynchronizationManager.registerSynchronization(early);
-          status.setRollbackOnly();
-        });
+    transaction.executeWithoutResult(status -> {
+      TransactionSynchronizationManager.registerSynchronization(early);
+      status.setRollbackOnly();
+    });
     assertNull(b.cached(1));
   }
 
@@ -293,12 +287,11 @@ class CacheViewTest {
     ProxyFactory proxy = new ProxyFactory(new Prices());
     proxy.addAdvice(caching);
     b.prices.read(1, () -> "old");
-    transaction.executeWithoutResult(
-        status -> {
-          List.of(1, 2).forEach(key -> ((Prices) proxy.getProxy()).read(key, () -> "old"));
-          assertNull(a.cached(1));
-          elsewhere(() -> b.prices.evict(2));
-        });
+    transaction.executeWithoutResult(status -> {
+      List.of(1, 2).forEach(key -> ((Prices) proxy.getProxy()).read(key, () -> "old"));
+      assertNull(a.cached(1));
+      elsewhere(() -> b.prices.evict(2));
+    });
     assertEquals("old null old", a.cached(1) + " " + a.cached(2) + " " + b.cached(1));
   }
 

@@ -72,22 +72,21 @@ class HealthTest {
             "management.endpoint.starling.enabled=true", 403,
             "management.endpoints.enabled-by-default=true", 403,
             "management.endpoints.access.default=UNRESTRICTED", 409)
-        .forEach(
-            (property, status) -> {
-              try (var context =
-                  contexts.start(
-                      "a",
-                      all -> all.register(Probes.class),
-                      "management.endpoints.web.exposure.include=starling",
-                      property)) {
-                assertEquals(
-                    Access.UNRESTRICTED,
-                    new PropertiesEndpointAccessResolver(context.getEnvironment())
-                        .accessFor(EndpointId.of("starling"), Access.READ_ONLY));
-                var answer = context.getBean(SwarmEndpoint.class).perform("reset-voters");
-                assertEquals(status, answer.getStatus(), property);
-              }
-            });
+        .forEach((property, status) -> {
+          try (var context =
+              contexts.start(
+                  "a",
+                  all -> all.register(Probes.class),
+                  "management.endpoints.web.exposure.include=starling",
+                  property)) {
+            assertEquals(
+                Access.UNRESTRICTED,
+                new PropertiesEndpointAccessResolver(context.getEnvironment())
+                    .accessFor(EndpointId.of("starling"), Access.READ_ONLY));
+            var answer = context.getBean(SwarmEndpoint.class).perform("reset-voters");
+            assertEquals(status, answer.getStatus(), property);
+          }
+        });
   }
 
   private Swarm voter(String name) {

@@ -109,11 +109,10 @@ class LeavingCachesTest {
     var leaves = start("b");
     awaitClear(stays, () -> connect(leaves));
     new TransactionTemplate(new FakeTransactions())
-        .executeWithoutResult(
-            status -> {
-              cache(leaves, "stock").evict("tea");
-              leaves.close();
-            });
+        .executeWithoutResult(status -> {
+          cache(leaves, "stock").evict("tea");
+          leaves.close();
+        });
     awaitClear(stays, () -> {});
   }
 

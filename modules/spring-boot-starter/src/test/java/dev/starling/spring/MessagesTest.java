@@ -1,17 +1,17 @@
 package dev.starling.spring;
 
-import dev.starling.core.api.SendOutcome;
-import dev.starling.swarm.Dispatch;
 import static dev.starling.spring.Contexts.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Priority;
+import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
 import dev.starling.spring.internal.node.MessageLifecycle;
 import dev.starling.spring.internal.node.SwarmLifecycle;
+import dev.starling.swarm.Dispatch;
 import dev.starling.swarm.Lease;
 import dev.starling.swarm.Swarm;
 import java.nio.file.Path;
@@ -47,19 +47,13 @@ class MessagesTest {
       CountDownLatch fresh = new CountDownLatch(1);
       swarm
           .comms()
-          .onMessage(
-              message -> {
-                if (message.priority() == Priority.HIGH) {
-                  fresh.countDown();
-                }
-              });
-      ALL.forEach(
-          i ->
-              swarm
-                  .outbox()
-                  .send(SELF, Value.of(i), Duration.ofDays(1))
-                  .toCompletableFuture()
-                  .join());
+          .onMessage(message -> {
+            if (message.priority() == Priority.HIGH) {
+              fresh.countDown();
+            }
+          });
+      ALL.forEach(i ->
+          swarm.outbox().send(SELF, Value.of(i), Duration.ofDays(1)).toCompletableFuture().join());
       swarm.comms().send(SELF, Value.NULL, Priority.HIGH);
       await("a fresh message arrives", () -> fresh.getCount() == 0);
       LockSupport.parkNanos(300_000_000);
@@ -127,19 +121,17 @@ class MessagesTest {
     CompletableFuture<Boolean> askedInDrain = new CompletableFuture<>();
     MessageLifecycle messages = context.getBean(MessageLifecycle.class);
     SwarmLifecycle node = context.getBean(SwarmLifecycle.class);
-    lease.onLost(
-        why -> {
-          askedInDrain.complete(!messages.isRunning() && node.isRunning());
-          lease.close();
-        });
+    lease.onLost(why -> {
+      askedInDrain.complete(!messages.isRunning() && node.isRunning());
+      lease.close();
+    });
     CompletableFuture<Void> begun = new CompletableFuture<>();
     swarm
         .comms()
-        .onMessage(
-            message -> {
-              begun.complete(null);
-              askedInDrain.join();
-            });
+        .onMessage(message -> {
+          begun.complete(null);
+          askedInDrain.join();
+        });
     swarm.comms().send(SELF, Value.NULL, Priority.HIGH);
     begun.join();
     context.close();
@@ -157,12 +149,11 @@ class MessagesTest {
     CompletableFuture<Void> done = new CompletableFuture<>();
     swarm
         .comms()
-        .onMessage(
-            message -> {
-              begun.complete(null);
-              swarm.lock("stock").acquireAsync(Duration.ofMinutes(1)).join().close();
-              done.complete(null);
-            });
+        .onMessage(message -> {
+          begun.complete(null);
+          swarm.lock("stock").acquireAsync(Duration.ofMinutes(1)).join().close();
+          done.complete(null);
+        });
     swarm.comms().send(SELF, Value.NULL, Priority.HIGH);
     begun.join();
     context.close();
@@ -254,14 +245,13 @@ class MessagesTest {
     other.connect(SELF).toCompletableFuture().join();
     ShutdownTest.Pool pool = context.getBean(ShutdownTest.Pool.class);
     var listed =
-        pool.submitCompletable(
-            () -> {
-              pool.awaited.join();
-              swarm.setTag("load", "0");
-              return Stream.of(swarm, other)
-                  .map(node -> !node.monitor().withTags(any -> true).isEmpty())
-                  .toList();
-            });
+        pool.submitCompletable(() -> {
+          pool.awaited.join();
+          swarm.setTag("load", "0");
+          return Stream.of(swarm, other)
+              .map(node -> !node.monitor().withTags(any -> true).isEmpty())
+              .toList();
+        });
     context.close();
     assertEquals(List.of(false, false), listed.join());
   }

@@ -78,11 +78,10 @@ class ShutdownTest {
     Leader(Swarm swarm, Orders orders) {
       swarm
           .topology()
-          .whileCommander(
-              term -> {
-                term.closeAtEnd(() -> leads = false);
-                orders.ship(() -> leads = true);
-              });
+          .whileCommander(term -> {
+            term.closeAtEnd(() -> leads = false);
+            orders.ship(() -> leads = true);
+          });
     }
 
     @Override
@@ -217,11 +216,10 @@ class ShutdownTest {
     AtomicBoolean owns = new AtomicBoolean();
     swarm
         .shards("trucks", 1)
-        .whileOwner(
-            (shard, term) -> {
-              term.closeAtEnd(() -> owns.set(false));
-              owns.set(true);
-            });
+        .whileOwner((shard, term) -> {
+          term.closeAtEnd(() -> owns.set(false));
+          owns.set(true);
+        });
     await("both run", () -> owns.get() && leader.leads);
     assertEquals(
         List.of(false, false, true),

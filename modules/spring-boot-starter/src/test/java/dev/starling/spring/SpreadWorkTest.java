@@ -110,12 +110,11 @@ class SpreadWorkTest {
         throw new IllegalStateException("expected by the test");
       }
       shards.add(shard);
-      term.closeAtEnd(
-          () -> {
-            Thread.sleep(50);
-            store.use();
-            shards.remove(shard);
-          });
+      term.closeAtEnd(() -> {
+        Thread.sleep(50);
+        store.use();
+        shards.remove(shard);
+      });
       term.sleep(Duration.ofDays(1));
     }
   }

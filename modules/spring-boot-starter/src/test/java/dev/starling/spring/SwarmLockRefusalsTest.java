@@ -203,11 +203,10 @@ class SwarmLockRefusalsTest {
             Map.entry(ByReference.class, "all calls it on this"),
             Map.entry(Inner.class, "run calls it on this"),
             Map.entry(OtherKey.class, "all calls it on this"))
-        .forEach(
-            (type, cause) -> {
-              var refusal = assertThrows(IllegalStateException.class, () -> check(type), cause);
-              assertTrue(refusal.toString().contains(cause), refusal::toString);
-            });
+        .forEach((type, cause) -> {
+          var refusal = assertThrows(IllegalStateException.class, () -> check(type), cause);
+          assertTrue(refusal.toString().contains(cause), refusal::toString);
+        });
   }
 
   @Test

@@ -137,11 +137,10 @@ class SwarmLockTest {
   @Test
   void theTransactionOfTheCallerKeepsTheLockAndChecksIt() {
     TransactionTemplate outer = new TransactionTemplate(transactions);
-    outer.executeWithoutResult(
-        status -> {
-          assertEquals(orders.hurry("kept"), orders.hurry("kept"));
-          transactions.atEachStep = () -> assertFalse(isFree("kept"));
-        });
+    outer.executeWithoutResult(status -> {
+      assertEquals(orders.hurry("kept"), orders.hurry("kept"));
+      transactions.atEachStep = () -> assertFalse(isFree("kept"));
+    });
     assertTrue(isFree("kept"));
 
     forget();
@@ -149,13 +148,12 @@ class SwarmLockTest {
     assertThrows(
         LockException.class,
         () ->
-            outer.executeWithoutResult(
-                status -> {
-                  orders.hurry("kept");
-                  lose("kept");
-                  await("the lease ends", () -> isFree("kept"));
-                  returned.set(true);
-                }));
+            outer.executeWithoutResult(status -> {
+              orders.hurry("kept");
+              lose("kept");
+              await("the lease ends", () -> isFree("kept"));
+              returned.set(true);
+            }));
     assertTrue(returned.get(), "only the commit has failed");
     assertEquals(List.of("begin", "rollback"), transactions.steps);
     assertNotNull(orders.hurry("kept"));
@@ -188,15 +186,14 @@ class SwarmLockTest {
 
   @Test
   void nestedCallsShareALockAndSeeTheInnermost() throws Exception {
-    orders.bill(
-        () -> {
-          Token outer = CurrentLock.token();
-          assertEquals(outer, orders.bill(CurrentLock::token));
-          assertNotEquals(outer, orders.ship(1, CurrentLock::token));
-          assertEquals(outer, CurrentLock.token());
-          assertFalse(isFree("billing"));
-          return outer;
-        });
+    orders.bill(() -> {
+      Token outer = CurrentLock.token();
+      assertEquals(outer, orders.bill(CurrentLock::token));
+      assertNotEquals(outer, orders.ship(1, CurrentLock::token));
+      assertEquals(outer, CurrentLock.token());
+      assertFalse(isFree("billing"));
+      return outer;
+    });
     assertTrue(isFree("billing"));
   }
 

@@ -109,12 +109,11 @@ class TwoInstancesTest {
   private ConfigurableApplicationContext start(String name, String... more) {
     SpringApplicationBuilder builder =
         new SpringApplicationBuilder(Application.class)
-            .initializers(
-                context ->
-                    context
-                        .getBeanFactory()
-                        .registerSingleton(
-                            "epmd", (SwarmBuilderCustomizer) swarm -> swarm.epmdPort(epmdPort)))
+            .initializers(context ->
+                context
+                    .getBeanFactory()
+                    .registerSingleton(
+                        "epmd", (SwarmBuilderCustomizer) swarm -> swarm.epmdPort(epmdPort)))
             .properties(
                 "starling.name=" + name + "@127.0.0.1",
                 "starling.cookie=two-instances",
@@ -139,10 +138,9 @@ class TwoInstancesTest {
     ConfigurableApplicationContext b = start("b", "starling.voters=2");
     await(() -> health(a, "readiness").equals("UP") && health(b, "readiness").equals("UP"));
     assertEquals("b@127.0.0.1", take(a.getBean(Log.class).joined()).node());
-    await(
-        () ->
-            a.getBean(SwarmEndpoint.class).state().commander() != null
-                && b.getBean(Swarm.class).topology().voters().seats().size() == 2);
+    await(() ->
+        a.getBean(SwarmEndpoint.class).state().commander() != null
+            && b.getBean(Swarm.class).topology().voters().seats().size() == 2);
     SwarmEndpoint.State state = a.getBean(SwarmEndpoint.class).state();
     assertEquals("b@127.0.0.1", state.members().get(0).node());
     boolean isA = state.commander().equals("a@127.0.0.1");
@@ -164,14 +162,13 @@ class TwoInstancesTest {
   @Test
   void aNodeThatMayNotFoundASwarmStartsOnlyWhenItHasJoinedOne() throws Exception {
     var joining =
-        CompletableFuture.supplyAsync(
-            () ->
-                start(
-                    "a",
-                    "starling.voters=1",
-                    "starling.join-only=true",
-                    "starling.swarm=shop",
-                    "starling.discovery-grace=100ms"));
+        CompletableFuture.supplyAsync(() ->
+            start(
+                "a",
+                "starling.voters=1",
+                "starling.join-only=true",
+                "starling.swarm=shop",
+                "starling.discovery-grace=100ms"));
     warnings.await("join-only");
     assertFalse(joining.isDone());
 

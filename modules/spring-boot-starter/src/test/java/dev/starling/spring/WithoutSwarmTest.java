@@ -107,11 +107,10 @@ class WithoutSwarmTest {
         () ->
             assertThrows(
                 IllegalStateException.class, () -> term.closeAtEnd(() -> closed.add("late")));
-    term.closeAtEnd(
-        () -> {
-          CompletableFuture.runAsync(job).get(20, TimeUnit.SECONDS);
-          closed.add("gate");
-        });
+    term.closeAtEnd(() -> {
+      CompletableFuture.runAsync(job).get(20, TimeUnit.SECONDS);
+      closed.add("gate");
+    });
     term.close();
     assertEquals(List.of("late", "gate"), closed);
   }

@@ -44,14 +44,13 @@ public record Receipt(SortedMap<String, SendOutcome> outcomes, SortedSet<String>
    */
   public SortedMap<String, SendOutcome.Reason> failed() {
     SortedMap<String, SendOutcome.Reason> failed = new TreeMap<>();
-    outcomes.forEach(
-        (node, outcome) -> {
-          SendOutcome.Reason reason =
-              outcome.equals(SendOutcome.QUEUED) ? SendOutcome.Reason.EXPIRED : outcome.reason();
-          if (reason != null) {
-            failed.put(node, reason);
-          }
-        });
+    outcomes.forEach((node, outcome) -> {
+      SendOutcome.Reason reason =
+          outcome.equals(SendOutcome.QUEUED) ? SendOutcome.Reason.EXPIRED : outcome.reason();
+      if (reason != null) {
+        failed.put(node, reason);
+      }
+    });
     return failed;
   }
 }

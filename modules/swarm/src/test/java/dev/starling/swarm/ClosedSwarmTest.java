@@ -70,12 +70,11 @@ class ClosedSwarmTest {
             lock.acquire(Duration.ofMinutes(1)),
             topic.subscribe(text -> {}),
             swarm.monitor().watchTag("zone", "eu", update -> {}),
-            shards.whileOwner(
-                (shard, term) -> {
-                  swarm.setTag("polls", "");
-                  term.closeAtEnd(() -> swarm.removeTag("polls"));
-                  runs.complete(null);
-                }));
+            shards.whileOwner((shard, term) -> {
+              swarm.setTag("polls", "");
+              term.closeAtEnd(() -> swarm.removeTag("polls"));
+              runs.complete(null);
+            }));
     runs.get(60, TimeUnit.SECONDS);
 
     assertEquals(Handover.COMPLETE, swarm.leave());

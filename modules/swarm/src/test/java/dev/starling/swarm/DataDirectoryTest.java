@@ -97,16 +97,15 @@ class DataDirectoryTest {
     SharedCounter hits = a.counter("hits");
     await(hits.add(1));
     CompletableFuture<Integer> acknowledged =
-        CompletableFuture.supplyAsync(
-            () -> {
-              int count = 1;
-              CompletionStage<Void> next = hits.add(1);
-              while (hasSucceeded(next)) {
-                count++;
-                next = hits.add(1);
-              }
-              return count;
-            });
+        CompletableFuture.supplyAsync(() -> {
+          int count = 1;
+          CompletionStage<Void> next = hits.add(1);
+          while (hasSucceeded(next)) {
+            count++;
+            next = hits.add(1);
+          }
+          return count;
+        });
     a.close();
     int expected = acknowledged.get(20, TimeUnit.SECONDS);
     try (Swarm again = start("a", directory.resolve("a"))) {

@@ -71,18 +71,16 @@ class FenceTest {
     try {
       List<Future<?>> done =
           IntStream.range(0, 40)
-              .<Future<?>>mapToObj(
-                  i ->
-                      threads.submit(
-                          () ->
-                              (inFile ? fence(true) : shared)
-                                  .run(
-                                      NEW,
-                                      () -> {
-                                        assertEquals(1, running.incrementAndGet());
-                                        Thread.yield();
-                                        running.decrementAndGet();
-                                      })))
+              .<Future<?>>mapToObj(i ->
+                  threads.submit(() ->
+                      (inFile ? fence(true) : shared)
+                          .run(
+                              NEW,
+                              () -> {
+                                assertEquals(1, running.incrementAndGet());
+                                Thread.yield();
+                                running.decrementAndGet();
+                              })))
               .toList();
       for (Future<?> each : done) {
         each.get(20, TimeUnit.SECONDS);

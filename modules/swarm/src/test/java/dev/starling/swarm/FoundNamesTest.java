@@ -70,11 +70,10 @@ class FoundNamesTest {
   @Test
   void reportsNoProblemIfDiscoveryFindsTheNodeItself() throws Exception {
     try (Swarm a =
-        finding(
-            context -> {
-              context.found("a@localhost", HOLDS);
-              context.found("c@127.0.0.1", HOLDS);
-            })) {
+        finding(context -> {
+          context.found("a@localhost", HOLDS);
+          context.found("c@127.0.0.1", HOLDS);
+        })) {
       CompletionException failed =
           assertThrows(
               CompletionException.class,

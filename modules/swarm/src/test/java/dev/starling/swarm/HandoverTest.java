@@ -101,16 +101,14 @@ class HandoverTest {
       CountDownLatch ended = new CountDownLatch(1);
       swarm
           .topology()
-          .whileCommander(
-              term -> {
-                term.closeAtEnd(
-                    () -> {
-                      if (!swarm.readiness().isReady()) {
-                        ended.countDown();
-                      }
-                    });
-                System.out.println(term.token());
-              });
+          .whileCommander(term -> {
+            term.closeAtEnd(() -> {
+              if (!swarm.readiness().isReady()) {
+                ended.countDown();
+              }
+            });
+            System.out.println(term.token());
+          });
       Runtime.getRuntime().addShutdownHook(new Thread(() -> sayGoodbye(swarm, ended)));
     }
 
@@ -145,12 +143,11 @@ class HandoverTest {
     CompletableFuture<Handover> left = new CompletableFuture<>();
     second
         .shards("group", 1)
-        .whileOwner(
-            (shard, term) -> {
-              terms.add(term.token());
-              leave.await();
-              left.complete(second.leave());
-            });
+        .whileOwner((shard, term) -> {
+          terms.add(term.token());
+          leave.await();
+          left.complete(second.leave());
+        });
     Token old = next(terms);
     leave.countDown();
     assertEquals(Handover.COMPLETE, left.get(SOON.toSeconds(), TimeUnit.SECONDS));
@@ -168,12 +165,11 @@ class HandoverTest {
         start("parent", it -> it.quorum(Quorum.majorityOf(2)).lease(Duration.ofSeconds(2)));
     BlockingQueue<Token> terms = terms(parent);
     CompletableFuture<DownReason> down = new CompletableFuture<>();
-    parent.subscribe(
-        event -> {
-          if (event instanceof SwarmEvent.NodeDown gone) {
-            down.complete(gone.reason());
-          }
-        });
+    parent.subscribe(event -> {
+      if (event instanceof SwarmEvent.NodeDown gone) {
+        down.complete(gone.reason());
+      }
+    });
     Process child =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -236,11 +232,10 @@ class HandoverTest {
     Semaphore mayEnd = new Semaphore(0);
     swarm
         .topology()
-        .whileCommander(
-            term -> {
-              started.release();
-              mayEnd.acquireUninterruptibly();
-            });
+        .whileCommander(term -> {
+          started.release();
+          mayEnd.acquireUninterruptibly();
+        });
     started.acquire();
     Handover handover = swarm.leave();
     mayEnd.release();

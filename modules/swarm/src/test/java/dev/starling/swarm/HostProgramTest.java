@@ -28,11 +28,10 @@ class HostProgramTest {
   void aFailingDiscoveryIsLoggedWhenItBeginsAndEnds() throws Exception {
     BlockingQueue<String> lines = new LinkedBlockingQueue<>();
     Logger logger = Logger.getLogger("dev.starling.problems.reaching");
-    logger.setFilter(
-        entry -> {
-          String text = new SimpleFormatter().formatMessage(entry);
-          return !text.contains("registry") || !lines.add(entry.getLevel() + " " + text);
-        });
+    logger.setFilter(entry -> {
+      String text = new SimpleFormatter().formatMessage(entry);
+      return !text.contains("registry") || !lines.add(entry.getLevel() + " " + text);
+    });
     Registry registry = new Registry(new CompletableFuture<>());
     SwarmBuilder builder =
         Swarm.builder().name("a@127.0.0.1").cookie("host").epmdPort(Ports.free());

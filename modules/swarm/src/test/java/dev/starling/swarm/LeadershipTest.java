@@ -82,12 +82,11 @@ class LeadershipTest {
     BlockingQueue<String> steps = new LinkedBlockingQueue<>();
     Swarm a = start("a");
     a.topology()
-        .whileCommander(
-            term -> {
-              a.close();
-              steps.add("closed");
-              steps.add(Boolean.toString(term.isCurrent()));
-            });
+        .whileCommander(term -> {
+          a.close();
+          steps.add("closed");
+          steps.add(Boolean.toString(term.isCurrent()));
+        });
     assertEquals("closed", next(steps));
     assertEquals("false", next(steps));
   }

@@ -38,11 +38,10 @@ class LockCallbacksTest {
       CompletableFuture<Lease> gate = swarm.lock("job").acquireAsync(PATIENCE);
       for (int i = 0; i < THREADS; i++) {
         var unused =
-            gate.thenRun(
-                () -> {
-                  running.countDown();
-                  end.join();
-                });
+            gate.thenRun(() -> {
+              running.countDown();
+              end.join();
+            });
       }
       try {
         lease.close();

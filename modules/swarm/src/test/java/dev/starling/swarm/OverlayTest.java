@@ -171,12 +171,11 @@ class OverlayTest {
         Swarm b = start("b")) {
       CountDownLatch hasLastEntry = new CountDownLatch(1);
       b.overlay()
-          .subscribe(
-              change -> {
-                if (change.id().equals("last")) {
-                  hasLastEntry.countDown();
-                }
-              });
+          .subscribe(change -> {
+            if (change.id().equals("last")) {
+              hasLastEntry.countDown();
+            }
+          });
       expected.put("from b", value("b"));
       await(b.overlay().updateEntity("from b", value("b")));
 

@@ -58,9 +58,8 @@ class RightsSwarmTest {
         await(first.connect("sensor-1@127.0.0.1"));
         await(second.connect("app-1@127.0.0.1"));
 
-        until(
-            () ->
-                commander(first).startsWith("app-") && commander(first).equals(commander(second)));
+        until(() ->
+            commander(first).startsWith("app-") && commander(first).equals(commander(second)));
         until(() -> problems(first).contains("sensor-1@127.0.0.1"));
         SharedMap<String, String> settings = second.map("settings", String.class, String.class);
         await(settings.put("color", "red"));

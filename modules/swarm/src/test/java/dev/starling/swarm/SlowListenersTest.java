@@ -66,11 +66,10 @@ class SlowListenersTest {
     Map<Integer, Integer> copy = new ConcurrentHashMap<>();
     map.put(0, 0);
     Watch watch =
-        map.watch(
-            change -> {
-              block();
-              copy.compute(change.key(), (key, old) -> change.after());
-            });
+        map.watch(change -> {
+          block();
+          copy.compute(change.key(), (key, old) -> change.after());
+        });
     blocked.join();
     many(i -> map.put(i, i));
     many(i -> i % 2 == 0 ? map.put(i, -i) : map.remove(i));
@@ -89,12 +88,11 @@ class SlowListenersTest {
   void aBlockedSubscriberOfAMapGetsAnUnbrokenChainToEachLatestValue() throws InterruptedException {
     Map<Integer, Integer> copy = new ConcurrentHashMap<>();
     AtomicInteger breaks = new AtomicInteger();
-    map.subscribe(
-        change -> {
-          block();
-          breaks.addAndGet(Objects.equals(copy.get(change.key()), change.before()) ? 0 : 1);
-          copy.compute(change.key(), (key, old) -> change.after());
-        });
+    map.subscribe(change -> {
+      block();
+      breaks.addAndGet(Objects.equals(copy.get(change.key()), change.before()) ? 0 : 1);
+      copy.compute(change.key(), (key, old) -> change.after());
+    });
     many(i -> map.put(i, i));
     many(i -> i % 2 == 0 ? map.put(i, -i) : map.remove(i));
 
@@ -112,23 +110,20 @@ class SlowListenersTest {
     Map<Integer, Boolean> members = new ConcurrentHashMap<>();
     Map<String, Boolean> places = new ConcurrentHashMap<>();
     AtomicLong count = new AtomicLong();
-    set.subscribe(
-        change -> {
-          block();
-          members.compute(change.element(), (key, old) -> change.isMember() ? true : null);
-        });
+    set.subscribe(change -> {
+      block();
+      members.compute(change.element(), (key, old) -> change.isMember() ? true : null);
+    });
     node.overlay()
-        .subscribe(
-            change -> {
-              block();
-              places.put(change.kind() + change.id(), true);
-            });
+        .subscribe(change -> {
+          block();
+          places.put(change.kind() + change.id(), true);
+        });
     node.counter("counter")
-        .subscribe(
-            value -> {
-              block();
-              count.set(value);
-            });
+        .subscribe(value -> {
+          block();
+          count.set(value);
+        });
     many(set::add);
     many(i -> set.remove(2 * i));
     many(i -> node.overlay().updateEntity("id" + i, Map.of("speed", i)));
@@ -185,10 +180,8 @@ class SlowListenersTest {
             "a warning matches " + words,
             () ->
                 lines.stream()
-                    .anyMatch(
-                        line ->
-                            line.matches(
-                                "a listener is too slow and loses events.*" + words + ".*")));
+                    .anyMatch(line ->
+                        line.matches("a listener is too slow and loses events.*" + words + ".*")));
       }
     } finally {
       logger.removeHandler(handler);

@@ -77,12 +77,8 @@ class StoppingTest {
 
   private List<String> store(int count) {
     return IntStream.range(0, count)
-        .mapToObj(
-            i ->
-                base.outbox()
-                    .send(TRUCK, Value.of(i), Duration.ofDays(1))
-                    .toCompletableFuture()
-                    .join())
+        .mapToObj(i ->
+            base.outbox().send(TRUCK, Value.of(i), Duration.ofDays(1)).toCompletableFuture().join())
         .toList();
   }
 
@@ -131,12 +127,11 @@ class StoppingTest {
   @Test
   void freshMessagesAreFinishedAndConfirmed() throws Exception {
     CountDownLatch arrived = new CountDownLatch(3);
-    truck.subscribe(
-        event -> {
-          if (event instanceof SwarmEvent.MessageReceived) {
-            arrived.countDown();
-          }
-        });
+    truck.subscribe(event -> {
+      if (event instanceof SwarmEvent.MessageReceived) {
+        arrived.countDown();
+      }
+    });
     truck.comms().onMessage(message -> work(message.body().as(Integer.class)));
     var sent = List.of(send(0), send(1), send(2));
     assertTrue(arrived.await(50, SECONDS));
@@ -195,12 +190,11 @@ class StoppingTest {
     List<String> ids = store(2);
     truck
         .comms()
-        .onMessage(
-            message -> {
-              begun.complete(null);
-              until(() -> base.monitor().tags(TRUCK).isEmpty());
-              throw new IllegalStateException("the pool of the database is closed");
-            });
+        .onMessage(message -> {
+          begun.complete(null);
+          until(() -> base.monitor().tags(TRUCK).isEmpty());
+          throw new IllegalStateException("the pool of the database is closed");
+        });
     begun.join();
     truck.close();
     assertPending(ids);
@@ -212,12 +206,11 @@ class StoppingTest {
     CompletableFuture<Handover> left = new CompletableFuture<>();
     truck
         .comms()
-        .onMessage(
-            message -> {
-              if (message.body().as(Integer.class) == 1) {
-                left.complete(truck.leave());
-              }
-            });
+        .onMessage(message -> {
+          if (message.body().as(Integer.class) == 1) {
+            left.complete(truck.leave());
+          }
+        });
     assertTrue(left.get(29, SECONDS).isComplete());
     assertPending(ids.subList(1, 3));
   }
@@ -229,11 +222,10 @@ class StoppingTest {
     List<String> ids = store(1);
     truck
         .comms()
-        .onMessage(
-            message -> {
-              begun.complete(null);
-              release.join();
-            });
+        .onMessage(message -> {
+          begun.complete(null);
+          release.join();
+        });
     begun.join();
     truck.counter("stops").add(1).toCompletableFuture().join();
     assertTrue(truck.leave().isComplete());
@@ -253,11 +245,10 @@ class StoppingTest {
             .join();
     truck
         .comms()
-        .onMessage(
-            message -> {
-              begun.complete(null);
-              release.join();
-            });
+        .onMessage(message -> {
+          begun.complete(null);
+          release.join();
+        });
     var unused = send(0);
     begun.join();
     CompletableFuture<String> lost = new CompletableFuture<>();
@@ -270,23 +261,21 @@ class StoppingTest {
   void aHandledMessageIsConfirmedWhileTheNextHandlerBlocks() throws Exception {
     var first = send(0);
     var second = send(1);
-    truck.subscribe(
-        event -> {
-          if (event instanceof SwarmEvent.MessageReceived message
-              && message.body().equals(Value.of(2))) {
-            begun.complete(null);
-          }
-        });
+    truck.subscribe(event -> {
+      if (event instanceof SwarmEvent.MessageReceived message
+          && message.body().equals(Value.of(2))) {
+        begun.complete(null);
+      }
+    });
     var unused = send(2);
     begun.join();
     truck
         .comms()
-        .onMessage(
-            message -> {
-              if (message.body().as(Integer.class) == 1) {
-                release.join();
-              }
-            });
+        .onMessage(message -> {
+          if (message.body().as(Integer.class) == 1) {
+            release.join();
+          }
+        });
     assertEquals(SendOutcome.DELIVERED, first.get(50, SECONDS));
     assertFalse(second.isDone());
   }

@@ -21,12 +21,11 @@ class TagsSwarmTest {
     try (Swarm a = builder.name("a@127.0.0.1").start();
         Swarm b = builder.name(B).tag("zone", "eu").start()) {
       CompletableFuture<Map<String, String>> whenUp = new CompletableFuture<>();
-      a.subscribe(
-          event -> {
-            if (event instanceof SwarmEvent.NodeUp) {
-              whenUp.complete(a.monitor().tags(B));
-            }
-          });
+      a.subscribe(event -> {
+        if (event instanceof SwarmEvent.NodeUp) {
+          whenUp.complete(a.monitor().tags(B));
+        }
+      });
       a.connect(B).toCompletableFuture().get(60, SECONDS);
       assertEquals(Map.of("zone", "eu"), a.monitor().tags(B));
       assertEquals(Map.of("zone", "eu"), whenUp.get(60, SECONDS));

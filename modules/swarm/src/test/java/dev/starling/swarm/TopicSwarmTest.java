@@ -103,15 +103,14 @@ class TopicSwarmTest {
     AtomicInteger arrived = new AtomicInteger();
     TopicSubscription subscription =
         b.topic("heard", String.class)
-            .listen(
-                event -> {
-                  if (event instanceof TopicEvent.Message<String> message) {
-                    received
-                        .computeIfAbsent(message.priority(), none -> new ArrayList<>())
-                        .add(message.value());
-                    arrived.incrementAndGet();
-                  }
-                });
+            .listen(event -> {
+              if (event instanceof TopicEvent.Message<String> message) {
+                received
+                    .computeIfAbsent(message.priority(), none -> new ArrayList<>())
+                    .add(message.value());
+                arrived.incrementAndGet();
+              }
+            });
     await(subscription.announced());
 
     Map<Priority, List<String>> sent = new TreeMap<>();

@@ -77,15 +77,14 @@ class UpdateTest {
   private CompletableFuture<Integer> hold(Swarm node) {
     CompletableFuture<Integer> held = new CompletableFuture<>();
     CompletableFuture<Integer> result = new CompletableFuture<>();
-    threads.execute(
-        () ->
-            map(node)
-                .update(
-                    "n",
-                    old -> {
-                      held.complete(0);
-                      return result.join();
-                    }));
+    threads.execute(() ->
+        map(node)
+            .update(
+                "n",
+                old -> {
+                  held.complete(0);
+                  return result.join();
+                }));
     held.join();
     return result;
   }
@@ -105,13 +104,12 @@ class UpdateTest {
     List<Callable<Boolean>> work = new ArrayList<>();
     for (int i = 0; i < callers; i++) {
       SharedMap<String, Integer> map = map(nodes.get(i % nodes.size()));
-      work.add(
-          () -> {
-            for (int n = 0; n < each; n++) {
-              drawn.add(map.update("n", ofSeconds(100), UpdateTest::plusOne));
-            }
-            return true;
-          });
+      work.add(() -> {
+        for (int n = 0; n < each; n++) {
+          drawn.add(map.update("n", ofSeconds(100), UpdateTest::plusOne));
+        }
+        return true;
+      });
     }
     for (Future<Boolean> done : executor.invokeAll(work)) {
       done.get();
@@ -148,11 +146,10 @@ class UpdateTest {
     SharedSet<Integer> orders = node.set("orders", Integer.class);
     CountDownLatch counted = new CountDownLatch(20);
     var unused =
-        orders.watch(
-            order -> {
-              map(node).withAck(Ack.ALL).update("n", UpdateTest::plusOne);
-              counted.countDown();
-            });
+        orders.watch(order -> {
+          map(node).withAck(Ack.ALL).update("n", UpdateTest::plusOne);
+          counted.countDown();
+        });
     for (int i = 0; i < 20; i++) {
       orders.add(i);
     }
@@ -168,12 +165,11 @@ class UpdateTest {
     CompletableFuture<Integer> holder = hold(node);
     Thread waiter = Thread.currentThread();
     Future<?> interrupter =
-        threads.submit(
-            () -> {
-              awaitWaiter(waiter);
-              waiter.interrupt();
-              return true;
-            });
+        threads.submit(() -> {
+          awaitWaiter(waiter);
+          waiter.interrupt();
+          return true;
+        });
     for (int i = 0; i < 2; i++) {
       LockException e = assertThrows(LockException.class, () -> map(node).update("n", old -> 100));
       assertEquals("cannot update maps/m/n: this thread is interrupted", e.getMessage());

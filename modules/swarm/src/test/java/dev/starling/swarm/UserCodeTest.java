@@ -73,12 +73,11 @@ class UserCodeTest {
     for (CompletionStage<?> stage : stages) {
       // A stage that has completed runs the callback on the thread that attaches it.
       attach(() -> stage.whenComplete((done, failure) -> blocking.run()));
-      attach(
-          () ->
-              CompletableFuture.completedFuture("x")
-                  .thenCompose(x -> stage)
-                  .handle((done, failure) -> failure)
-                  .thenAccept(failure -> blocking.run()));
+      attach(() ->
+          CompletableFuture.completedFuture("x")
+              .thenCompose(x -> stage)
+              .handle((done, failure) -> failure)
+              .thenAccept(failure -> blocking.run()));
     }
     try {
       for (int i = 0; i < 2 * stages.size(); i++) {
@@ -101,12 +100,9 @@ class UserCodeTest {
       start("b", Duration.ofSeconds(60), null);
       CompletableFuture<Value> answer = new CompletableFuture<>();
       a.comms()
-          .onMessage(
-              message ->
-                  answer.complete(
-                      a.call(B, "starling", "nodes", List.of(), CALL)
-                          .toCompletableFuture()
-                          .join()));
+          .onMessage(message ->
+              answer.complete(
+                  a.call(B, "starling", "nodes", List.of(), CALL).toCompletableFuture().join()));
       a.comms().send(A, Value.of("go"), Priority.NORMAL);
       assertTrue(await(answer) instanceof Value.Sequence);
     } finally {
@@ -130,11 +126,10 @@ class UserCodeTest {
     List<Value> handled = new ArrayList<>();
     Subscription first =
         a.comms()
-            .onMessage(
-                message -> {
-                  handled.add(message.body());
-                  throw new StackOverflowError("on purpose");
-                });
+            .onMessage(message -> {
+              handled.add(message.body());
+              throw new StackOverflowError("on purpose");
+            });
     for (CompletionStage<SendOutcome> completion : completions) {
       assertEquals(SendOutcome.dropped(SendOutcome.Reason.HANDLER_FAILED), await(completion));
     }

@@ -1,6 +1,5 @@
 package dev.starling.testkit;
 
-import dev.starling.swarm.internal.messaging.InboxClient;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
@@ -18,6 +17,7 @@ import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.lock.ShardGroups;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.loop.SharedIndex;
+import dev.starling.swarm.internal.messaging.InboxClient;
 import dev.starling.swarm.internal.messaging.InboxProblems;
 import dev.starling.swarm.internal.messaging.MessageInbox;
 import dev.starling.swarm.internal.outbox.OutboxView;

@@ -89,12 +89,11 @@ final class VirtualCalls {
       return result;
     }
     return connect(node, false)
-        .thenCompose(
-            connected -> {
-              add(calls, node, result, timeout);
-              process.sendCall(node, callee -> receive(callee, function, arguments, result));
-              return result;
-            });
+        .thenCompose(connected -> {
+          add(calls, node, result, timeout);
+          process.sendCall(node, callee -> receive(callee, function, arguments, result));
+          return result;
+        });
   }
 
   /** Runs a call at the called process, and sends the result back. */

@@ -99,13 +99,12 @@ final class VirtualWaits implements OffloadedFuture.Driver {
   private static void sampleLater(
       WeakReference<VirtualWaits> self, @Nullable Object wait, long inputs, int samples) {
     CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run)
-        .execute(
-            () -> {
-              VirtualWaits waits = self.get();
-              if (waits != null) {
-                waits.sample(self, wait, inputs, samples);
-              }
-            });
+        .execute(() -> {
+          VirtualWaits waits = self.get();
+          if (waits != null) {
+            waits.sample(self, wait, inputs, samples);
+          }
+        });
   }
 
   /** The JDK's own combinations of stages tell nobody that a thread waits for them. */

@@ -239,12 +239,10 @@ class ConfiguredNodesTest {
             "a second cookie:", builder -> builder.cookie("two"),
             "suspect-after", builder -> builder.pingInterval(MINUTE));
 
-    refused.forEach(
-        (setting, change) -> {
-          var error =
-              assertThrows(IllegalArgumentException.class, () -> swarm.configure("a", change));
-          assertTrue(error.getMessage().contains(setting), error.getMessage());
-        });
+    refused.forEach((setting, change) -> {
+      var error = assertThrows(IllegalArgumentException.class, () -> swarm.configure("a", change));
+      assertTrue(error.getMessage().contains(setting), error.getMessage());
+    });
     startAll();
     assertTrue(swarm.isFullyConnected());
   }

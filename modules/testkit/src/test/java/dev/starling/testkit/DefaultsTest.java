@@ -476,12 +476,11 @@ class DefaultsTest {
     VirtualNode a = start(A, node -> node.dataDirectory(Path.of("data")));
     start(B, off ? node -> node.redeliverOnFailure(false) : node -> {})
         .comms()
-        .onMessage(
-            message -> {
-              if (runs.incrementAndGet() < 3) {
-                throw new IllegalStateException("the database is away");
-              }
-            });
+        .onMessage(message -> {
+          if (runs.incrementAndGet() < 3) {
+            throw new IllegalStateException("the database is away");
+          }
+        });
     a.outbox().send(B, Value.of(1), ofSeconds(60)).toCompletableFuture().join();
     swarm.advance(ofSeconds(10));
     assertEquals(off ? 1 : 3, runs.get());

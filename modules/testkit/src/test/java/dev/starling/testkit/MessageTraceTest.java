@@ -22,11 +22,10 @@ class MessageTraceTest {
 
   private Logger recording(String peer) {
     Logger logger = Logger.getLogger("dev.starling.trace." + peer);
-    logger.setFilter(
-        entry -> {
-          lines.add(new SimpleFormatter().formatMessage(entry));
-          return false;
-        });
+    logger.setFilter(entry -> {
+      lines.add(new SimpleFormatter().formatMessage(entry));
+      return false;
+    });
     return logger;
   }
 
@@ -64,12 +63,11 @@ class MessageTraceTest {
     assertTrue(sent.stream().anyMatch(line -> line.startsWith("hello, ")), sent.toString());
     assertTrue(
         sent.stream().anyMatch(line -> line.matches(".*, 12[0-9]{3} bytes")), sent.toString());
-    lines.forEach(
-        line ->
-            assertTrue(
-                line.matches(
-                    "[^ ]+: (sends|receives) [a-z_]+ (to|from) traced-[ab][^ ]+, [0-9]+ bytes"),
-                line));
+    lines.forEach(line ->
+        assertTrue(
+            line.matches(
+                "[^ ]+: (sends|receives) [a-z_]+ (to|from) traced-[ab][^ ]+, [0-9]+ bytes"),
+            line));
     assertNull(LogManager.getLogManager().getLogger("dev.starling.trace." + C));
   }
 

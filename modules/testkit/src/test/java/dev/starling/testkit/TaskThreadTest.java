@@ -35,19 +35,18 @@ class TaskThreadTest {
   private Subscription loop(String node, Duration pause) {
     VirtualNode self = swarm.node(node);
     return self.topology()
-        .whileCommander(
-            term -> {
-              threads.add(Thread.currentThread());
-              try {
-                while (term.isCurrent()) {
-                  log.add(node);
-                  var unused = self.counter("rounds").add(1);
-                  term.sleep(pause);
-                }
-              } catch (InterruptedException e) {
-                log.add("interrupted");
-              }
-            });
+        .whileCommander(term -> {
+          threads.add(Thread.currentThread());
+          try {
+            while (term.isCurrent()) {
+              log.add(node);
+              var unused = self.counter("rounds").add(1);
+              term.sleep(pause);
+            }
+          } catch (InterruptedException e) {
+            log.add("interrupted");
+          }
+        });
   }
 
   @Test

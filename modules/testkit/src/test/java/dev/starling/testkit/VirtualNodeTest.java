@@ -67,12 +67,11 @@ class VirtualNodeTest {
   void listenersMayWrite() {
     start("a");
     Overlay overlay = swarm.node("a").overlay();
-    overlay.subscribe(
-        change -> {
-          if (change.id().equals("unit-1")) {
-            overlay.addAnnotation("seen", Value.map(Map.of("text", Value.of("unit-1"))));
-          }
-        });
+    overlay.subscribe(change -> {
+      if (change.id().equals("unit-1")) {
+        overlay.addAnnotation("seen", Value.map(Map.of("text", Value.of("unit-1"))));
+      }
+    });
 
     overlay.updateEntity("unit-1", Value.map(Map.of()));
 

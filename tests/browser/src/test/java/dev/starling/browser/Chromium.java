@@ -52,13 +52,12 @@ final class Chromium implements AutoCloseable {
             .newPage();
     page.setDefaultTimeout(TIMEOUT_MILLIS);
     page.onPageError(errors::add);
-    page.onConsoleMessage(
-        message -> {
-          boolean isNetworkError = message.text().contains("net::ERR_");
-          if (message.type().equals("error") && !isNetworkError) {
-            errors.add(message.text());
-          }
-        });
+    page.onConsoleMessage(message -> {
+      boolean isNetworkError = message.text().contains("net::ERR_");
+      if (message.type().equals("error") && !isNetworkError) {
+        errors.add(message.text());
+      }
+    });
     page.navigate(url);
     return page;
   }

@@ -371,7 +371,8 @@ class DashboardTest {
     try (StubNode stub = new StubNode(Scene.pods(3))) {
       stub.shards =
           """
-          [{"name":"<b>","count":8,"participants":{"a@h":[0,1,2,5],"b@h":[]},"unowned":[3,4,6,7]}]""";
+          [{"name":"<b>","count":8,"participants":{"a@h":[0,1,2,5],"b@h":[]},"unowned":[3,4,6,7]}]\
+          """;
       Page page = chromium.open(stub.url(), 1500, 400, ColorScheme.LIGHT, 1);
       AtomicInteger asked = new AtomicInteger();
       page.onRequest(request -> asked.addAndGet(request.url().endsWith("/shards") ? 1 : 0));
@@ -412,7 +413,8 @@ class DashboardTest {
         }
         const names = all(".g-name").map((name) => name.textContent);
         return new Set(names).size === names.length ? flaws : [...flaws, `ambiguous: ${names}`];
-      }""";
+      }\
+      """;
 
   static List<Integer> sizes() {
     return Boolean.getBoolean("starling.long") ? List.of(3, 7, 12) : List.of(7);

@@ -100,11 +100,10 @@ class DispatcherTest {
       var unused =
           truck
               .comms()
-              .onMessage(
-                  message -> {
-                    received.add(message.body());
-                    handled.join();
-                  });
+              .onMessage(message -> {
+                received.add(message.body());
+                handled.join();
+              });
       assertThat(page.locator("#count-healthy")).hasText("2");
       page.locator("#send-message").click();
       form.getByLabel("Body").fill("{\"order\":1234567890123456789}");
@@ -226,7 +225,8 @@ class DispatcherTest {
             if (text.includes(" B ")) window.label = { text, x };
             draw.call(this, text, x, y);
           };
-        }""");
+        }\
+        """);
     write(
         page,
         "PUT",
@@ -239,7 +239,8 @@ class DispatcherTest {
     page.waitForFunction(
         """
         () => window.label.x + 50 + document.querySelector(".map-canvas").getBoundingClientRect().left
-          < document.querySelector("#drawer").offsetLeft""");
+          < document.querySelector("#drawer").offsetLeft\
+        """);
     assertTrue(
         page.evaluate("window.label.text").toString().startsWith("\u2068" + HEBREW + "\u2069 · "));
   }
@@ -266,7 +267,8 @@ class DispatcherTest {
           });
       stub.voters =
           """
-          {"wanted":3,"seats":[{"node":"a@h","state":"present"},{"node":"b@h","state":"present"}]}""";
+          {"wanted":3,"seats":[{"node":"a@h","state":"present"},{"node":"b@h","state":"present"}]}\
+          """;
       Page page = chromium.open(stub.url());
       assertThat(page.locator("#problems b")).hasText(new String[] {"quorum", "state"});
       assertThat(page.locator("#quorum-detail")).hasText("2 of 3 voters present");

@@ -82,13 +82,12 @@ class FleetTest {
             node(TRUCK).leaf(true).bases("127.0.0.1:" + port).redeliverOnFailure(true).start()) {
       truck
           .comms()
-          .onMessage(
-              message -> {
-                if (!message.body().equals(Value.of("unload"))) {
-                  throw new IllegalArgumentException();
-                }
-                handled.add(message.body());
-              });
+          .onMessage(message -> {
+            if (!message.body().equals(Value.of("unload"))) {
+              throw new IllegalArgumentException();
+            }
+            handled.add(message.body());
+          });
       store(base, "<b>fly");
       store(base, "unload");
       Page page = chromium.open(base.url().toString());

@@ -59,7 +59,8 @@ class ScreenshotsTest {
       stub.shards =
           """
           [{"name":"orders","count":6,"unowned":[],"participants":{"shop@10.0.3.11":[0,1],
-            "shop@10.0.3.12":[2,5],"shop@10.0.3.13":[3,4]}}]""";
+            "shop@10.0.3.12":[2,5],"shop@10.0.3.13":[3,4]}}]\
+          """;
       stub.topics = "{\"evictions\":[\"shop@10.0.3.11\",\"shop@10.0.3.14\"]}";
       Page service = open(chromium, stub, 1440, 1280, ColorScheme.LIGHT);
       Page phone = open(chromium, stub, 390, 844, ColorScheme.LIGHT);

@@ -37,7 +37,8 @@ class ServiceTest {
       stub.locks =
           """
           [{"name":"<b>job</b>","node":"a@h","owner":"cron","token":"1.2.a@h","released":true,
-            "remainingMs":42000}]""";
+            "remainingMs":42000}]\
+          """;
       assertThat(page.locator("#locks-rows tr > *"))
           .hasText(new String[] {"<b>job</b>", "a", "cron", "at minimum", "42 s"});
       assertThat(page.locator("#locks")).isVisible();
@@ -70,7 +71,8 @@ class ServiceTest {
       stub.voters =
           """
           {"wanted":3,"advice":"<b>c@h</b> is missing","seats":[{"node":"a@h","state":"present"},
-           {"node":"b@h","state":"present"},{"node":"c@h","state":"missing"}]}""";
+           {"node":"b@h","state":"present"},{"node":"c@h","state":"missing"}]}\
+          """;
       assertThat(page.locator("#voters-advice")).hasText("election <b>c@h</b> is missing");
       assertThat(page.locator("#quorum-detail")).hasText("2 of 3 voters present");
       assertThat(page.locator("#voters-rows tr[data-alarm] > *"))

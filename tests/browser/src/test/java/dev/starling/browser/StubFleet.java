@@ -47,9 +47,9 @@ final class StubFleet {
         "outbox",
         JSON.readTree(
             """
-        {"enabled":true,"messages":3,"bytes":120,"usedPercent":0,"oldestMs":420000,
-         "oldestTo":"truck917@fleet","absent":[{"node":"truck1001@fleet","pending":1}]}
-        """));
+            {"enabled":true,"messages":3,"bytes":120,"usedPercent":0,"oldestMs":420000,
+             "oldestTo":"truck917@fleet","absent":[{"node":"truck1001@fleet","pending":1}]}
+            """));
   }
 
   private static void problem(ObjectNode node, String about, String code, String text) {

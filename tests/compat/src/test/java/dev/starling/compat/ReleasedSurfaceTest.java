@@ -71,9 +71,8 @@ class ReleasedSurfaceTest {
     String name = "META-INF/spring-configuration-metadata.json";
     URL metadata =
         Collections.list(getClass().getClassLoader().getResources(name)).stream()
-            .filter(
-                url ->
-                    url.getPath().matches(".*spring-boot-starter/target/.*|.*/starling-[^/]*!.*"))
+            .filter(url ->
+                url.getPath().matches(".*spring-boot-starter/target/.*|.*/starling-[^/]*!.*"))
             .findFirst()
             .orElseThrow();
     try (InputStream in = metadata.openStream()) {

@@ -1,8 +1,8 @@
 package dev.starling.compat;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Value;
 import dev.starling.server.SwarmServer;

@@ -51,31 +51,29 @@ final class Surface {
   /** Returns one line for each difference that can break a user of {@code released}. */
   List<String> breaksSince(Surface released) {
     List<String> breaks = new ArrayList<>();
-    released.facts.forEach(
-        (subject, before) -> {
-          SortedSet<String> now = facts.get(subject);
-          if (now == null) {
-            breaks.add(subject + " is gone");
-            return;
-          }
-          before.stream()
-              .filter(fact -> !fact.startsWith(DEMAND) && !now.contains(fact))
-              .forEach(fact -> breaks.add(subject + " has lost: " + fact));
-          now.stream()
-              .filter(fact -> fact.startsWith(DEMAND) && !before.contains(fact))
-              .forEach(fact -> breaks.add(subject + " now " + fact));
-        });
+    released.facts.forEach((subject, before) -> {
+      SortedSet<String> now = facts.get(subject);
+      if (now == null) {
+        breaks.add(subject + " is gone");
+        return;
+      }
+      before.stream()
+          .filter(fact -> !fact.startsWith(DEMAND) && !now.contains(fact))
+          .forEach(fact -> breaks.add(subject + " has lost: " + fact));
+      now.stream()
+          .filter(fact -> fact.startsWith(DEMAND) && !before.contains(fact))
+          .forEach(fact -> breaks.add(subject + " now " + fact));
+    });
     return breaks;
   }
 
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();
-    facts.forEach(
-        (subject, ofSubject) -> {
-          text.append(subject).append('\n');
-          ofSubject.forEach(fact -> text.append(INDENT).append(fact).append('\n'));
-        });
+    facts.forEach((subject, ofSubject) -> {
+      text.append(subject).append('\n');
+      ofSubject.forEach(fact -> text.append(INDENT).append(fact).append('\n'));
+    });
     return text.toString();
   }
 }

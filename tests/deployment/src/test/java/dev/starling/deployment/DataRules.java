@@ -154,9 +154,8 @@ final class DataRules {
     BitSet early = without(expected.sessions, sessions);
     BitSet late = new BitSet();
     long begin = Event.micros(read.word(0));
-    sessionWrittenAt.forEach(
-        (key, at) ->
-            early.set(key, early.get(key) && read.micros() < at + sessionMicros - EARLY_MICROS));
+    sessionWrittenAt.forEach((key, at) ->
+        early.set(key, early.get(key) && read.micros() < at + sessionMicros - EARLY_MICROS));
     sessionAckedAt.forEach(
         (key, at) -> late.set(key, sessions.get(key) && begin > at + sessionMicros + LATE_MICROS));
     expectNone(read, "sessions that are gone early", early);

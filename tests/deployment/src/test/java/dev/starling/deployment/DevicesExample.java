@@ -66,13 +66,12 @@ final class DevicesExample {
     String shard = Integer.toString(ShardGroup.shardOf(device, SHARDS));
     endMicros.put(term, later(term, nowMicros));
     reporter.report("owns", shard, term.token().toString(), Event.seconds(nowMicros));
-    term.closeAtEnd(
-        () -> {
-          // A process that was suspended learns of the end only now.
-          long until = Math.min(reporter.nowMicros(), endMicros.getOrDefault(term, nowMicros));
-          reporter.report("owned", shard, term.token().toString(), Event.seconds(until));
-          endMicros.remove(term);
-        });
+    term.closeAtEnd(() -> {
+      // A process that was suspended learns of the end only now.
+      long until = Math.min(reporter.nowMicros(), endMicros.getOrDefault(term, nowMicros));
+      reporter.report("owned", shard, term.token().toString(), Event.seconds(until));
+      endMicros.remove(term);
+    });
   }
 
   private long later(TaskTerm term, long knownMicros) {

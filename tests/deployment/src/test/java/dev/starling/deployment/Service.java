@@ -127,12 +127,11 @@ final class Service {
       result = failedStage(e);
     }
     var unused =
-        result.whenComplete(
-            (value, failure) ->
-                reporter.report(
-                    "answer",
-                    line.get(0),
-                    failure == null ? Objects.toString(value, "done") : FAILED + " " + failure));
+        result.whenComplete((value, failure) ->
+            reporter.report(
+                "answer",
+                line.get(0),
+                failure == null ? Objects.toString(value, "done") : FAILED + " " + failure));
   }
 
   private CompletionStage<?> answer(String request, List<String> words)

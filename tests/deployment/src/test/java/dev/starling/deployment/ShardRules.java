@@ -60,11 +60,10 @@ final class ShardRules {
       verdict.violation(end.micros(), "no balance: " + owned);
     }
     verdict.figure("shards: " + count + " terms, in the end " + owned);
-    longestGaps.forEach(
-        (step, gap) ->
-            verdict.figure(
-                "longest time without an owner in %s: %.2f leases"
-                    .formatted(step, (double) gap / leaseMicros)));
+    longestGaps.forEach((step, gap) ->
+        verdict.figure(
+            "longest time without an owner in %s: %.2f leases"
+                .formatted(step, (double) gap / leaseMicros)));
   }
 
   private void checkChange(int shard, Term before, Term next) {

@@ -51,11 +51,10 @@ public final class JournalFilesTarget implements Target {
   private static void addSeeds(Map<String, byte[]> files, List<byte[]> seeds) {
     for (String prefix : List.of("", REPAIR)) {
       List<byte[]> parts = new ArrayList<>();
-      files.forEach(
-          (name, content) -> {
-            parts.add((prefix + name).getBytes(ISO_8859_1));
-            parts.add(prefix.isEmpty() ? content : toggleChecksums(name, content));
-          });
+      files.forEach((name, content) -> {
+        parts.add((prefix + name).getBytes(ISO_8859_1));
+        parts.add(prefix.isEmpty() ? content : toggleChecksums(name, content));
+      });
       seeds.add(Parts.join(parts));
     }
   }

@@ -222,9 +222,8 @@ class AcknowledgedWritesTest {
     outcomes.values().removeIf(outcome -> !outcome.acknowledged);
     outcomes
         .keySet()
-        .forEach(
-            id ->
-                assertTrue(swarm.has(swarm.running().get(0), id), "seed " + seed + " lost " + id));
+        .forEach(id ->
+            assertTrue(swarm.has(swarm.running().get(0), id), "seed " + seed + " lost " + id));
     return outcomes.size();
   }
 

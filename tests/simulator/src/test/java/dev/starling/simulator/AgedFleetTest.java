@@ -115,15 +115,11 @@ class AgedFleetTest {
       star.swarm.nodes().forEach(star.swarm::leave);
       star.swarm
           .nodes()
-          .forEach(
-              node ->
-                  star.swarm.configure(
-                      node,
-                      builder ->
-                          builder
-                              .swarmName(name)
-                              .formerSwarmName("old")
-                              .dataDirectory(Path.of(node))));
+          .forEach(node ->
+              star.swarm.configure(
+                  node,
+                  builder ->
+                      builder.swarmName(name).formerSwarmName("old").dataDirectory(Path.of(node))));
       star.swarm.start("a", "t0");
       star.put("t0", name);
       star.awaitOn("a", name, ofSeconds(30));

@@ -136,10 +136,9 @@ final class DataWorld {
         "a full mesh",
         () ->
             running().stream()
-                .allMatch(
-                    a ->
-                        running().stream()
-                            .allMatch(b -> a.equals(b) || overlay(a).hasDataOf(world.nodeOn(b)))));
+                .allMatch(a ->
+                    running().stream()
+                        .allMatch(b -> a.equals(b) || overlay(a).hasDataOf(world.nodeOn(b)))));
   }
 
   /** Hands the data over to any member, and leaves. */

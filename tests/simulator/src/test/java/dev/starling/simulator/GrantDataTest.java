@@ -230,15 +230,14 @@ class GrantDataTest {
           swarm
               .node(node)
               .shards("g", 8)
-              .whileOwner(
-                  (shard, term) -> {
-                    running.put(shard, node);
-                    try {
-                      term.sleep(Duration.ofDays(1));
-                    } finally {
-                      running.remove(shard, node);
-                    }
-                  });
+              .whileOwner((shard, term) -> {
+                running.put(shard, node);
+                try {
+                  term.sleep(Duration.ofDays(1));
+                } finally {
+                  running.remove(shard, node);
+                }
+              });
     }
     swarm.advance(ofSeconds(90));
     assertEquals(8, running.size(), running.toString());

@@ -120,13 +120,12 @@ class LargeLockTableTest {
     service
         .world
         .requireProcess(host)
-        .lose(
-            (node, message) -> {
-              if (message instanceof LockMessage) {
-                sent.add(message);
-              }
-              return false;
-            });
+        .lose((node, message) -> {
+          if (message instanceof LockMessage) {
+            sent.add(message);
+          }
+          return false;
+        });
   }
 
   private long entriesInParts() {

@@ -72,23 +72,21 @@ class LateSyncTest {
 
   @Test
   void handoverDoesNotCountACasualConfirmation() {
-    assertSyncedBy(
-        (overlay, now) -> {
-          overlay.markForHandover(now);
-          assertFalse(overlay.isDataHeldBy("b"));
-        });
+    assertSyncedBy((overlay, now) -> {
+      overlay.markForHandover(now);
+      assertFalse(overlay.isDataHeldBy("b"));
+    });
   }
 
   @ParameterizedTest
   @EnumSource(names = {"ONE", "MAJORITY", "ALL"})
   void ackWaitsUntilTheMemberWasToldToSync(Ack ack) {
-    survivals(
-        data -> {
-          DataWorld.Outcome outcome = new DataWorld.Outcome();
-          data.input("a", (core, now) -> core.overlay().awaitAck(now, ack, ofSeconds(1), outcome));
-          assertFalse(outcome.acknowledged);
-          data.await("the answer", () -> outcome.acknowledged);
-        });
+    survivals(data -> {
+      DataWorld.Outcome outcome = new DataWorld.Outcome();
+      data.input("a", (core, now) -> core.overlay().awaitAck(now, ack, ofSeconds(1), outcome));
+      assertFalse(outcome.acknowledged);
+      data.await("the answer", () -> outcome.acknowledged);
+    });
   }
 
   @Test

@@ -73,13 +73,12 @@ class LockReplicationTest implements Claim.Holder, Claim.Caller {
       service
           .world
           .requireProcess(host)
-          .lose(
-              (node, message) -> {
-                if (message instanceof LockMessage) {
-                  sent.add(message.getClass().getSimpleName());
-                }
-                return false;
-              });
+          .lose((node, message) -> {
+            if (message instanceof LockMessage) {
+              sent.add(message.getClass().getSimpleName());
+            }
+            return false;
+          });
     }
     long startNanos = service.world.nowNanos();
     assertEquals("granted", tryAcquire("b", "job"));
@@ -98,10 +97,9 @@ class LockReplicationTest implements Claim.Holder, Claim.Caller {
     service.start("a", "b", "c", "d", "e", "f", "g", "h").await(90);
     String distant =
         service.world.nodes().stream()
-            .filter(
-                node ->
-                    !node.equals("a")
-                        && !service.world.requireProcess(node).connectedTo().contains("a"))
+            .filter(node ->
+                !node.equals("a")
+                    && !service.world.requireProcess(node).connectedTo().contains("a"))
             .findFirst()
             .orElseThrow();
     assertEquals("granted", tryAcquire(distant, "job"));

@@ -36,13 +36,12 @@ class MajorityTrafficTest implements Claim.Holder {
     swarm
         .world
         .requireProcess("a")
-        .lose(
-            (node, message) -> {
-              if (message instanceof OverlayMessage.Changes changes && !changes.casual()) {
-                asked.add(node);
-              }
-              return false;
-            });
+        .lose((node, message) -> {
+          if (message instanceof OverlayMessage.Changes changes && !changes.casual()) {
+            asked.add(node);
+          }
+          return false;
+        });
   }
 
   @Test

@@ -58,12 +58,11 @@ class OutagesTest {
     swarm
         .node(BASE)
         .comms()
-        .onMessage(
-            message -> {
-              long sentMillis = ((Value.Int) message.body()).value().longValueExact();
-              receivedMillis.add(sentMillis);
-              longestDelayMillis = Math.max(longestDelayMillis, nowMillis() - sentMillis);
-            });
+        .onMessage(message -> {
+          long sentMillis = ((Value.Int) message.body()).value().longValueExact();
+          receivedMillis.add(sentMillis);
+          longestDelayMillis = Math.max(longestDelayMillis, nowMillis() - sentMillis);
+        });
   }
 
   private long nowMillis() {
@@ -98,12 +97,11 @@ class OutagesTest {
     List<NodeStatus> changes = new ArrayList<>();
     swarm
         .node(observer)
-        .subscribe(
-            event -> {
-              if (event instanceof SwarmEvent.StatusChange change && change.node().equals(node)) {
-                changes.add(change.to());
-              }
-            });
+        .subscribe(event -> {
+          if (event instanceof SwarmEvent.StatusChange change && change.node().equals(node)) {
+            changes.add(change.to());
+          }
+        });
     return changes;
   }
 

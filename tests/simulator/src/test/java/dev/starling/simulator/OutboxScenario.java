@@ -197,15 +197,14 @@ final class OutboxScenario {
     var unused =
         outboxOf(from)
             .send(to, body, Duration.ofMillis(lifetimeMillis))
-            .whenComplete(
-                (id, failure) -> {
-                  if (failure instanceof OutboxException refusal) {
-                    order.refused = refusal.reason() != OutboxException.Reason.UNCERTAIN;
-                    checker.count("refused as " + refusal.reason());
-                  } else {
-                    checker.accepted(order, id);
-                  }
-                });
+            .whenComplete((id, failure) -> {
+              if (failure instanceof OutboxException refusal) {
+                order.refused = refusal.reason() != OutboxException.Reason.UNCERTAIN;
+                checker.count("refused as " + refusal.reason());
+              } else {
+                checker.accepted(order, id);
+              }
+            });
   }
 
   private void disturb(String node, String other) {
@@ -258,11 +257,10 @@ final class OutboxScenario {
     if (node.equals(other)) {
       if (process != null) {
         long endNanos = world.nowNanos() + 10_000_000_000L;
-        process.lose(
-            (to, message) ->
-                (message instanceof StoredMessage || message instanceof CommsMessage.Relayed)
-                    && world.nowNanos() < endNanos
-                    && random.nextInt(3) == 0);
+        process.lose((to, message) ->
+            (message instanceof StoredMessage || message instanceof CommsMessage.Relayed)
+                && world.nowNanos() < endNanos
+                && random.nextInt(3) == 0);
       }
       return;
     }

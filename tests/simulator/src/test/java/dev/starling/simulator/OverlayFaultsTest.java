@@ -79,16 +79,15 @@ class OverlayFaultsTest {
     Thread[] workers = new Thread[WORKERS];
     for (int i = 0; i < WORKERS; i++) {
       workers[i] =
-          new Thread(
-              () -> {
-                while (totals.failed.get() == null) {
-                  long seed = next.getAndIncrement();
-                  if (LONG ? System.nanoTime() - endNanos > 0 : seed >= Seeds.FIRST + SEEDS) {
-                    return;
-                  }
-                  totals.add(new Simulation(plan(seed)).run());
-                }
-              });
+          new Thread(() -> {
+            while (totals.failed.get() == null) {
+              long seed = next.getAndIncrement();
+              if (LONG ? System.nanoTime() - endNanos > 0 : seed >= Seeds.FIRST + SEEDS) {
+                return;
+              }
+              totals.add(new Simulation(plan(seed)).run());
+            }
+          });
       workers[i].start();
     }
     for (Thread worker : workers) {

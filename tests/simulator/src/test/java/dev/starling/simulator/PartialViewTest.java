@@ -293,9 +293,8 @@ class PartialViewTest {
         world.advanceUntil(
             () ->
                 names.stream()
-                    .allMatch(
-                        each ->
-                            core(each).overlay().staged().vector().get(old) == VersionVector.ALL),
+                    .allMatch(each ->
+                        core(each).overlay().staged().vector().get(old) == VersionVector.ALL),
             Duration.ofMinutes(3)));
     world.advance(SETTLED.multipliedBy(2));
     assertFewConnections(names, MAX_NEIGHBORS);

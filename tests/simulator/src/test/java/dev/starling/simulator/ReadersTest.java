@@ -80,12 +80,11 @@ class ReadersTest {
   /** Every node has all permitted writes, and no writer has another one. */
   private static boolean isConverged(World world, Set<String> expected) {
     return world.nodes().stream()
-        .allMatch(
-            node -> {
-              OverlaySnapshot state = world.requireProcess(node).core().overlay().snapshot();
-              Set<String> ids = state.entities().keySet();
-              return node.startsWith("writer") ? ids.equals(expected) : ids.containsAll(expected);
-            });
+        .allMatch(node -> {
+          OverlaySnapshot state = world.requireProcess(node).core().overlay().snapshot();
+          Set<String> ids = state.entities().keySet();
+          return node.startsWith("writer") ? ids.equals(expected) : ids.containsAll(expected);
+        });
   }
 
   private static Set<String> commanders(World world) {

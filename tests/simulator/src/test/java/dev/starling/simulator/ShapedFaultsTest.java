@@ -47,98 +47,89 @@ class ShapedFaultsTest {
 
   @Test
   void health() {
-    forEachSeed(
-        seed -> {
-          RandomFaults scenario = new RandomFaults(seed, PRINTED);
-          World world = scenario.world();
-          shape(world, seed, FIELD);
-          scenario.run();
-          assertTrue(
-              world.advanceUntil(world::isFullyConnected, RandomFaults.HEALED_WITHIN),
-              () -> world.missingLinks().toString());
-        });
+    forEachSeed(seed -> {
+      RandomFaults scenario = new RandomFaults(seed, PRINTED);
+      World world = scenario.world();
+      shape(world, seed, FIELD);
+      scenario.run();
+      assertTrue(
+          world.advanceUntil(world::isFullyConnected, RandomFaults.HEALED_WITHIN),
+          () -> world.missingLinks().toString());
+    });
   }
 
   @Test
   void elections() {
-    forEachSeed(
-        seed -> {
-          TopologyScenario scenario = new TopologyScenario(seed, PRINTED, ElectionBug.NONE);
-          shape(scenario.world(), seed, FIELD);
-          scenario.run();
-        });
+    forEachSeed(seed -> {
+      TopologyScenario scenario = new TopologyScenario(seed, PRINTED, ElectionBug.NONE);
+      shape(scenario.world(), seed, FIELD);
+      scenario.run();
+    });
   }
 
   @Test
   void messages() {
-    forEachSeed(
-        seed -> {
-          CommsScenario scenario = CommsFaultsTest.scenario(seed, PRINTED);
-          shape(scenario.world(), seed, FIELD);
-          scenario.run();
-        });
+    forEachSeed(seed -> {
+      CommsScenario scenario = CommsFaultsTest.scenario(seed, PRINTED);
+      shape(scenario.world(), seed, FIELD);
+      scenario.run();
+    });
   }
 
   @Test
   void topics() {
-    forEachSeed(
-        seed -> {
-          TopicFaultsTest.Run run = new TopicFaultsTest.Run(seed, PRINTED);
-          shape(run.world, seed, FIELD);
-          run.run();
-        });
+    forEachSeed(seed -> {
+      TopicFaultsTest.Run run = new TopicFaultsTest.Run(seed, PRINTED);
+      shape(run.world, seed, FIELD);
+      run.run();
+    });
   }
 
   @Test
   void overlay() {
-    forEachSeed(
-        seed -> {
-          Set<Fault> faults = EnumSet.allOf(Fault.class);
-          OverlayScenario scenario =
-              new OverlayScenario(seed, 5, faults, Duration.ofSeconds(20), PRINTED);
-          shape(scenario.world(), seed, FIELD);
-          scenario.run(share -> {});
-        });
+    forEachSeed(seed -> {
+      Set<Fault> faults = EnumSet.allOf(Fault.class);
+      OverlayScenario scenario =
+          new OverlayScenario(seed, 5, faults, Duration.ofSeconds(20), PRINTED);
+      shape(scenario.world(), seed, FIELD);
+      scenario.run(share -> {});
+    });
   }
 
   @Test
   void collections() {
-    forEachSeed(
-        seed -> {
-          SharedScenario scenario = new SharedScenario(seed, PRINTED);
-          shape(scenario.world(), seed, FIELD);
-          scenario.run();
-        });
+    forEachSeed(seed -> {
+      SharedScenario scenario = new SharedScenario(seed, PRINTED);
+      shape(scenario.world(), seed, FIELD);
+      scenario.run();
+    });
   }
 
   @Test
   void deployments() {
-    forEachSeed(
-        seed -> {
-          DeploymentScenario scenario = new DeploymentScenario(seed, PRINTED);
-          shape(scenario.world(), seed, DATA_CENTER);
-          scenario.run();
-        });
+    forEachSeed(seed -> {
+      DeploymentScenario scenario = new DeploymentScenario(seed, PRINTED);
+      shape(scenario.world(), seed, DATA_CENTER);
+      scenario.run();
+    });
   }
 
   @Test
   void locks() {
-    forEachSeed(
-        seed -> {
-          LockScenario scenario = new LockScenario(seed, PRINTED);
-          shape(scenario.deployment().world(), seed, DATA_CENTER);
-          scenario.run();
-        });
+    forEachSeed(seed -> {
+      LockScenario scenario = new LockScenario(seed, PRINTED);
+      shape(scenario.deployment().world(), seed, DATA_CENTER);
+      scenario.run();
+    });
   }
 
   @Test
   void shards() {
-    forEachSeed(
-        seed -> {
-          ShardScenario scenario = new ShardScenario(seed, PRINTED);
-          shape(scenario.world(), seed, DATA_CENTER);
-          scenario.run();
-        });
+    forEachSeed(seed -> {
+      ShardScenario scenario = new ShardScenario(seed, PRINTED);
+      shape(scenario.world(), seed, DATA_CENTER);
+      scenario.run();
+    });
   }
 
   private static void shape(World world, long seed, Range range) {

@@ -157,11 +157,10 @@ class SlowNodesTest {
     service
         .world
         .requireProcess("a")
-        .lose(
-            (to, message) ->
-                to.equals("b")
-                    && message instanceof LockMessage.Answer
-                    && !problemCodes("b").contains("timers-late"));
+        .lose((to, message) ->
+            to.equals("b")
+                && message instanceof LockMessage.Answer
+                && !problemCodes("b").contains("timers-late"));
     service.await(30);
 
     assertEquals(List.of(6, 0, 6), shares("a", "b", "c"));

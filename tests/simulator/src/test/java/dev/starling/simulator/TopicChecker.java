@@ -164,14 +164,13 @@ final class TopicChecker {
     assertNull(message.outcomes, "a second receipt");
     message.outcomes = outcomes;
     message.doneNanos = world.nowNanos();
-    outcomes.forEach(
-        (node, outcome) -> {
-          assertTrue(outcome.isLast(message.stream.priority()), outcome::toString);
-          if (outcome.equals(SendOutcome.DELIVERED)) {
-            assertTrue(message.takenBy.contains(node), () -> node + " has confirmed falsely");
-            confirmed++;
-          }
-        });
+    outcomes.forEach((node, outcome) -> {
+      assertTrue(outcome.isLast(message.stream.priority()), outcome::toString);
+      if (outcome.equals(SendOutcome.DELIVERED)) {
+        assertTrue(message.takenBy.contains(node), () -> node + " has confirmed falsely");
+        confirmed++;
+      }
+    });
   }
 
   /** Call when the faults have ended and all deadlines have passed. */

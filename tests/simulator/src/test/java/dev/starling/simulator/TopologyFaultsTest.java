@@ -31,14 +31,13 @@ class TopologyFaultsTest {
     Thread[] workers = new Thread[WORKERS];
     for (int i = 0; i < WORKERS; i++) {
       workers[i] =
-          new Thread(
-              () -> {
-                for (long seed = next.getAndIncrement();
-                    seed < Seeds.FIRST + SEEDS && failed.get() == null;
-                    seed = next.getAndIncrement()) {
-                  run(seed, totals, failed);
-                }
-              });
+          new Thread(() -> {
+            for (long seed = next.getAndIncrement();
+                seed < Seeds.FIRST + SEEDS && failed.get() == null;
+                seed = next.getAndIncrement()) {
+              run(seed, totals, failed);
+            }
+          });
       workers[i].start();
     }
     for (Thread worker : workers) {

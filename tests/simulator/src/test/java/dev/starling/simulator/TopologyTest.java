@@ -94,11 +94,10 @@ class TopologyTest {
       swarm
           .node(node)
           .topology()
-          .whileCommander(
-              term -> {
-                log.add("start " + node);
-                term.closeAtEnd(() -> log.add("end " + node));
-              });
+          .whileCommander(term -> {
+            log.add("start " + node);
+            term.closeAtEnd(() -> log.add("end " + node));
+          });
     }
     swarm.advance(Duration.ofSeconds(1));
     assertEquals(List.of("start a"), log);
@@ -260,12 +259,11 @@ class TopologyTest {
       swarm
           .node(node)
           .topology()
-          .subscribe(
-              event -> {
-                if (event instanceof SwarmEvent.CommanderConflict) {
-                  conflicts.add(event);
-                }
-              });
+          .subscribe(event -> {
+            if (event instanceof SwarmEvent.CommanderConflict) {
+              conflicts.add(event);
+            }
+          });
     }
     return conflicts;
   }

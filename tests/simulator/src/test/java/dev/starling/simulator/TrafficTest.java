@@ -94,9 +94,8 @@ class TrafficTest {
         .input(
             CoreInput.of(CoreInput.Kind.SEND, "late"),
             (core, now) ->
-                others.forEach(
-                    node ->
-                        core.comms().send(now, node, Value.of(1), Priority.NORMAL, outcome -> {})));
+                others.forEach(node ->
+                    core.comms().send(now, node, Value.of(1), Priority.NORMAL, outcome -> {})));
     swarm.advance(Duration.ofSeconds(8));
 
     assertEquals(0, poorLinksOf("late"));

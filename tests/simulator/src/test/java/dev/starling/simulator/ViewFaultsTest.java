@@ -35,52 +35,46 @@ class ViewFaultsTest {
 
   @Test
   void health() {
-    forEachSeed(
-        seed -> {
-          RandomFaults scenario = new RandomFaults(seed, PRINTED);
-          World world = scenario.world();
-          run(seed, world, scenario::run);
-          assertTrue(
-              world.advanceUntil(world::isFullyConnected, RandomFaults.HEALED_WITHIN),
-              () -> world.missingLinks().toString());
-        });
+    forEachSeed(seed -> {
+      RandomFaults scenario = new RandomFaults(seed, PRINTED);
+      World world = scenario.world();
+      run(seed, world, scenario::run);
+      assertTrue(
+          world.advanceUntil(world::isFullyConnected, RandomFaults.HEALED_WITHIN),
+          () -> world.missingLinks().toString());
+    });
   }
 
   @Test
   void elections() {
-    forEachSeed(
-        seed -> {
-          TopologyScenario scenario = new TopologyScenario(seed, PRINTED, ElectionBug.NONE);
-          run(seed, scenario.world(), scenario::run);
-        });
+    forEachSeed(seed -> {
+      TopologyScenario scenario = new TopologyScenario(seed, PRINTED, ElectionBug.NONE);
+      run(seed, scenario.world(), scenario::run);
+    });
   }
 
   @Test
   void messages() {
-    forEachSeed(
-        seed -> {
-          CommsScenario scenario = new CommsScenario(seed, nodes(seed), FAULTS, LENGTH, PRINTED);
-          run(seed, scenario.world(), scenario::run);
-        });
+    forEachSeed(seed -> {
+      CommsScenario scenario = new CommsScenario(seed, nodes(seed), FAULTS, LENGTH, PRINTED);
+      run(seed, scenario.world(), scenario::run);
+    });
   }
 
   @Test
   void overlay() {
-    forEachSeed(
-        seed -> {
-          OverlayScenario scenario =
-              new OverlayScenario(seed, nodes(seed), FAULTS, LENGTH, PRINTED);
-          run(seed, scenario.world(), () -> scenario.run(share -> {}));
-        });
+    forEachSeed(seed -> {
+      OverlayScenario scenario = new OverlayScenario(seed, nodes(seed), FAULTS, LENGTH, PRINTED);
+      run(seed, scenario.world(), () -> scenario.run(share -> {}));
+    });
   }
 
   @Test
   void sharedData() {
-    forEachSeed(
-        seed -> {
-          SharedScenario scenario = new SharedScenario(seed, PRINTED);
-          run(seed, scenario.world(), scenario::run);
-        });
+    forEachSeed(seed -> {
+      SharedScenario scenario = new SharedScenario(seed, PRINTED);
+      run(seed, scenario.world(), scenario::run);
+    });
   }
 
   private static int nodes(long seed) {
@@ -98,13 +92,12 @@ class ViewFaultsTest {
         ONLY_SEED == null
             ? LongStream.range(Seeds.FIRST, Seeds.FIRST + SEEDS)
             : LongStream.of(ONLY_SEED);
-    seeds.forEach(
-        seed -> {
-          try {
-            test.accept(seed);
-          } catch (AssertionError | RuntimeException e) {
-            throw new AssertionError("to print the steps: -Dstarling.seed=" + seed, e);
-          }
-        });
+    seeds.forEach(seed -> {
+      try {
+        test.accept(seed);
+      } catch (AssertionError | RuntimeException e) {
+        throw new AssertionError("to print the steps: -Dstarling.seed=" + seed, e);
+      }
+    });
   }
 }

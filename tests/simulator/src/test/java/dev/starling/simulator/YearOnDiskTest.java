@@ -71,10 +71,9 @@ class YearOnDiskTest {
     boolean matches(SimulatedProcess process) {
       Map<String, Value.Dictionary> shown = process.core().overlay().snapshot().entities();
       return numbers.entrySet().stream()
-          .allMatch(
-              entry ->
-                  entry.getValue().stream()
-                      .anyMatch(number -> value(number).equals(shown.get(entry.getKey()))));
+          .allMatch(entry ->
+              entry.getValue().stream()
+                  .anyMatch(number -> value(number).equals(shown.get(entry.getKey()))));
     }
   }
 
@@ -139,12 +138,10 @@ class YearOnDiskTest {
 
   static Stream<List<Object>> stopsAndClocks() {
     return Stream.of(Stop.values())
-        .flatMap(
-            stop ->
-                Stream.of(When.values())
-                    .flatMap(
-                        when ->
-                            WRONG_BY_DAYS.stream().map(days -> List.<Object>of(stop, when, days))));
+        .flatMap(stop ->
+            Stream.of(When.values())
+                .flatMap(
+                    when -> WRONG_BY_DAYS.stream().map(days -> List.<Object>of(stop, when, days))));
   }
 
   /** Writes every three hours. Then the node is off for zero, three or 400 days. */

@@ -115,10 +115,9 @@ public final class DoctorCommand extends AppCommand {
     warnings.stream()
         .map(warning -> warning.replaceFirst("^doctor-\\S+: ", ""))
         // The doctor checks voters and bases itself, and its own node needs no majority.
-        .filter(
-            warning ->
-                !warning.startsWith("majority: ")
-                    && !warning.contains("[" + ProblemCause.REFUSED.code() + "]: "))
+        .filter(warning ->
+            !warning.startsWith("majority: ")
+                && !warning.contains("[" + ProblemCause.REFUSED.code() + "]: "))
         .filter(warning -> faults.stream().noneMatch(warning::contains))
         .distinct()
         .forEach(warning -> err().println("note   " + Printable.of(warning)));

@@ -65,19 +65,18 @@ final class NameList {
   /** Checks that each name can have a certificate, and that none overwrites that of another. */
   void requireIssuable() {
     Map<String, String> owners = new HashMap<>();
-    check(
-        name -> {
-          CertificateSubject.of(name, List.of());
-          for (String file :
-              List.of(CertificateSubject.certificateFile(name), CertificateSubject.keyFile(name))) {
-            String owner = owners.putIfAbsent(file, name);
-            if (owner != null && !owner.equals(name)) {
-              throw new IllegalArgumentException(
-                  "\"%s\" is not usable beside \"%s\": both need the file %s"
-                      .formatted(name, owner, file));
-            }
-          }
-        });
+    check(name -> {
+      CertificateSubject.of(name, List.of());
+      for (String file :
+          List.of(CertificateSubject.certificateFile(name), CertificateSubject.keyFile(name))) {
+        String owner = owners.putIfAbsent(file, name);
+        if (owner != null && !owner.equals(name)) {
+          throw new IllegalArgumentException(
+              "\"%s\" is not usable beside \"%s\": both need the file %s"
+                  .formatted(name, owner, file));
+        }
+      }
+    });
   }
 
   /** Checks that no line looks like the heading or the columns of a spreadsheet. */
@@ -114,16 +113,14 @@ final class NameList {
 
   /** Checks that each name has had a certificate in this directory. */
   void requireRevocable(Path directory) {
-    check(
-        name -> {
-          CertificateSubject.requireNoAuthority(name);
-          Path certificate = directory.resolve(CertificateSubject.certificateFile(name));
-          if (!Files.exists(certificate)
-              && !Files.exists(directory.resolve(CertificateSubject.replacedFile(name)))) {
-            throw new IllegalArgumentException(
-                certificate + " does not exist, so nothing was revoked");
-          }
-        });
+    check(name -> {
+      CertificateSubject.requireNoAuthority(name);
+      Path certificate = directory.resolve(CertificateSubject.certificateFile(name));
+      if (!Files.exists(certificate)
+          && !Files.exists(directory.resolve(CertificateSubject.replacedFile(name)))) {
+        throw new IllegalArgumentException(certificate + " does not exist, so nothing was revoked");
+      }
+    });
   }
 
   /** Checks that each name can keep its key. */

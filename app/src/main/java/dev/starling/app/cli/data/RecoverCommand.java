@@ -162,13 +162,12 @@ public final class RecoverCommand extends AppCommand {
     for (SetAside each : found) {
       String file = each.files().get(0);
       Restoration.sorted(each.values())
-          .forEach(
-              (key, value) ->
-                  table.row(
-                      file,
-                      Restoration.kind(key),
-                      Restoration.id(key),
-                      Printable.shorten(JsonValueWriter.write(value), MAX_VALUE_CHARS)));
+          .forEach((key, value) ->
+              table.row(
+                  file,
+                  Restoration.kind(key),
+                  Restoration.id(key),
+                  Printable.shorten(JsonValueWriter.write(value), MAX_VALUE_CHARS)));
     }
     for (UnsentMessages.Found each : messages) {
       String body = Printable.shorten(JsonValueWriter.write(each.body()), MAX_VALUE_CHARS);

@@ -112,11 +112,10 @@ final class Restoration {
       throws NotReachableException, ApiException {
     Map<OverlayKey, JsonNode> after = outcome.kept().isEmpty() ? Map.of() : present(outcome.kept());
     return sorted(saved).entrySet().stream()
-        .filter(
-            each ->
-                outcome.kept().contains(each.getKey())
-                    ? !isPresent(each, after)
-                    : before.containsKey(each.getKey()) && !isPresent(each, before))
+        .filter(each ->
+            outcome.kept().contains(each.getKey())
+                ? !isPresent(each, after)
+                : before.containsKey(each.getKey()) && !isPresent(each, before))
         .map(Map.Entry::getKey)
         .toList();
   }

@@ -76,9 +76,8 @@ abstract class SharedCommand extends AppCommand {
         err(),
         object -> {
           if (!isJson) {
-            object.forEachEntry(
-                (name, value) ->
-                    table.row(name, Printable.shorten(value.toString(), MAX_VALUE_CHARS)));
+            object.forEachEntry((name, value) ->
+                table.row(name, Printable.shorten(value.toString(), MAX_VALUE_CHARS)));
             table.printNewRows(out);
           } else if (!object.isEmpty()) {
             String json = object.toString();

@@ -66,11 +66,10 @@ public final class TopicCommand extends CommandGroup {
         out().println("no node subscribes to a topic");
       } else {
         TextTable table = new TextTable(ansi(), "TOPIC", "SUBSCRIBERS");
-        topics.forEachEntry(
-            (name, nodes) ->
-                table.row(
-                    name,
-                    nodes.valueStream().map(JsonNode::asString).collect(Collectors.joining(", "))));
+        topics.forEachEntry((name, nodes) ->
+            table.row(
+                name,
+                nodes.valueStream().map(JsonNode::asString).collect(Collectors.joining(", "))));
         table.print(out());
       }
       out().flush();

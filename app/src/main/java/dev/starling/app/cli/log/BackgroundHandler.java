@@ -67,12 +67,11 @@ final class BackgroundHandler extends Handler {
 
   private synchronized void write(String text) {
     waitingChars += text.length();
-    writer.execute(
-        () -> {
-          out.print(text);
-          out.flush();
-          written(text);
-        });
+    writer.execute(() -> {
+      out.print(text);
+      out.flush();
+      written(text);
+    });
   }
 
   private synchronized void written(String text) {

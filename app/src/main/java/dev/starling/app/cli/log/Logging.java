@@ -83,12 +83,11 @@ public final class Logging {
     NETTY.setLevel(debugging ? null : Level.WARNING);
     REACHING.setLevel(debugging ? null : Level.OFF);
     MEMBERS.setLevel(debugging ? null : Level.OFF);
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, error) ->
-            LOG.log(
-                System.Logger.Level.ERROR,
-                "the thread " + thread.getName() + " ended with an exception",
-                error));
+    Thread.setDefaultUncaughtExceptionHandler((thread, error) ->
+        LOG.log(
+            System.Logger.Level.ERROR,
+            "the thread " + thread.getName() + " ended with an exception",
+            error));
   }
 
   static void traceMessagesOf(String node) {

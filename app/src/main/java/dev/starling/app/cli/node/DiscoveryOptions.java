@@ -251,20 +251,18 @@ public final class DiscoveryOptions {
       }
     }
     List<String> warnings = new ArrayList<>();
-    readers.forEach(
-        (option, names) -> {
-          if (given().containsKey(option) && chosen().stream().noneMatch(names::contains)) {
-            warnings.add(
-                "--%s has no effect without --strategy %s"
-                    .formatted(option, String.join(" or ", names)));
-          }
-          for (RawTopology raw : rawTopologies) {
-            if (raw.options().containsKey(option) && !names.contains(raw.strategy())) {
-              warnings.add(
-                  "--raw-topology: %s has no effect on %s".formatted(option, raw.strategy()));
-            }
-          }
-        });
+    readers.forEach((option, names) -> {
+      if (given().containsKey(option) && chosen().stream().noneMatch(names::contains)) {
+        warnings.add(
+            "--%s has no effect without --strategy %s"
+                .formatted(option, String.join(" or ", names)));
+      }
+      for (RawTopology raw : rawTopologies) {
+        if (raw.options().containsKey(option) && !names.contains(raw.strategy())) {
+          warnings.add("--raw-topology: %s has no effect on %s".formatted(option, raw.strategy()));
+        }
+      }
+    });
     for (RawTopology raw : rawTopologies) {
       Doubts.about(raw.options().getOrDefault("gossip-secret", ""))
           .ifPresent(doubt -> warnings.add(Doubts.warning("--raw-topology: the secret", doubt)));

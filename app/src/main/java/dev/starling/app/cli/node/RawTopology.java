@@ -29,12 +29,11 @@ public record RawTopology(String strategy, Map<String, String> options) {
           available.stream()
               .filter(name -> TypedValues.isName(name, tokens.get(0)))
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      new TypeConversionException(
-                          "first one of "
-                              + String.join(", ", available)
-                              + ", then OPTION=VALUE as often as wanted"));
+              .orElseThrow(() ->
+                  new TypeConversionException(
+                      "first one of "
+                          + String.join(", ", available)
+                          + ", then OPTION=VALUE as often as wanted"));
       Map<String, String> options = new LinkedHashMap<>();
       for (String token : tokens.subList(1, tokens.size())) {
         if (token.equals("#")) {

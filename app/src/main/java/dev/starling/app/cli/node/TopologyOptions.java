@@ -120,9 +120,8 @@ public final class TopologyOptions {
     @Override
     public Integer convert(String text) {
       return TypedValues.whole(text, 1, Quorum.MAX_SEATS)
-          .orElseThrow(
-              () ->
-                  new TypeConversionException("a number of voters from 1 to " + Quorum.MAX_SEATS));
+          .orElseThrow(() ->
+              new TypeConversionException("a number of voters from 1 to " + Quorum.MAX_SEATS));
     }
   }
 

@@ -146,14 +146,13 @@ public final class ModelReader {
     overlay
         .path("entities")
         .properties()
-        .forEach(
-            e ->
-                places.add(
-                    place(
-                        Place.Kind.ENTITY,
-                        e.getKey(),
-                        e.getValue(),
-                        nowMillis - ages.getOrDefault(e.getKey(), 0L))));
+        .forEach(e ->
+            places.add(
+                place(
+                    Place.Kind.ENTITY,
+                    e.getKey(),
+                    e.getValue(),
+                    nowMillis - ages.getOrDefault(e.getKey(), 0L))));
     for (JsonNode waypoint : overlay.path("waypoints")) {
       String id = waypoint.path("id").asString("");
       places.add(place(Place.Kind.WAYPOINT, id, waypoint, nowMillis));

@@ -30,14 +30,13 @@ public final class Text {
     }
     StringBuilder plain = new StringBuilder(text.length());
     text.codePoints()
-        .forEach(
-            codePoint -> {
-              if (codePoint == '\t' || codePoint == '\n' || codePoint == '\r') {
-                plain.append(' ');
-              } else if (isShown(codePoint)) {
-                plain.appendCodePoint(codePoint);
-              }
-            });
+        .forEach(codePoint -> {
+          if (codePoint == '\t' || codePoint == '\n' || codePoint == '\r') {
+            plain.append(' ');
+          } else if (isShown(codePoint)) {
+            plain.appendCodePoint(codePoint);
+          }
+        });
     return plain.toString();
   }
 

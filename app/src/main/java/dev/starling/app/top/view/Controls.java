@@ -181,11 +181,10 @@ public final class Controls {
     String wanted = filter.toLowerCase(Locale.ROOT);
     return model.lines().stream()
         .filter(line -> eventFilter.shows(line.group()))
-        .filter(
-            line ->
-                wanted.isEmpty()
-                    || line.type().contains(wanted)
-                    || line.text().toLowerCase(Locale.ROOT).contains(wanted))
+        .filter(line ->
+            wanted.isEmpty()
+                || line.type().contains(wanted)
+                || line.text().toLowerCase(Locale.ROOT).contains(wanted))
         .toList();
   }
 

@@ -117,11 +117,10 @@ class ScreenTest {
       String text = written.replaceAll("\u001b\\[[0-9;]*[mHJ]", "");
       assertTrue(
           text.codePoints()
-              .allMatch(
-                  c ->
-                      Character.getType(c) != Character.CONTROL
-                          && Character.getType(c) != Character.FORMAT
-                          && Character.getType(c) != Character.SURROGATE),
+              .allMatch(c ->
+                  Character.getType(c) != Character.CONTROL
+                      && Character.getType(c) != Character.FORMAT
+                      && Character.getType(c) != Character.SURROGATE),
           text);
       assertFalse(text.contains("\u0301\u0301\u0301"));
     }
@@ -243,9 +242,9 @@ class ScreenTest {
     var nodes =
         Fixture.json(
             """
-        [{'node':'truck1@fleet','status':'healthy','problems':[]},
-         {'node':'truck2@fleet','status':'healthy','problems':[{'code':'handler-retrying'}]}]
-        """);
+            [{'node':'truck1@fleet','status':'healthy','problems':[]},
+             {'node':'truck2@fleet','status':'healthy','problems':[{'code':'handler-retrying'}]}]
+            """);
     SwarmModel model =
         new SwarmModel(
             "", ModelReader.report(none, nodes, none, none, MissingNode.getInstance()), NOW);

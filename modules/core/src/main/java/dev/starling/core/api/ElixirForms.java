@@ -50,11 +50,10 @@ final class ElixirForms {
     List<Value> keys = new ArrayList<>(List.of(STRUCT));
     List<Value> values = new ArrayList<>(List.of(module(name)));
     new TreeMap<>(fields)
-        .forEach(
-            (key, value) -> {
-              keys.add(Value.atom(key));
-              values.add(value);
-            });
+        .forEach((key, value) -> {
+          keys.add(Value.atom(key));
+          values.add(value);
+        });
     return Value.map(keys, values);
   }
 
@@ -105,15 +104,14 @@ final class ElixirForms {
     }
     List<Value> pairs = new ArrayList<>();
     map.entries()
-        .forEach(
-            (key, element) -> {
-              String name = ScalarType.textOf(key);
-              if (name == null) {
-                throw ValueMapper.unexpected(key, "a key that is text");
-              } else if (!key.equals(STRUCT)) {
-                pairs.add(Value.tuple(Value.atom(name), element));
-              }
-            });
+        .forEach((key, element) -> {
+          String name = ScalarType.textOf(key);
+          if (name == null) {
+            throw ValueMapper.unexpected(key, "a key that is text");
+          } else if (!key.equals(STRUCT)) {
+            pairs.add(Value.tuple(Value.atom(name), element));
+          }
+        });
     return new Value.Sequence(pairs);
   }
 }

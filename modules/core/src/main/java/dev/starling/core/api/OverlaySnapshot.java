@@ -91,12 +91,11 @@ public final class OverlaySnapshot {
       return new LinkedHashMap<>(index.apply(kind));
     }
     Map<String, Value.Dictionary> all = new LinkedHashMap<>();
-    forEach(
-        (key, value) -> {
-          if (key.kind() == kind) {
-            all.put(key.id(), value);
-          }
-        });
+    forEach((key, value) -> {
+      if (key.kind() == kind) {
+        all.put(key.id(), value);
+      }
+    });
     return all;
   }
 
@@ -108,12 +107,11 @@ public final class OverlaySnapshot {
       }
       return;
     }
-    store.forEach(
-        (Write<OverlayKey, Value.Dictionary> write) -> {
-          if (!write.key().isShared()) {
-            action.accept(write.key(), write.value());
-          }
-        });
+    store.forEach((Write<OverlayKey, Value.Dictionary> write) -> {
+      if (!write.key().isShared()) {
+        action.accept(write.key(), write.value());
+      }
+    });
   }
 
   /** Returns the total number of entries, including those of named maps, sets and counters. */

@@ -40,14 +40,11 @@ public enum Role {
     return Arrays.stream(values())
         .filter(role -> role.text().equals(text))
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "role: \""
-                        + text
-                        + "\" is none; one of "
-                        + Arrays.stream(values())
-                            .map(Role::text)
-                            .collect(Collectors.joining(", "))));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "role: \""
+                    + text
+                    + "\" is none; one of "
+                    + Arrays.stream(values()).map(Role::text).collect(Collectors.joining(", "))));
   }
 }

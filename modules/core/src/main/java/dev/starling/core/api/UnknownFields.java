@@ -122,26 +122,24 @@ final class UnknownFields {
     List<Value> values = new ArrayList<>();
     stored
         .entries()
-        .forEach(
-            (key, value) -> {
-              Value name = key instanceof Value.Symbol atom ? Value.of(atom.name()) : key;
-              if (!(known.containsKey(key) || known.containsKey(name))
-                  && !(fresh.containsKey(key) || fresh.containsKey(name))
-                  && wanted.test(Value.tuple(path, key))) {
-                keys.add(key);
-                values.add(value);
-              }
-            });
-    fresh.forEach(
-        (key, value) -> {
-          Value all = in(stored, key);
-          Value seen = known.get(key);
-          keys.add(key);
-          values.add(
-              all == null || seen == null
-                  ? value
-                  : keep(all, seen, value, Value.tuple(path, key), wanted));
+        .forEach((key, value) -> {
+          Value name = key instanceof Value.Symbol atom ? Value.of(atom.name()) : key;
+          if (!(known.containsKey(key) || known.containsKey(name))
+              && !(fresh.containsKey(key) || fresh.containsKey(name))
+              && wanted.test(Value.tuple(path, key))) {
+            keys.add(key);
+            values.add(value);
+          }
         });
+    fresh.forEach((key, value) -> {
+      Value all = in(stored, key);
+      Value seen = known.get(key);
+      keys.add(key);
+      values.add(
+          all == null || seen == null
+              ? value
+              : keep(all, seen, value, Value.tuple(path, key), wanted));
+    });
     return Value.map(keys, values);
   }
 

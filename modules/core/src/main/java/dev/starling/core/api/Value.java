@@ -171,11 +171,10 @@ public sealed interface Value extends ValueReader {
   static Dictionary map(Map<String, ? extends Value> entries) {
     List<Value> keys = new ArrayList<>(entries.size());
     List<Value> values = new ArrayList<>(entries.size());
-    entries.forEach(
-        (key, value) -> {
-          keys.add(of(key));
-          values.add(value);
-        });
+    entries.forEach((key, value) -> {
+      keys.add(of(key));
+      values.add(value);
+    });
     return map(keys, values);
   }
 

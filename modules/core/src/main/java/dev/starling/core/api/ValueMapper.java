@@ -255,16 +255,15 @@ final class ValueMapper {
     Map<@Nullable Object, @Nullable Object> objects = new LinkedHashMap<>();
     readMap(value, depth)
         .entries()
-        .forEach(
-            (key, element) -> {
-              boolean isTyped = isTypedKey(key, keyType);
-              String name = isTyped ? ValueWriter.writeKey(key) : ScalarType.textOf(key);
-              if (name == null) {
-                throw unexpected(key, "a key that is text");
-              }
-              Object object = at(name, () -> read(element, type, depth + 1));
-              objects.put(isTyped ? read(key, keyType, 0) : readKey(name, keyType), object);
-            });
+        .forEach((key, element) -> {
+          boolean isTyped = isTypedKey(key, keyType);
+          String name = isTyped ? ValueWriter.writeKey(key) : ScalarType.textOf(key);
+          if (name == null) {
+            throw unexpected(key, "a key that is text");
+          }
+          Object object = at(name, () -> read(element, type, depth + 1));
+          objects.put(isTyped ? read(key, keyType, 0) : readKey(name, keyType), object);
+        });
     return objects;
   }
 

@@ -117,10 +117,9 @@ enum ValueWriter {
       return isKeywords(previous)
           || (previous instanceof Value.Dictionary map
               && RecordType.of(record.getClass()).components().stream()
-                  .anyMatch(
-                      component ->
-                          component.keyIn(map) instanceof Value.Symbol atom
-                              && !atom.name().equals(component.name())));
+                  .anyMatch(component ->
+                      component.keyIn(map) instanceof Value.Symbol atom
+                          && !atom.name().equals(component.name())));
     }
     return object != null
         && ElixirForms.structName(previous) != null
@@ -207,14 +206,12 @@ enum ValueWriter {
     List<Value> values = new ArrayList<>();
     if (previous instanceof Value.Dictionary map) {
       map.entries()
-          .forEach(
-              (key, value) -> {
-                if (!type.has(key, map)
-                    && !(type.struct != null && key.equals(ElixirForms.STRUCT))) {
-                  keys.add(key);
-                  values.add(key.equals(SealedTypes.TAG) ? Tagging.retag(value, record) : value);
-                }
-              });
+          .forEach((key, value) -> {
+            if (!type.has(key, map) && !(type.struct != null && key.equals(ElixirForms.STRUCT))) {
+              keys.add(key);
+              values.add(key.equals(SealedTypes.TAG) ? Tagging.retag(value, record) : value);
+            }
+          });
     }
     for (RecordType.Component component : type.components()) {
       Value key = previous instanceof Value.Dictionary map ? component.keyIn(map) : null;
@@ -336,19 +333,16 @@ enum ValueWriter {
   private Value writeMap(Map<?, ?> map, JavaType declared, @Nullable Value previous, int depth) {
     List<Value> keys = new ArrayList<>(map.size());
     List<Value> values = new ArrayList<>(map.size());
-    map.forEach(
-        (key, value) -> {
-          String text = writeKey(key);
-          if (isStrict() && !(key instanceof String || key instanceof Value)) {
-            checkKey(key, text, declared.argument(0));
-          }
-          Value found = keyFor(key, text, previous);
-          keys.add(found);
-          values.add(
-              at(
-                  text,
-                  () -> write(value, declared.argument(1), valueIn(previous, found), depth + 1)));
-        });
+    map.forEach((key, value) -> {
+      String text = writeKey(key);
+      if (isStrict() && !(key instanceof String || key instanceof Value)) {
+        checkKey(key, text, declared.argument(0));
+      }
+      Value found = keyFor(key, text, previous);
+      keys.add(found);
+      values.add(
+          at(text, () -> write(value, declared.argument(1), valueIn(previous, found), depth + 1)));
+    });
     return Value.map(keys, values);
   }
 

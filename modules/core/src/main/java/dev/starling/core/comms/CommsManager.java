@@ -631,9 +631,8 @@ public final class CommsManager implements Protocol {
     if (!admission.isClosed()) {
       inbound
           .handled(numbers, failed)
-          .forEach(
-              (from, ack) ->
-                  relays.answer(from, outbound.incarnation(), ack, relays.lastHop(from)));
+          .forEach((from, ack) ->
+              relays.answer(from, outbound.incarnation(), ack, relays.lastHop(from)));
     }
   }
 

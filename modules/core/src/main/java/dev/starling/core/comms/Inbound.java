@@ -234,12 +234,11 @@ final class Inbound {
   /** Drops all messages that this node has sent to itself. */
   void close() {
     open.values()
-        .forEach(
-            message -> {
-              if (message.last() != null) {
-                message.last().complete(SendOutcome.dropped(Reason.CLOSED));
-              }
-            });
+        .forEach(message -> {
+          if (message.last() != null) {
+            message.last().complete(SendOutcome.dropped(Reason.CLOSED));
+          }
+        });
     open.clear();
     openBytes = 0;
   }

@@ -43,9 +43,8 @@ final class OutcomeCounter {
   Map<Priority, MessageCounts> counts() {
     if (snapshot.isEmpty() && !counts.isEmpty()) {
       Map<Priority, MessageCounts> all = new EnumMap<>(Priority.class);
-      counts.forEach(
-          (priority, of) ->
-              all.put(priority, new MessageCounts(of.sent, of.dropped, of.rejected, of.queued)));
+      counts.forEach((priority, of) ->
+          all.put(priority, new MessageCounts(of.sent, of.dropped, of.rejected, of.queued)));
       snapshot = Map.copyOf(all);
     }
     return snapshot;

@@ -143,12 +143,11 @@ final class PlainSender {
       return ReleasedSpace.NOTHING;
     }
     List<QueuedMessage> delivered = new ArrayList<>();
-    inFlight.removeIf(
-        each ->
-            !each.bounced
-                && each.followedBy != 0
-                && each.followedBy <= sequence
-                && delivered.add(each));
+    inFlight.removeIf(each ->
+        !each.bounced
+            && each.followedBy != 0
+            && each.followedBy <= sequence
+            && delivered.add(each));
     if (probingPing != 0 && probingPing <= sequence) {
       sendAgain();
     }

@@ -158,12 +158,11 @@ final class Routes {
    */
   List<String> wanted() {
     List<String> wanted = new ArrayList<>();
-    reports.forEach(
-        (neighbor, known) -> {
-          if (isWanted(neighbor, known)) {
-            wanted.add(neighbor);
-          }
-        });
+    reports.forEach((neighbor, known) -> {
+      if (isWanted(neighbor, known)) {
+        wanted.add(neighbor);
+      }
+    });
     return wanted;
   }
 
@@ -252,17 +251,16 @@ final class Routes {
       ownDigests.clear();
     }
     heard = direct.keySet();
-    reports.forEach(
-        (neighbor, known) -> {
-          if (!direct.containsKey(neighbor)) {
-            // Its links may be outdated. They are requested again when it answers again.
-            known.freshness = Freshness.OUTDATED;
-            known.links = Map.of();
-          } else if (lost && known.partial) {
-            // It has left out links that this node had, too.
-            known.freshness = Freshness.OUTDATED;
-          }
-        });
+    reports.forEach((neighbor, known) -> {
+      if (!direct.containsKey(neighbor)) {
+        // Its links may be outdated. They are requested again when it answers again.
+        known.freshness = Freshness.OUTDATED;
+        known.links = Map.of();
+      } else if (lost && known.partial) {
+        // It has left out links that this node had, too.
+        known.freshness = Freshness.OUTDATED;
+      }
+    });
     Map<String, Route> found = new TreeMap<>();
     for (Neighbor relay : direct.values()) {
       for (Neighbor link : linksOf(relay.node()).values()) {

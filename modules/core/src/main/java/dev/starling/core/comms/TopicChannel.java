@@ -176,9 +176,8 @@ public final class TopicChannel {
   }
 
   void acknowledge() {
-    unacknowledged.forEach(
-        (from, state) ->
-            sendUnqueued(from, new CommsMessage.Topical(state.ack(receiver.spareBytes()))));
+    unacknowledged.forEach((from, state) ->
+        sendUnqueued(from, new CommsMessage.Topical(state.ack(receiver.spareBytes()))));
     unacknowledged.clear();
   }
 }

@@ -166,11 +166,10 @@ final class DialPolicy {
   boolean awaitsHost() {
     return isAlone()
         && candidates.unconnected().stream()
-            .anyMatch(
-                each ->
-                    each.sighting.isConfigured()
-                        && each.attempts.wasConnected()
-                        && each.attempts.isOutOfReach());
+            .anyMatch(each ->
+                each.sighting.isConfigured()
+                    && each.attempts.wasConnected()
+                    && each.attempts.isOutOfReach());
   }
 
   /** Returns whether this node has no connection. On a leaf, only those to bases count. */

@@ -63,11 +63,8 @@ final class Outages {
       return List.of();
     }
     return unconnected.stream()
-        .filter(
-            each ->
-                each != returned
-                    && each.attempts.isOutOfReach()
-                    && !each.is(Standing.LOST_IN_GROUP))
+        .filter(each ->
+            each != returned && each.attempts.isOutOfReach() && !each.is(Standing.LOST_IN_GROUP))
         .filter(each -> isNear(each.attempts.answeredNanos(), lostNanos))
         .toList();
   }

@@ -42,12 +42,11 @@ final class LabelChanges {
       SortedMap<String, String> differing = new TreeMap<>();
       after
           .of(kind)
-          .forEach(
-              (name, value) -> {
-                if (!value.equals(before.of(kind).get(name))) {
-                  differing.put(name, value);
-                }
-              });
+          .forEach((name, value) -> {
+            if (!value.equals(before.of(kind).get(name))) {
+              differing.put(name, value);
+            }
+          });
       labels.put(kind, differing);
       for (String name : before.of(kind).keySet()) {
         if (!after.of(kind).containsKey(name)) {

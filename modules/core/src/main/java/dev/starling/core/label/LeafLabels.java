@@ -48,12 +48,11 @@ final class LeafLabels {
     }
 
     private void noteChanged(Map<String, String> tags, Map<String, String> others) {
-      tags.forEach(
-          (key, value) -> {
-            if (keys.size() < PROMPT_KEYS && !value.equals(others.get(key))) {
-              keys.add(key);
-            }
-          });
+      tags.forEach((key, value) -> {
+        if (keys.size() < PROMPT_KEYS && !value.equals(others.get(key))) {
+          keys.add(key);
+        }
+      });
     }
   }
 

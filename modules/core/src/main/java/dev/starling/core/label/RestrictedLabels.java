@@ -32,13 +32,11 @@ public final class RestrictedLabels {
   public static LabelRecord bounded(LabelRecord record) {
     Map<LabelKind, Integer> counts = new EnumMap<>(LabelKind.class);
     Map<LabelKind, Integer> characters = new EnumMap<>(LabelKind.class);
-    return record.only(
-        (kind, name) -> {
-          int size = name.length() + record.of(kind).getOrDefault(name, "").length();
-          return counts.merge(kind, 1, Integer::sum)
-                  <= (kind == LabelKind.TAG ? MAX_TAGS : MAX_TOPICS)
-              && characters.merge(kind, size, Integer::sum) <= MAX_CHARACTERS;
-        });
+    return record.only((kind, name) -> {
+      int size = name.length() + record.of(kind).getOrDefault(name, "").length();
+      return counts.merge(kind, 1, Integer::sum) <= (kind == LabelKind.TAG ? MAX_TAGS : MAX_TOPICS)
+          && characters.merge(kind, size, Integer::sum) <= MAX_CHARACTERS;
+    });
   }
 
   /**

@@ -103,11 +103,10 @@ public final class Rosters implements Protocol {
         new Publisher(
             self, peers, monitor.members(), this::answers, twins::hasPair, visits::add, effects);
     monitor.watch(this::touch);
-    leaves.watch(
-        node -> {
-          monitor.handleLeafChanged(node);
-          comms.handleLeafChanged(node);
-        });
+    leaves.watch(node -> {
+      monitor.handleLeafChanged(node);
+      comms.handleLeafChanged(node);
+    });
   }
 
   /** The next round looks at a node. */
@@ -273,11 +272,10 @@ public final class Rosters implements Protocol {
     List<Report> reports = received.takeReports(nodes);
     suspended.removeFrom(now, nodes, reports);
     List<String> doubted = new ArrayList<>();
-    reports.removeIf(
-        report ->
-            !peers.isLeaf()
-                && isAboutOrdinaryMember(now, report.entry())
-                && doubted.add(report.entry().node()));
+    reports.removeIf(report ->
+        !peers.isLeaf()
+            && isAboutOrdinaryMember(now, report.entry())
+            && doubted.add(report.entry().node()));
     apply(now, nodes, reports);
     doubted.forEach(node -> visits.addLater(now, node, 0));
     if (!peers.isLeaf()) {
@@ -340,9 +338,8 @@ public final class Rosters implements Protocol {
 
   private void apply(Now now, List<String> nodes, List<Report> reports) {
     Map<String, Report> best = new LinkedHashMap<>();
-    reports.forEach(
-        report ->
-            best.merge(report.entry().node(), report, BinaryOperator.minBy(Report.BEST_FIRST)));
+    reports.forEach(report ->
+        best.merge(report.entry().node(), report, BinaryOperator.minBy(Report.BEST_FIRST)));
     List<String> before = new ArrayList<>();
     for (String node : nodes) {
       if (reported.remove(node)) {
@@ -350,16 +347,15 @@ public final class Rosters implements Protocol {
       }
     }
     Map<String, Route> routes = new LinkedHashMap<>();
-    best.forEach(
-        (node, report) -> {
-          if (report.entry().state() != State.GONE && list(now, report)) {
-            reported.add(node);
-          }
-          if (report.entry().state() == State.HEALTHY
-              && monitor.members().hasProcess(node, report.entry().creation())) {
-            routes.put(node, report.route());
-          }
-        });
+    best.forEach((node, report) -> {
+      if (report.entry().state() != State.GONE && list(now, report)) {
+        reported.add(node);
+      }
+      if (report.entry().state() == State.HEALTHY
+          && monitor.members().hasProcess(node, report.entry().creation())) {
+        routes.put(node, report.route());
+      }
+    });
     before.stream()
         .filter(node -> !reported.contains(node))
         .forEach(node -> monitor.indirect().handlePathLost(now, node));

@@ -104,13 +104,12 @@ public final class LastMessages {
       String text =
           "this node stops, and %s for that one may be lost, because it is down or takes no messages";
       unconfirmed()
-          .forEach(
-              (node, count) ->
-                  problems.report(
-                      now.epochMillis(),
-                      ProblemCause.CRITICAL_ABANDONED,
-                      node,
-                      text.formatted(Plural.of(count, "critical message"))));
+          .forEach((node, count) ->
+              problems.report(
+                  now.epochMillis(),
+                  ProblemCause.CRITICAL_ABANDONED,
+                  node,
+                  text.formatted(Plural.of(count, "critical message"))));
     }
   }
 

@@ -22,13 +22,12 @@ public record LabelRecord(
     String node, long creation, long version, Map<LabelKind, SortedMap<String, String>> labels) {
   public LabelRecord {
     Map<LabelKind, SortedMap<String, String>> copy = new EnumMap<>(LabelKind.class);
-    labels.forEach(
-        (kind, values) -> {
-          kind.check(values);
-          if (!values.isEmpty()) {
-            copy.put(kind, Collections.unmodifiableSortedMap(new TreeMap<>(values)));
-          }
-        });
+    labels.forEach((kind, values) -> {
+      kind.check(values);
+      if (!values.isEmpty()) {
+        copy.put(kind, Collections.unmodifiableSortedMap(new TreeMap<>(values)));
+      }
+    });
     labels = Collections.unmodifiableMap(copy);
   }
 
@@ -68,14 +67,12 @@ public record LabelRecord(
    */
   public LabelRecord only(BiPredicate<LabelKind, String> passes) {
     Map<LabelKind, SortedMap<String, String>> kept = new EnumMap<>(LabelKind.class);
-    labels.forEach(
-        (kind, values) ->
-            values.forEach(
-                (name, value) -> {
-                  if (passes.test(kind, name)) {
-                    kept.computeIfAbsent(kind, first -> new TreeMap<>()).put(name, value);
-                  }
-                }));
+    labels.forEach((kind, values) ->
+        values.forEach((name, value) -> {
+          if (passes.test(kind, name)) {
+            kept.computeIfAbsent(kind, first -> new TreeMap<>()).put(name, value);
+          }
+        }));
     return kept.equals(labels) ? this : new LabelRecord(node, creation, version, kept);
   }
 

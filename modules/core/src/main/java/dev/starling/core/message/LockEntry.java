@@ -103,10 +103,8 @@ public record LockEntry(
         || bytes(text) > most
         || (!isPlain(text)
             && text.codePoints()
-                .anyMatch(
-                    c ->
-                        Character.isISOControl(c)
-                            || Character.getType(c) == Character.SURROGATE))) {
+                .anyMatch(c ->
+                    Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE))) {
       throw new IllegalArgumentException(
           "the %s must be %s to %s bytes of UTF-8 without control characters"
               .formatted(field, least, most));

@@ -95,11 +95,10 @@ final class Inquiries {
 
   /** The process ends. Returns the messages whose alarm is not left to the next one. */
   List<Pending> reportAtEnd(Now now) {
-    return report(
-        each ->
-            !each.message.hasLeftOnlyBeforeStart()
-                || !each.denials.isEmpty()
-                || each.message.remainingMillis(now) < -OVERDUE_MILLIS);
+    return report(each ->
+        !each.message.hasLeftOnlyBeforeStart()
+            || !each.denials.isEmpty()
+            || each.message.remainingMillis(now) < -OVERDUE_MILLIS);
   }
 
   /** Ends the wait of all alarms, and returns their messages. */

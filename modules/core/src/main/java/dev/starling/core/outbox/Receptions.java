@@ -218,12 +218,11 @@ final class Receptions {
 
   /** Frees the memory of messages that no handler may start any more. */
   void withdrawExpired(Now now) {
-    offers.forEach(
-        (number, offer) -> {
-          if (now.elapsedNanos() - offer.deadlineNanos() >= 0) {
-            handlers.withdraw(number);
-          }
-        });
+    offers.forEach((number, offer) -> {
+      if (now.elapsedNanos() - offer.deadlineNanos() >= 0) {
+        handlers.withdraw(number);
+      }
+    });
   }
 
   boolean owesAnswers() {

@@ -308,10 +308,9 @@ final class AwaitedAcks {
   }
 
   private boolean countsItself(Waiter waiter) {
-    return onDisk.include(
-        vector ->
-            Vectors.containsAll(vector, waiter.changes)
-                && (waiter.all == null || vector.covers(waiter.all)));
+    return onDisk.include(vector ->
+        Vectors.containsAll(vector, waiter.changes)
+            && (waiter.all == null || vector.covers(waiter.all)));
   }
 
   private void remove(Waiter waiter) {

@@ -150,12 +150,11 @@ public final class WriteMajority implements PeerListener, Majority {
   @Override
   public boolean isEveryMember(Now now, Predicate<String> has) {
     return members.withoutLeaves(now).stream()
-        .allMatch(
-            member ->
-                member.kind() != PeerKind.STARLING
-                    || member.status() == NodeStatus.DOWN
-                    || peers.isLeaf(member.node())
-                    || has.test(member.node()));
+        .allMatch(member ->
+            member.kind() != PeerKind.STARLING
+                || member.status() == NodeStatus.DOWN
+                || peers.isLeaf(member.node())
+                || has.test(member.node()));
   }
 
   private static boolean isMissing(Voters states, String node) {

@@ -114,10 +114,8 @@ final class DataQuorum {
     List<String> voters = mandate.voterNames();
     return !voters.isEmpty()
         && voters.stream()
-            .allMatch(
-                node ->
-                    mandate.isSelf(node)
-                        || (mandate.keepsLocks(node)
-                            && (!copies.isSource(node) || has.test(node))));
+            .allMatch(node ->
+                mandate.isSelf(node)
+                    || (mandate.keepsLocks(node) && (!copies.isSource(node) || has.test(node))));
   }
 }

@@ -85,13 +85,12 @@ final class RegisterWatch {
     parts.store().forEachKey(this::handleChanged);
     parts
         .overlay()
-        .watchEntries(
-            (key, value) -> {
-              handleChanged(key);
-              if (value == null && isOfRegister(key)) {
-                removed.accept(nodeOf(key));
-              }
-            });
+        .watchEntries((key, value) -> {
+          handleChanged(key);
+          if (value == null && isOfRegister(key)) {
+            removed.accept(nodeOf(key));
+          }
+        });
   }
 
   int certificatesDue() {
@@ -201,9 +200,8 @@ final class RegisterWatch {
     reported.stream()
         .filter(about -> !texts.containsKey(about))
         .forEach(about -> problems.solved(ProblemCause.LEAF_CERTIFICATE, about));
-    texts.forEach(
-        (about, text) ->
-            problems.report(now.epochMillis(), ProblemCause.LEAF_CERTIFICATE, about, text));
+    texts.forEach((about, text) ->
+        problems.report(now.epochMillis(), ProblemCause.LEAF_CERTIFICATE, about, text));
     reported = texts.keySet();
     certificatesDue = found;
   }

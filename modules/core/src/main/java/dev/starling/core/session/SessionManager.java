@@ -641,11 +641,10 @@ public final class SessionManager implements Timed, HealthListener {
    */
   public boolean awaitsFarewell() {
     return sessions.all().stream()
-        .anyMatch(
-            session ->
-                (!session.member && session.peer.takesFirstMessage())
-                    || (session.kind == PeerKind.STARLING
-                        && monitor.members().isReachable(session.node())));
+        .anyMatch(session ->
+            (!session.member && session.peer.takesFirstMessage())
+                || (session.kind == PeerKind.STARLING
+                    && monitor.members().isReachable(session.node())));
   }
 
   /** Returns whether this node has left the swarm. */

@@ -129,13 +129,12 @@ final class ShownLabels {
   /** Returns the records that look different to the leaf after a change of its grants. */
   List<LabelRecord> outdated() {
     List<LabelRecord> outdated = new ArrayList<>();
-    shown.forEach(
-        (node, last) -> {
-          LabelRecord current = known.get().of(node);
-          if (current != null && !visible(current).labels().equals(last.record.labels())) {
-            outdated.add(current);
-          }
-        });
+    shown.forEach((node, last) -> {
+      LabelRecord current = known.get().of(node);
+      if (current != null && !visible(current).labels().equals(last.record.labels())) {
+        outdated.add(current);
+      }
+    });
     return outdated;
   }
 }

@@ -244,12 +244,11 @@ public final class SwarmMove implements Protocol {
   public void settle(Now now) {
     compareNames(now);
     if (holding) {
-      waiting.forEach(
-          (node, base) -> {
-            if (topology.participation(now).stageOf(node) == Profile.Stage.SERVING) {
-              base.handleServing();
-            }
-          });
+      waiting.forEach((node, base) -> {
+        if (topology.participation(now).stageOf(node) == Profile.Stage.SERVING) {
+          base.handleServing();
+        }
+      });
     }
   }
 

@@ -156,10 +156,9 @@ final class Confirmations implements Timed {
 
   private void finish(Now now) {
     List<Request> over = new ArrayList<>();
-    requests.removeIf(
-        request ->
-            (request.missing().isEmpty() || now.nanos() - request.endNanos() >= 0)
-                && over.add(request));
+    requests.removeIf(request ->
+        (request.missing().isEmpty() || now.nanos() - request.endNanos() >= 0)
+            && over.add(request));
     over.forEach(request -> request.done().accept(now, request.missing()));
   }
 

@@ -322,11 +322,10 @@ final class Streams implements Timed {
 
   /** From now on, {@link #handleChanged} names each change of the audience. */
   void handleIndexed() {
-    streams.forEach(
-        (key, stream) -> {
-          stream.follow(audience.of(key.topic()));
-          unsettled.addAll(stream.readers.values());
-        });
+    streams.forEach((key, stream) -> {
+      stream.follow(audience.of(key.topic()));
+      unsettled.addAll(stream.readers.values());
+    });
     streams.values().removeIf(stream -> stream.readers.isEmpty());
     unchecked = !unsettled.isEmpty();
   }

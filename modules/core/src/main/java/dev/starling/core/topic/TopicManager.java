@@ -169,11 +169,10 @@ public final class TopicManager implements Protocol {
         new Gaps(members, node -> peers.grantsOf(node) == null && peers.takesPartInMessages(node));
     this.joinGaps = new JoinGaps(audience);
     this.confirmations = new Confirmations(channel, labels, members, peers);
-    labels.watch(
-        node -> {
-          absent.handleLabels(node);
-          handleChanged(node);
-        });
+    labels.watch(node -> {
+      absent.handleLabels(node);
+      handleChanged(node);
+    });
     labels.listen(snapshot -> handleAudienceChanged());
     channel.deliverTo(new FromOthers());
   }

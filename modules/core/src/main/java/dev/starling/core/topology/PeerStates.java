@@ -127,9 +127,8 @@ final class PeerStates {
 
   private boolean hearsAllVotersBut(String node) {
     return states.values().stream()
-        .allMatch(
-            peer ->
-                peer.node.equals(node) || peer.state.role() == Role.OBSERVER || isReachable(peer));
+        .allMatch(peer ->
+            peer.node.equals(node) || peer.state.role() == Role.OBSERVER || isReachable(peer));
   }
 
   void disconnected(String node) {

@@ -152,13 +152,12 @@ final class QuorumReport {
     electorate.peers.reachable().forEach(peer -> reached.add(peer.voter()));
     return set.seats().stream()
         .sorted(Comparator.comparing(VoterSet.Seat::node))
-        .map(
-            seat ->
-                new Voters.Voter(
-                    seat.node(),
-                    reached.contains(seat.voter())
-                        ? Voters.Voter.State.PRESENT
-                        : Voters.Voter.State.MISSING))
+        .map(seat ->
+            new Voters.Voter(
+                seat.node(),
+                reached.contains(seat.voter())
+                    ? Voters.Voter.State.PRESENT
+                    : Voters.Voter.State.MISSING))
         .toList();
   }
 

@@ -133,12 +133,8 @@ final class SeatPlan {
     boolean helps =
         stalled.seats().size() > size
             || seated.stream()
-                .anyMatch(
-                    m ->
-                        !m.equals(self)
-                            && m.stays()
-                            && !m.promoted()
-                            && lags.test(m.seat().node()));
+                .anyMatch(m ->
+                    !m.equals(self) && m.stays() && !m.promoted() && lags.test(m.seat().node()));
     return helps && size < Quorum.MAX_SEATS
         ? spares().map(spare -> voters.withSeats(with(voters.seats(), spare.seat())))
         : Stream.empty();

@@ -194,11 +194,10 @@ final class SeniorityElection implements Election {
   }
 
   private boolean awaitsAnswers(Now now) {
-    unheard.removeIf(
-        node -> {
-          PeerState peer = peers.get(node);
-          return peer == null || !peers.isLive(peer);
-        });
+    unheard.removeIf(node -> {
+      PeerState peer = peers.get(node);
+      return peer == null || !peers.isLive(peer);
+    });
     if (!unheard.isEmpty() && now.nanos() - doubtUntilNanos >= 0) {
       unheard.clear();
     }

@@ -67,11 +67,9 @@ final class SilentNodes {
     ableNanos = ableNanos == null ? now.nanos() : ableNanos;
     long ageNanos = now.nanos() - ableNanos;
     Set<PeerState> voting = new HashSet<>(founders);
-    return areOutnumbered(
-        peer ->
-            voting.contains(peer)
-                || (hears(peer)
-                    && (!peer.connected || silentNanos.applyAsLong(peer.node) < ageNanos)));
+    return areOutnumbered(peer ->
+        voting.contains(peer)
+            || (hears(peer) && (!peer.connected || silentNanos.applyAsLong(peer.node) < ageNanos)));
   }
 
   long untilNextNanos() {
@@ -90,13 +88,12 @@ final class SilentNodes {
 
   private List<String> silent(Predicate<PeerState> isHeard) {
     List<String> silent = new ArrayList<>();
-    listed.forEach(
-        (node, mayRun) -> {
-          PeerState peer = electorate.peers.get(node);
-          if (mayRun && (peer == null || !isHeard.test(peer))) {
-            silent.add(node);
-          }
-        });
+    listed.forEach((node, mayRun) -> {
+      PeerState peer = electorate.peers.get(node);
+      if (mayRun && (peer == null || !isHeard.test(peer))) {
+        silent.add(node);
+      }
+    });
     return silent;
   }
 

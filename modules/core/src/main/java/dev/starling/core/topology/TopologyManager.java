@@ -445,12 +445,11 @@ public final class TopologyManager implements Protocol, ElectionView {
 
   private void spread(List<RoleAssignment> news, String except) {
     if (!news.isEmpty()) {
-      connected.tellAll(
-          node -> {
-            if (!node.equals(except)) {
-              effects.send(node, new TopologyMessage.Roles(news));
-            }
-          });
+      connected.tellAll(node -> {
+        if (!node.equals(except)) {
+          effects.send(node, new TopologyMessage.Roles(news));
+        }
+      });
     }
   }
 

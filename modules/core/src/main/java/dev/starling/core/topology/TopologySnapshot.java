@@ -141,11 +141,10 @@ public final class TopologySnapshot {
   public List<TopologyNode> nodes(long nowNanos) {
     Commander current = commander(nowNanos);
     return members.stream()
-        .map(
-            member ->
-                current != null && current.node().equals(member.node())
-                    ? new TopologyNode(member.node(), Role.COMMANDER, member.birth())
-                    : member)
+        .map(member ->
+            current != null && current.node().equals(member.node())
+                ? new TopologyNode(member.node(), Role.COMMANDER, member.birth())
+                : member)
         .toList();
   }
 

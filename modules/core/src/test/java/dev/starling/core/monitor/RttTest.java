@@ -108,10 +108,9 @@ class RttTest {
   /** The definition of a nearest-rank percentile, by counting. */
   private static long leastCovering(long[] values, int percent) {
     return LongStream.of(values)
-        .filter(
-            candidate ->
-                100 * LongStream.of(values).filter(v -> v <= candidate).count()
-                    >= (long) percent * values.length)
+        .filter(candidate ->
+            100 * LongStream.of(values).filter(v -> v <= candidate).count()
+                >= (long) percent * values.length)
         .min()
         .orElseThrow();
   }

@@ -314,11 +314,10 @@ class SynchronizerTest {
     }
     bench.connectAll();
     assertTrue(bench.converges(Duration.ofSeconds(20)), () -> "differ: " + bench.overlays.values());
-    bench.overlays.forEach(
-        (node, overlay) -> {
-          checkEvents(node);
-          assertEquals(0, overlay.divergences(), node);
-        });
+    bench.overlays.forEach((node, overlay) -> {
+      checkEvents(node);
+      assertEquals(0, overlay.divergences(), node);
+    });
   }
 
   private void checkEvents(String node) {

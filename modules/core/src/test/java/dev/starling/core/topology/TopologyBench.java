@@ -122,20 +122,19 @@ final class TopologyBench implements ProtocolEffects {
     @Override
     public List<NodeHealth> snapshot(Now now) {
       return connected.stream()
-          .map(
-              node ->
-                  new NodeHealth(
-                      node,
-                      PeerKind.STARLING,
-                      NodeStatus.HEALTHY,
-                      OptionalLong.of(1),
-                      1,
-                      true,
-                      null,
-                      0,
-                      0,
-                      Rtt.of(),
-                      0))
+          .map(node ->
+              new NodeHealth(
+                  node,
+                  PeerKind.STARLING,
+                  NodeStatus.HEALTHY,
+                  OptionalLong.of(1),
+                  1,
+                  true,
+                  null,
+                  0,
+                  0,
+                  Rtt.of(),
+                  0))
           .toList();
     }
   }

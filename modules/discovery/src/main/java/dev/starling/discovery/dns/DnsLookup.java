@@ -105,10 +105,9 @@ final class DnsLookup implements AutoCloseable {
       outcomes.putAll(askInTurn(servers, asking, open));
       open =
           open.stream()
-              .filter(
-                  question ->
-                      outcomes.get(question) instanceof Outcome.Failed failed
-                          && failed.reason == Reason.NO_RESPONSE)
+              .filter(question ->
+                  outcomes.get(question) instanceof Outcome.Failed failed
+                      && failed.reason == Reason.NO_RESPONSE)
               .toList();
     }
     return outcomes;
@@ -161,12 +160,11 @@ final class DnsLookup implements AutoCloseable {
   /** Releases the buffers of a response that arrives after its caller has given up. */
   private static void releaseOnArrival(
       Future<AddressedEnvelope<DnsResponse, InetSocketAddress>> asked) {
-    asked.addListener(
-        answer -> {
-          if (answer.isSuccess()) {
-            ReferenceCountUtil.release(answer.getNow());
-          }
-        });
+    asked.addListener(answer -> {
+      if (answer.isSuccess()) {
+        ReferenceCountUtil.release(answer.getNow());
+      }
+    });
   }
 
   private static Outcome await(

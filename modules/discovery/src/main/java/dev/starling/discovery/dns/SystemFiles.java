@@ -110,15 +110,14 @@ record SystemFiles(
   Map<DnsQuery, Set<String>> hosts(List<DnsQuery> queries) {
     Map<DnsQuery, Set<String>> hosts = new HashMap<>();
     lines("etc/hosts")
-        .forEach(
-            line -> {
-              for (DnsQuery query : queries) {
-                String host = hostFor(query, line);
-                if (host != null) {
-                  hosts.computeIfAbsent(query, any -> new LinkedHashSet<>()).add(host);
-                }
-              }
-            });
+        .forEach(line -> {
+          for (DnsQuery query : queries) {
+            String host = hostFor(query, line);
+            if (host != null) {
+              hosts.computeIfAbsent(query, any -> new LinkedHashSet<>()).add(host);
+            }
+          }
+        });
     return hosts;
   }
 

@@ -53,22 +53,20 @@ final class TcpQuery extends SimpleChannelInboundHandler<DnsResponse> {
                   }
                 })
             .connect(server);
-    connecting.addListener(
-        connected -> {
-          if (!connected.isSuccess()) {
-            query.answer.tryFailure(connected.cause());
-          }
-        });
+    connecting.addListener(connected -> {
+      if (!connected.isSuccess()) {
+        query.answer.tryFailure(connected.cause());
+      }
+    });
     Future<?> timer =
         loop.schedule(
             () -> query.fail("no response over TCP within " + timeoutMillis + " ms"),
             timeoutMillis,
             TimeUnit.MILLISECONDS);
-    return query.answer.addListener(
-        done -> {
-          timer.cancel(false);
-          var unused = connecting.channel().close();
-        });
+    return query.answer.addListener(done -> {
+      timer.cancel(false);
+      var unused = connecting.channel().close();
+    });
   }
 
   private void fail(String why) {

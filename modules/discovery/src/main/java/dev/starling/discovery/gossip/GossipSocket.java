@@ -200,11 +200,10 @@ final class GossipSocket implements Closeable {
   /** Returns the addresses from which heartbeats are sent. */
   Set<InetAddress> sourceAddresses() {
     return targets.stream()
-        .flatMap(
-            target ->
-                target.isIpv4()
-                    ? Interfaces.ipv4Addresses(target.networkInterface)
-                    : Interfaces.ipv6Addresses(target.networkInterface))
+        .flatMap(target ->
+            target.isIpv4()
+                ? Interfaces.ipv4Addresses(target.networkInterface)
+                : Interfaces.ipv6Addresses(target.networkInterface))
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 

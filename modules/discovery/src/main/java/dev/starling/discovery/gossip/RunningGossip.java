@@ -322,12 +322,11 @@ public final class RunningGossip implements DiscoveryStrategy.Running {
     if (lastFloodReportNanos == null
         || nowNanos - lastFloodReportNanos >= FLOOD_REPORT_INTERVAL_NANOS) {
       lastFloodReportNanos = nowNanos;
-      notifyContext(
-          () ->
-              context.failed(
-                  "received heartbeats of too many nodes, some perhaps forged; each is tried"
-                      + " when its next heartbeat arrives, for example "
-                      + node));
+      notifyContext(() ->
+          context.failed(
+              "received heartbeats of too many nodes, some perhaps forged; each is tried"
+                  + " when its next heartbeat arrives, for example "
+                  + node));
     }
   }
 

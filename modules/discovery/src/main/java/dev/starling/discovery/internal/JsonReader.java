@@ -89,13 +89,12 @@ public final class JsonReader {
   /** Returns the strings in an array. */
   public List<String> texts() {
     List<String> texts = new ArrayList<>();
-    array(
-        () -> {
-          String text = text();
-          if (text != null) {
-            texts.add(text);
-          }
-        });
+    array(() -> {
+      String text = text();
+      if (text != null) {
+        texts.add(text);
+      }
+    });
     return texts;
   }
 

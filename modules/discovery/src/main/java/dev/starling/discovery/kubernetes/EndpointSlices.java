@@ -23,12 +23,11 @@ final class EndpointSlices {
 
   /** Reads one slice, an element of {@code items}. */
   void readItem(JsonReader json) {
-    json.object(
-        name -> {
-          if (name.equals("endpoints")) {
-            json.array(() -> new Endpoint().read(json));
-          }
-        });
+    json.object(name -> {
+      if (name.equals("endpoints")) {
+        json.array(() -> new Endpoint().read(json));
+      }
+    });
   }
 
   Collection<Pod> pods() {
@@ -43,16 +42,15 @@ final class EndpointSlices {
     private @Nullable String pod;
 
     void read(JsonReader json) {
-      json.object(
-          name -> {
-            switch (name) {
-              case "addresses" -> addresses = json.texts();
-              case "conditions" -> json.object(condition -> condition(json, condition));
-              case "hostname" -> hostname = json.text();
-              case "targetRef" -> json.object(field -> target(json, field));
-              default -> {}
-            }
-          });
+      json.object(name -> {
+        switch (name) {
+          case "addresses" -> addresses = json.texts();
+          case "conditions" -> json.object(condition -> condition(json, condition));
+          case "hostname" -> hostname = json.text();
+          case "targetRef" -> json.object(field -> target(json, field));
+          default -> {}
+        }
+      });
       if (ready && !terminating && !addresses.isEmpty()) {
         // According to the API, clients should use only the first address of an endpoint.
         String address = addresses.get(0);

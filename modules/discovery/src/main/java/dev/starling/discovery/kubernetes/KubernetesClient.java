@@ -100,17 +100,15 @@ final class KubernetesClient {
         (json, name) -> {
           if (name.equals("items")) {
             list[0] = true;
-            json.array(
-                () -> {
-                  objects[0]++;
-                  item.accept(json);
-                });
+            json.array(() -> {
+              objects[0]++;
+              item.accept(json);
+            });
           } else if (name.equals("metadata")) {
-            json.object(
-                field -> {
-                  String text = json.text();
-                  next[0] = field.equals("continue") && text != null ? text : next[0];
-                });
+            json.object(field -> {
+              String text = json.text();
+              next[0] = field.equals("continue") && text != null ? text : next[0];
+            });
           }
         });
     if (!list[0]) {

@@ -13,15 +13,14 @@ final class PodList {
   /** Reads one pod, an element of {@code items}. */
   static void readItem(JsonReader json, Consumer<Pod> pods) {
     Item item = new Item();
-    json.object(
-        name -> {
-          switch (name) {
-            case "metadata" -> item.metadata(json);
-            case "spec" -> item.spec(json);
-            case "status" -> item.status(json);
-            default -> {}
-          }
-        });
+    json.object(name -> {
+      switch (name) {
+        case "metadata" -> item.metadata(json);
+        case "spec" -> item.spec(json);
+        case "status" -> item.status(json);
+        default -> {}
+      }
+    });
     item.pod(pods);
   }
 
@@ -37,26 +36,24 @@ final class PodList {
     }
 
     void spec(JsonReader json) {
-      json.object(
-          name -> {
-            switch (name) {
-              case "hostname" -> hostname = json.text();
-              case "subdomain" -> subdomain = json.text();
-              default -> {}
-            }
-          });
+      json.object(name -> {
+        switch (name) {
+          case "hostname" -> hostname = json.text();
+          case "subdomain" -> subdomain = json.text();
+          default -> {}
+        }
+      });
     }
 
     void status(JsonReader json) {
-      json.object(
-          name -> {
-            switch (name) {
-              case "phase" -> phase = json.text();
-              case "podIP" -> address(json.text());
-              case "podIPs" -> json.array(() -> json.object(field -> podIp(json, field)));
-              default -> {}
-            }
-          });
+      json.object(name -> {
+        switch (name) {
+          case "phase" -> phase = json.text();
+          case "podIP" -> address(json.text());
+          case "podIPs" -> json.array(() -> json.object(field -> podIp(json, field)));
+          default -> {}
+        }
+      });
     }
 
     private void podIp(JsonReader json, String field) {

@@ -96,25 +96,24 @@ record TailscaleStatus(
     private boolean foreign;
 
     PeerReading read(JsonReader json) {
-      json.object(
-          name -> {
-            switch (name) {
-              case "DNSName" -> {
-                String text = json.text();
-                dnsName = text == null ? "" : text;
-              }
-              case "TailscaleIPs" -> addresses = json.texts();
-              // Used by other releases and other control servers instead.
-              case "TailAddr" -> addOther(json.text());
-              case "AllowedIPs" -> json.texts().forEach(this::addOther);
-              case "Tags" -> tags = json.texts();
-              case "Online" -> online = json.bool(true);
-              case "Expired" -> expired = json.bool(false);
-              case "ShareeNode" -> foreign |= json.bool(false);
-              case "AltSharerUserID" -> foreign |= json.isNonZero();
-              default -> {}
-            }
-          });
+      json.object(name -> {
+        switch (name) {
+          case "DNSName" -> {
+            String text = json.text();
+            dnsName = text == null ? "" : text;
+          }
+          case "TailscaleIPs" -> addresses = json.texts();
+          // Used by other releases and other control servers instead.
+          case "TailAddr" -> addOther(json.text());
+          case "AllowedIPs" -> json.texts().forEach(this::addOther);
+          case "Tags" -> tags = json.texts();
+          case "Online" -> online = json.bool(true);
+          case "Expired" -> expired = json.bool(false);
+          case "ShareeNode" -> foreign |= json.bool(false);
+          case "AltSharerUserID" -> foreign |= json.isNonZero();
+          default -> {}
+        }
+      });
       return this;
     }
 

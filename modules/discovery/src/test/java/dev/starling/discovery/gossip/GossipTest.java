@@ -30,9 +30,8 @@ class GossipTest {
   /** A seed for which the first three intervals are short. */
   private static final long SEED =
       LongStream.iterate(1, seed -> seed + 1)
-          .filter(
-              seed ->
-                  new SplittableRandom(seed).ints(3, 1, 5_001).allMatch(interval -> interval < 200))
+          .filter(seed ->
+              new SplittableRandom(seed).ints(3, 1, 5_001).allMatch(interval -> interval < 200))
           .findFirst()
           .orElseThrow();
 

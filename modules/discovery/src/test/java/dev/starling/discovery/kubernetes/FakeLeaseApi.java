@@ -191,12 +191,11 @@ final class FakeLeaseApi implements AutoCloseable {
   private static Map<String, Object> merge(Map<?, ?> target, Map<?, ?> patch) {
     Map<String, Object> merged = new TreeMap<>();
     target.forEach((name, value) -> merged.put((String) name, value));
-    patch.forEach(
-        (name, value) ->
-            merged.merge(
-                (String) name,
-                value,
-                (a, b) -> a instanceof Map<?, ?> x && b instanceof Map<?, ?> y ? merge(x, y) : b));
+    patch.forEach((name, value) ->
+        merged.merge(
+            (String) name,
+            value,
+            (a, b) -> a instanceof Map<?, ?> x && b instanceof Map<?, ?> y ? merge(x, y) : b));
     return merged;
   }
 

@@ -38,11 +38,10 @@ final class SourcedEntry {
     entry.setThrown(thrown);
     STACK
         .walk(frames -> frames.filter(frame -> !onlyLogs(frame.getDeclaringClass())).findFirst())
-        .ifPresent(
-            source -> {
-              entry.setSourceClassName(source.getClassName());
-              entry.setSourceMethodName(source.getMethodName());
-            });
+        .ifPresent(source -> {
+          entry.setSourceClassName(source.getClassName());
+          entry.setSourceMethodName(source.getMethodName());
+        });
     return () -> Logger.getLogger(logger).log(entry);
   }
 

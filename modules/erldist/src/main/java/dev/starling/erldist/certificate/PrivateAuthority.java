@@ -101,10 +101,9 @@ public final class PrivateAuthority {
     /** A change of the authority has ended when the former one is no longer in the file. */
     boolean isOfFormerAuthority(X509Certificate issued) {
       return trusted.stream()
-          .anyMatch(
-              each ->
-                  !each.getPublicKey().equals(own.getPublicKey())
-                      && KeyPairWithChain.hasIssued(each, issued));
+          .anyMatch(each ->
+              !each.getPublicKey().equals(own.getPublicKey())
+                  && KeyPairWithChain.hasIssued(each, issued));
     }
 
     boolean isIn(Path certificate, Path key) throws IOException {

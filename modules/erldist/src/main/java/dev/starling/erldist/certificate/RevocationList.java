@@ -60,11 +60,10 @@ final class RevocationList {
     for (X509CRL list : own) {
       Set<? extends X509CRLEntry> entries = list.getRevokedCertificates();
       if (entries != null) {
-        entries.forEach(
-            entry ->
-                serials.put(
-                    entry.getSerialNumber(),
-                    Collections.min(List.of(start, entry.getRevocationDate().toInstant()))));
+        entries.forEach(entry ->
+            serials.put(
+                entry.getSerialNumber(),
+                Collections.min(List.of(start, entry.getRevocationDate().toInstant()))));
       }
       byte[] before = list.getExtensionValue(NUMBER);
       number =

@@ -77,12 +77,11 @@ public final class DistEndpoint implements AutoCloseable {
       throw new IllegalStateException("the endpoint was already started");
     }
     if (!listens()) {
-      return onLoop(
-          () -> {
-            table.setListenAddress(settings.listenAddress());
-            startTicker();
-            return CompletableFuture.completedStage(this);
-          });
+      return onLoop(() -> {
+        table.setListenAddress(settings.listenAddress());
+        startTicker();
+        return CompletableFuture.completedStage(this);
+      });
     }
     CompletableFuture<DistEndpoint> started = new CompletableFuture<>();
     SocketTransport.server(settings.eventLoop())
@@ -94,20 +93,19 @@ public final class DistEndpoint implements AutoCloseable {
               }
             })
         .bind(settings.listenAddress())
-        .addListener(
-            (ChannelFuture bound) -> {
-              if (!bound.isSuccess()) {
-                started.completeExceptionally(cannotListen(bound.cause()));
-              } else if (closed) {
-                Sockets.close(bound.channel());
-                started.completeExceptionally(new IOException("the endpoint was closed"));
-              } else {
-                listener = bound.channel();
-                table.setListenAddress((InetSocketAddress) bound.channel().localAddress());
-                startTicker();
-                started.complete(this);
-              }
-            });
+        .addListener((ChannelFuture bound) -> {
+          if (!bound.isSuccess()) {
+            started.completeExceptionally(cannotListen(bound.cause()));
+          } else if (closed) {
+            Sockets.close(bound.channel());
+            started.completeExceptionally(new IOException("the endpoint was closed"));
+          } else {
+            listener = bound.channel();
+            table.setListenAddress((InetSocketAddress) bound.channel().localAddress());
+            startTicker();
+            started.complete(this);
+          }
+        });
     return started;
   }
 

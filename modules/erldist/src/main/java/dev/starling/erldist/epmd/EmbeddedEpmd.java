@@ -99,25 +99,24 @@ final class EmbeddedEpmd {
     CompletableFuture<Void> result = new CompletableFuture<>();
     server
         .listen(loopback())
-        .whenComplete(
-            (listening, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(failure);
-                return;
-              }
-              if (closed) {
-                server.close();
-                result.completeExceptionally(new ClosedChannelException());
-                return;
-              }
-              LOG.log(Level.DEBUG, "serving EPMD at {0}", Addresses.text(loopback()));
-              table = server;
-              // Nodes that use distribution over IPv6 register there. The host may not support
-              // IPv6.
-              server.listen(new InetSocketAddress(Addresses.LOOPBACK_IPV6, port));
-              loopbacks.find(this::handleAddressesOfName);
-              result.complete(null);
-            });
+        .whenComplete((listening, failure) -> {
+          if (failure != null) {
+            result.completeExceptionally(failure);
+            return;
+          }
+          if (closed) {
+            server.close();
+            result.completeExceptionally(new ClosedChannelException());
+            return;
+          }
+          LOG.log(Level.DEBUG, "serving EPMD at {0}", Addresses.text(loopback()));
+          table = server;
+          // Nodes that use distribution over IPv6 register there. The host may not support
+          // IPv6.
+          server.listen(new InetSocketAddress(Addresses.LOOPBACK_IPV6, port));
+          loopbacks.find(this::handleAddressesOfName);
+          result.complete(null);
+        });
     return result;
   }
 
@@ -172,11 +171,10 @@ final class EmbeddedEpmd {
         CompletionStage<Void> listening =
             server
                 .listen(new InetSocketAddress(address, port))
-                .exceptionally(
-                    failure -> {
-                      claimed.remove(address);
-                      return null;
-                    });
+                .exceptionally(failure -> {
+                  claimed.remove(address);
+                  return null;
+                });
         tried = tried.thenCombine(listening, (before, now) -> null);
       }
     }

@@ -120,20 +120,18 @@ public final class EpmdClient {
               call.fail(Kind.TIMEOUT, "no answer within " + timeout.toMillis() + " ms");
               Channels.close(channel);
             });
-    connected.addListener(
-        attempt -> {
-          if (!attempt.isSuccess()) {
-            Throwable cause = attempt.cause();
-            Kind kind = cause instanceof ConnectException ? Kind.REFUSED : Kind.UNREACHABLE;
-            call.fail(kind, Causes.describe(cause));
-          }
-        });
+    connected.addListener(attempt -> {
+      if (!attempt.isSuccess()) {
+        Throwable cause = attempt.cause();
+        Kind kind = cause instanceof ConnectException ? Kind.REFUSED : Kind.UNREACHABLE;
+        call.fail(kind, Causes.describe(cause));
+      }
+    });
     call.result()
-        .whenComplete(
-            (answered, failure) -> {
-              timer.cancel(false);
-              done.accept(answered, failure);
-            });
+        .whenComplete((answered, failure) -> {
+          timer.cancel(false);
+          done.accept(answered, failure);
+        });
   }
 
   private static EpmdException refused(InetSocketAddress epmd, NodeEntry entry) {

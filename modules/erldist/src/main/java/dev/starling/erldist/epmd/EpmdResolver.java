@@ -77,16 +77,15 @@ final class EpmdResolver implements NodeResolver {
     CompletableFuture<InetSocketAddress> result = new CompletableFuture<>();
     hosts
         .resolve(name.host())
-        .whenComplete(
-            (addresses, failure) -> {
-              if (failure == null) {
-                List<InetAddress> tried =
-                    addresses.subList(0, Math.min(addresses.size(), MAX_ADDRESSES));
-                ask(name, tried, 0, result);
-              } else {
-                lookupFailed(node, failure, result);
-              }
-            });
+        .whenComplete((addresses, failure) -> {
+          if (failure == null) {
+            List<InetAddress> tried =
+                addresses.subList(0, Math.min(addresses.size(), MAX_ADDRESSES));
+            ask(name, tried, 0, result);
+          } else {
+            lookupFailed(node, failure, result);
+          }
+        });
     return result;
   }
 
@@ -129,22 +128,21 @@ final class EpmdResolver implements NodeResolver {
     InetAddress address = addresses.get(index);
     lookups
         .port(new InetSocketAddress(address, epmdPort), name.alive())
-        .whenComplete(
-            (answer, failure) -> {
-              if (failure == null) {
-                if (answer.port().isEmpty()
-                    && address.isLoopbackAddress()
-                    && index + 1 < addresses.size()) {
-                  askElsewhere(name, addresses, index, answer, result);
-                } else {
-                  answered(name, address, answer, result);
-                }
-              } else if (index + 1 < addresses.size()) {
-                ask(name, addresses, index + 1, result);
-              } else {
-                lookupFailed(name.toString(), failure, result);
-              }
-            });
+        .whenComplete((answer, failure) -> {
+          if (failure == null) {
+            if (answer.port().isEmpty()
+                && address.isLoopbackAddress()
+                && index + 1 < addresses.size()) {
+              askElsewhere(name, addresses, index, answer, result);
+            } else {
+              answered(name, address, answer, result);
+            }
+          } else if (index + 1 < addresses.size()) {
+            ask(name, addresses, index + 1, result);
+          } else {
+            lookupFailed(name.toString(), failure, result);
+          }
+        });
   }
 
   /**
@@ -161,14 +159,13 @@ final class EpmdResolver implements NodeResolver {
     CompletableFuture<InetSocketAddress> elsewhere = new CompletableFuture<>();
     CompletionStage<InetSocketAddress> asked = elsewhere;
     ask(name, addresses, index + 1, elsewhere);
-    asked.whenComplete(
-        (found, failure) -> {
-          if (failure == null) {
-            result.complete(found);
-          } else {
-            answered(name, addresses.get(index), answer, result);
-          }
-        });
+    asked.whenComplete((found, failure) -> {
+      if (failure == null) {
+        result.complete(found);
+      } else {
+        answered(name, addresses.get(index), answer, result);
+      }
+    });
   }
 
   private void answered(
@@ -203,10 +200,9 @@ final class EpmdResolver implements NodeResolver {
     }
     client
         .names(epmd)
-        .whenComplete(
-            (names, failure) ->
-                result.completeExceptionally(
-                    notRegistered(name, epmd, failure == null ? sorted(names) : List.of())));
+        .whenComplete((names, failure) ->
+            result.completeExceptionally(
+                notRegistered(name, epmd, failure == null ? sorted(names) : List.of())));
   }
 
   private static List<String> sorted(List<RegisteredName> names) {

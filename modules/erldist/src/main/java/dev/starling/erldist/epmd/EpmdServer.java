@@ -65,18 +65,17 @@ final class EpmdServer {
               }
             })
         .bind(address)
-        .addListener(
-            (ChannelFuture bound) -> {
-              if (bound.isSuccess()) {
-                if (directory instanceof EpmdRegistry table) {
-                  OwnTables.add(bound.channel(), table);
-                }
-                listeners.add(bound.channel());
-                result.complete(null);
-              } else {
-                result.completeExceptionally(bound.cause());
-              }
-            });
+        .addListener((ChannelFuture bound) -> {
+          if (bound.isSuccess()) {
+            if (directory instanceof EpmdRegistry table) {
+              OwnTables.add(bound.channel(), table);
+            }
+            listeners.add(bound.channel());
+            result.complete(null);
+          } else {
+            result.completeExceptionally(bound.cause());
+          }
+        });
     return result;
   }
 

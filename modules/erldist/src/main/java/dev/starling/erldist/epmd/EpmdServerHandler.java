@@ -122,16 +122,15 @@ final class EpmdServerHandler extends ChannelInboundHandlerAdapter {
 
   private <T> void reply(
       ChannelHandlerContext ctx, CompletionStage<T> answer, BiConsumer<T, ByteBuf> writer) {
-    answer.whenComplete(
-        (value, failure) -> {
-          if (failure != null) {
-            refuse(ctx, Causes.describe(failure));
-            return;
-          }
-          ByteBuf out = ctx.alloc().buffer();
-          writer.accept(value, out);
-          Channels.sendAndClose(ctx, out);
-        });
+    answer.whenComplete((value, failure) -> {
+      if (failure != null) {
+        refuse(ctx, Causes.describe(failure));
+        return;
+      }
+      ByteBuf out = ctx.alloc().buffer();
+      writer.accept(value, out);
+      Channels.sendAndClose(ctx, out);
+    });
   }
 
   private void refuse(ChannelHandlerContext ctx, @Nullable String reason) {

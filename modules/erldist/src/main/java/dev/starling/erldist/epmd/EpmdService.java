@@ -85,19 +85,18 @@ public final class EpmdService implements NodeResolver {
   public CompletionStage<Void> register(String alive, int port, boolean hidden) {
     NodeEntry entry = NodeEntry.of(alive, port, hidden);
     CompletableFuture<Void> result = new CompletableFuture<>();
-    onLoop(
-        () -> {
-          if (mode == EpmdPolicy.NONE) {
-            result.complete(null);
-            return;
-          }
-          if (registrar != null) {
-            result.completeExceptionally(new IllegalStateException("already registered"));
-            return;
-          }
-          registrar = new Registrar(loop, client, epmd, local, entry);
-          registrar.start().whenComplete((first, failure) -> complete(result, null, failure));
-        });
+    onLoop(() -> {
+      if (mode == EpmdPolicy.NONE) {
+        result.complete(null);
+        return;
+      }
+      if (registrar != null) {
+        result.completeExceptionally(new IllegalStateException("already registered"));
+        return;
+      }
+      registrar = new Registrar(loop, client, epmd, local, entry);
+      registrar.start().whenComplete((first, failure) -> complete(result, null, failure));
+    });
     return result;
   }
 
@@ -109,11 +108,10 @@ public final class EpmdService implements NodeResolver {
   @Override
   public CompletionStage<InetSocketAddress> resolve(String node) {
     CompletableFuture<InetSocketAddress> result = new CompletableFuture<>();
-    onLoop(
-        () ->
-            resolver
-                .resolve(node)
-                .whenComplete((address, failure) -> complete(result, address, failure)));
+    onLoop(() ->
+        resolver
+            .resolve(node)
+            .whenComplete((address, failure) -> complete(result, address, failure)));
     return result;
   }
 
@@ -163,18 +161,17 @@ public final class EpmdService implements NodeResolver {
    */
   public CompletionStage<Void> close() {
     CompletableFuture<Void> result = new CompletableFuture<>();
-    onLoop(
-        () -> {
-          hosts.close();
-          if (registrar != null) {
-            registrar.close();
-          }
-          if (local == null) {
-            result.complete(null);
-          } else {
-            local.close().whenComplete((closed, failure) -> complete(result, null, failure));
-          }
-        });
+    onLoop(() -> {
+      hosts.close();
+      if (registrar != null) {
+        registrar.close();
+      }
+      if (local == null) {
+        result.complete(null);
+      } else {
+        local.close().whenComplete((closed, failure) -> complete(result, null, failure));
+      }
+    });
     return result;
   }
 

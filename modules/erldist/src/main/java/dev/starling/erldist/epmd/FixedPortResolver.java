@@ -26,14 +26,13 @@ final class FixedPortResolver implements NodeResolver {
   public CompletionStage<InetSocketAddress> resolve(String node) {
     CompletableFuture<InetSocketAddress> first = new CompletableFuture<>();
     resolveAll(node)
-        .whenComplete(
-            (all, failure) -> {
-              if (failure == null) {
-                first.complete(all.get(0));
-              } else {
-                first.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((all, failure) -> {
+          if (failure == null) {
+            first.complete(all.get(0));
+          } else {
+            first.completeExceptionally(failure);
+          }
+        });
     return first;
   }
 
@@ -51,16 +50,15 @@ final class FixedPortResolver implements NodeResolver {
     try {
       hosts
           .resolve(NodeName.parse(node).host(), port.getAsInt())
-          .whenComplete(
-              (addresses, failure) -> {
-                if (failure == null) {
-                  result.complete(addresses);
-                } else {
-                  result.completeExceptionally(
-                      EpmdResolver.failureOf(
-                          node, Objects.requireNonNullElse(failure.getCause(), failure)));
-                }
-              });
+          .whenComplete((addresses, failure) -> {
+            if (failure == null) {
+              result.complete(addresses);
+            } else {
+              result.completeExceptionally(
+                  EpmdResolver.failureOf(
+                      node, Objects.requireNonNullElse(failure.getCause(), failure)));
+            }
+          });
     } catch (IllegalArgumentException e) {
       result.completeExceptionally(
           new ConnectException(node, ConnectFailure.UNREACHABLE, Causes.describe(e)));

@@ -96,19 +96,18 @@ final class HostResolver {
     }
     CompletableFuture<List<InetAddress>> result = new CompletableFuture<>();
     lookUp(host)
-        .whenComplete(
-            (resolved, failure) -> {
-              InetAddress suggestion = suggested.get(host);
-              if (suggestion != null) {
-                Set<InetAddress> all = new LinkedHashSet<>(failure == null ? resolved : List.of());
-                all.add(suggestion);
-                result.complete(List.copyOf(all));
-              } else if (failure == null) {
-                result.complete(resolved);
-              } else {
-                result.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((resolved, failure) -> {
+          InetAddress suggestion = suggested.get(host);
+          if (suggestion != null) {
+            Set<InetAddress> all = new LinkedHashSet<>(failure == null ? resolved : List.of());
+            all.add(suggestion);
+            result.complete(List.copyOf(all));
+          } else if (failure == null) {
+            result.complete(resolved);
+          } else {
+            result.completeExceptionally(failure);
+          }
+        });
     return result;
   }
 
@@ -133,15 +132,14 @@ final class HostResolver {
             patience.toNanos(),
             TimeUnit.NANOSECONDS);
     CompletionStage<List<InetAddress>> lookup = running.computeIfAbsent(host, this::startLookup);
-    lookup.whenComplete(
-        (addresses, failure) -> {
-          timer.cancel(false);
-          if (failure == null) {
-            result.complete(addresses);
-          } else {
-            result.completeExceptionally(failure);
-          }
-        });
+    lookup.whenComplete((addresses, failure) -> {
+      timer.cancel(false);
+      if (failure == null) {
+        result.complete(addresses);
+      } else {
+        result.completeExceptionally(failure);
+      }
+    });
     return result;
   }
 
@@ -174,11 +172,10 @@ final class HostResolver {
 
   private void end(String host, Runnable completion) {
     try {
-      loop.execute(
-          () -> {
-            running.remove(host);
-            completion.run();
-          });
+      loop.execute(() -> {
+        running.remove(host);
+        completion.run();
+      });
     } catch (RejectedExecutionException e) {
       // The event loop has shut down, so nobody waits for the result.
     }

@@ -67,18 +67,15 @@ final class PortLookups {
     if (wanted.size() > 1) {
       client
           .names(epmd)
-          .whenComplete(
-              (names, failure) ->
-                  answered(epmd, wanted, failure == null ? portsOf(names) : null, true, failure));
+          .whenComplete((names, failure) ->
+              answered(epmd, wanted, failure == null ? portsOf(names) : null, true, failure));
       return;
     }
     String name = wanted.keySet().iterator().next();
     client
         .lookup(epmd, name)
-        .whenComplete(
-            (entry, failure) ->
-                answered(
-                    epmd, wanted, failure == null ? portsOf(name, entry) : null, false, failure));
+        .whenComplete((entry, failure) ->
+            answered(epmd, wanted, failure == null ? portsOf(name, entry) : null, false, failure));
   }
 
   private static Map<String, Integer> portsOf(List<RegisteredName> names) {
@@ -116,11 +113,10 @@ final class PortLookups {
       ask(epmd, next);
     }
     Map<String, Integer> registered = complete ? ports : null;
-    wanted.forEach(
-        (name, result) -> {
-          Integer port = ports.get(name);
-          result.complete(
-              new Answer(port == null ? OptionalInt.empty() : OptionalInt.of(port), registered));
-        });
+    wanted.forEach((name, result) -> {
+      Integer port = ports.get(name);
+      result.complete(
+          new Answer(port == null ? OptionalInt.empty() : OptionalInt.of(port), registered));
+    });
   }
 }

@@ -94,16 +94,15 @@ final class Registrar {
     client
         .withLongerTimeout(1 << timeouts)
         .register(epmd, entry)
-        .whenComplete(
-            (granted, failure) -> {
-              if (failure != null) {
-                failed(failure);
-              } else if (closed) {
-                granted.close();
-              } else {
-                registered(granted);
-              }
-            });
+        .whenComplete((granted, failure) -> {
+          if (failure != null) {
+            failed(failure);
+          } else if (closed) {
+            granted.close();
+          } else {
+            registered(granted);
+          }
+        });
   }
 
   private void registered(EpmdRegistration granted) {
@@ -143,20 +142,19 @@ final class Registrar {
     }
     server
         .becomeHostEpmd()
-        .whenComplete(
-            (taken, bindFailure) -> {
-              if (bindFailure == null) {
-                attempt();
-              } else {
-                notRegistered(
-                    new EpmdException(
-                        Kind.REFUSED,
-                        "no EPMD answers at "
-                            + Addresses.text(epmd)
-                            + ", and this process cannot serve there: "
-                            + Causes.describe(bindFailure)));
-              }
-            });
+        .whenComplete((taken, bindFailure) -> {
+          if (bindFailure == null) {
+            attempt();
+          } else {
+            notRegistered(
+                new EpmdException(
+                    Kind.REFUSED,
+                    "no EPMD answers at "
+                        + Addresses.text(epmd)
+                        + ", and this process cannot serve there: "
+                        + Causes.describe(bindFailure)));
+          }
+        });
   }
 
   private void notRegistered(Throwable failure) {

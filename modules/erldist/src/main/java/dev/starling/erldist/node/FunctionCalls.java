@@ -67,12 +67,11 @@ final class FunctionCalls {
     long reserved = bytes;
     Consumer<CallOutcome> finish =
         outcome ->
-            context.run(
-                () -> {
-                  activeCalls--;
-                  context.messageMemory().release(reserved);
-                  done.accept(outcome);
-                });
+            context.run(() -> {
+              activeCalls--;
+              context.messageMemory().release(reserved);
+              done.accept(outcome);
+            });
     invoke(function, call, finish);
   }
 
@@ -84,10 +83,8 @@ final class FunctionCalls {
       finish.accept(failed(call, t));
       return;
     }
-    answer.whenComplete(
-        (value, failure) ->
-            finish.accept(
-                failure == null ? new CallOutcome.Returned(value) : failed(call, failure)));
+    answer.whenComplete((value, failure) ->
+        finish.accept(failure == null ? new CallOutcome.Returned(value) : failed(call, failure)));
   }
 
   private CallOutcome failed(RemoteCall call, Throwable failure) {

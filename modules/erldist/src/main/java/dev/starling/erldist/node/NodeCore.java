@@ -392,9 +392,8 @@ final class NodeCore implements DistHandler, Listening, BusyListener {
             ? List.of()
             : peers.all().stream()
                 .map(PeerNode::gate)
-                .filter(
-                    gate ->
-                        gate == peers.local().gate() ? !gate.isEmpty() : gate.holds(process.pid()))
+                .filter(gate ->
+                    gate == peers.local().gate() ? !gate.isEmpty() : gate.holds(process.pid()))
                 .toList();
     if (gates.isEmpty()) {
       context.run(() -> end(process, reason));

@@ -60,12 +60,11 @@ final class NodeTransport {
             this::address, task -> new Thread(task, "erl-start").start())
         .thenComposeAsync(this::listen, loop.eventLoop())
         .thenComposeAsync(this::register, loop.eventLoop())
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                close();
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            close();
+          }
+        });
   }
 
   /**

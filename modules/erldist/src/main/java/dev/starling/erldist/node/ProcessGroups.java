@@ -101,14 +101,13 @@ public final class ProcessGroups {
     List<Pid> joining = List.of(process.pid());
     list(group, joining);
     core.context()
-        .run(
-            () -> {
-              if (record(source(process.pid()), group, joining)) {
-                broadcast(TupleTerm.of(JOIN, server.pid(), group, process.pid()));
-              } else {
-                unlist(group, joining);
-              }
-            });
+        .run(() -> {
+          if (record(source(process.pid()), group, joining)) {
+            broadcast(TupleTerm.of(JOIN, server.pid(), group, process.pid()));
+          } else {
+            unlist(group, joining);
+          }
+        });
   }
 
   /**
@@ -118,12 +117,11 @@ public final class ProcessGroups {
   public void leave(Term group, LocalProcess process) {
     unlist(group, List.of(process.pid()));
     core.context()
-        .run(
-            () -> {
-              if (source(process.pid()).memberships.remove(new Membership(group, process.pid()))) {
-                broadcastLeave(process.pid(), List.of(group));
-              }
-            });
+        .run(() -> {
+          if (source(process.pid()).memberships.remove(new Membership(group, process.pid()))) {
+            broadcastLeave(process.pid(), List.of(group));
+          }
+        });
   }
 
   /** Returns the members of a group on all nodes. */

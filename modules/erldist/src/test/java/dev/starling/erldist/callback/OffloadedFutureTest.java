@@ -52,32 +52,23 @@ class OffloadedFutureTest {
         (stage, spy) -> done.thenCombine(stage, (a, b) -> a).whenComplete((v, f) -> spy.run()));
     waysToAttach.add(
         (stage, spy) -> done.thenCompose(value -> stage).whenComplete((v, f) -> spy.run()));
-    waysToAttach.add(
-        (stage, spy) ->
-            new CompletableFuture<String>()
-                .acceptEither(stage, value -> {})
-                .whenComplete((v, f) -> spy.run()));
-    waysToAttach.add(
-        (stage, spy) ->
-            CompletableFuture.allOf(done, stage.toCompletableFuture())
-                .whenComplete((v, f) -> spy.run()));
-    waysToAttach.add(
-        (stage, spy) ->
-            CompletableFuture.anyOf(stage.toCompletableFuture()).handle((v, f) -> run(spy)));
-    waysToAttach.add(
-        (stage, spy) ->
-            stage
-                .toCompletableFuture()
-                .orTimeout(1, TimeUnit.HOURS)
-                .whenComplete((v, f) -> spy.run()));
-    waysToAttach.add(
-        (stage, spy) ->
-            ((CompletableFuture<String>) stage)
-                .minimalCompletionStage()
-                .whenComplete((v, f) -> spy.run()));
-    waysToAttach.add(
-        (stage, spy) ->
-            ((CompletableFuture<String>) stage).copy().whenComplete((v, f) -> spy.run()));
+    waysToAttach.add((stage, spy) ->
+        new CompletableFuture<String>()
+            .acceptEither(stage, value -> {})
+            .whenComplete((v, f) -> spy.run()));
+    waysToAttach.add((stage, spy) ->
+        CompletableFuture.allOf(done, stage.toCompletableFuture())
+            .whenComplete((v, f) -> spy.run()));
+    waysToAttach.add((stage, spy) ->
+        CompletableFuture.anyOf(stage.toCompletableFuture()).handle((v, f) -> run(spy)));
+    waysToAttach.add((stage, spy) ->
+        stage.toCompletableFuture().orTimeout(1, TimeUnit.HOURS).whenComplete((v, f) -> spy.run()));
+    waysToAttach.add((stage, spy) ->
+        ((CompletableFuture<String>) stage)
+            .minimalCompletionStage()
+            .whenComplete((v, f) -> spy.run()));
+    waysToAttach.add((stage, spy) ->
+        ((CompletableFuture<String>) stage).copy().whenComplete((v, f) -> spy.run()));
     return waysToAttach;
   }
 
@@ -174,11 +165,10 @@ class OffloadedFutureTest {
         };
     try {
       var waiter =
-          pool.submit(
-              () -> {
-                var unused = CompletableFuture.runAsync(other, pool);
-                return seen.join();
-              });
+          pool.submit(() -> {
+            var unused = CompletableFuture.runAsync(other, pool);
+            return seen.join();
+          });
 
       assertEquals("x", waiter.get(20, TimeUnit.SECONDS));
     } finally {

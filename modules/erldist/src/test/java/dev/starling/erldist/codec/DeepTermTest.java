@@ -37,43 +37,41 @@ class DeepTermTest {
   void allOperationsSupportTheMaximumDepth(String brackets) throws Exception {
     String open = brackets.substring(0, brackets.indexOf('|'));
     String close = brackets.substring(open.length() + 1);
-    onSmallStack(
-        () -> {
-          Term term = decode(nested(open, close, Terms.MAX_DEPTH, "6107"));
-          Term other = decode(nested(open, close, Terms.MAX_DEPTH, "6107"));
-          Term greater = decode(nested(open, close, Terms.MAX_DEPTH, "6108"));
-          assertEquals(term, other);
-          assertEquals(term.hashCode(), other.hashCode());
-          assertNotEquals(term, greater);
-          assertTrue(term.toString().length() > 60);
-          ByteBuf out = Unpooled.buffer();
-          TermEncoder.encode(term, out);
-          assertEquals(term, new TermDecoder(TermLimits.DEFAULT).decode(out));
-          // Keys of the same map are compared by their order.
-          String pair = nested(open, close, Terms.MAX_DEPTH - 1, "6107") + "6a";
-          String next = nested(open, close, Terms.MAX_DEPTH - 1, "6106") + "6a";
-          decode("7400000002" + pair + next);
-          TermFormatException twice =
-              assertThrows(TermFormatException.class, () -> decode("7400000002" + pair + pair));
-          assertTrue(twice.getMessage().contains("twice"), twice.getMessage());
-          assertThrows(
-              TermFormatException.class,
-              () -> decode(nested(open, close, Terms.MAX_DEPTH + 1, "6107")));
-        });
+    onSmallStack(() -> {
+      Term term = decode(nested(open, close, Terms.MAX_DEPTH, "6107"));
+      Term other = decode(nested(open, close, Terms.MAX_DEPTH, "6107"));
+      Term greater = decode(nested(open, close, Terms.MAX_DEPTH, "6108"));
+      assertEquals(term, other);
+      assertEquals(term.hashCode(), other.hashCode());
+      assertNotEquals(term, greater);
+      assertTrue(term.toString().length() > 60);
+      ByteBuf out = Unpooled.buffer();
+      TermEncoder.encode(term, out);
+      assertEquals(term, new TermDecoder(TermLimits.DEFAULT).decode(out));
+      // Keys of the same map are compared by their order.
+      String pair = nested(open, close, Terms.MAX_DEPTH - 1, "6107") + "6a";
+      String next = nested(open, close, Terms.MAX_DEPTH - 1, "6106") + "6a";
+      decode("7400000002" + pair + next);
+      TermFormatException twice =
+          assertThrows(TermFormatException.class, () -> decode("7400000002" + pair + pair));
+      assertTrue(twice.getMessage().contains("twice"), twice.getMessage());
+      assertThrows(
+          TermFormatException.class,
+          () -> decode(nested(open, close, Terms.MAX_DEPTH + 1, "6107")));
+    });
   }
 
   @Test
   void rejectsAHundredThousandLevels() throws Exception {
-    onSmallStack(
-        () -> {
-          for (String open : new String[] {"6801", "6c00000001", "7400000001", "74000000016a"}) {
-            TermFormatException e =
-                assertThrows(TermFormatException.class, () -> decode(open.repeat(100_000)));
-            assertTrue(
-                e.getMessage().contains("deeper") || e.getMessage().contains("announced"),
-                e.getMessage());
-          }
-        });
+    onSmallStack(() -> {
+      for (String open : new String[] {"6801", "6c00000001", "7400000001", "74000000016a"}) {
+        TermFormatException e =
+            assertThrows(TermFormatException.class, () -> decode(open.repeat(100_000)));
+        assertTrue(
+            e.getMessage().contains("deeper") || e.getMessage().contains("announced"),
+            e.getMessage());
+      }
+    });
   }
 
   private static String nested(String open, String close, int depth, String inside) {

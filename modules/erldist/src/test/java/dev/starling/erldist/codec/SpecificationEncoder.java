@@ -187,11 +187,10 @@ final class SpecificationEncoder {
   private void list(ListTerm list) throws IOException {
     boolean allBytes =
         list.elements().stream()
-            .allMatch(
-                element ->
-                    element instanceof IntegerTerm integer
-                        && integer.bigValue().signum() >= 0
-                        && integer.bigValue().bitLength() <= 8);
+            .allMatch(element ->
+                element instanceof IntegerTerm integer
+                    && integer.bigValue().signum() >= 0
+                    && integer.bigValue().bitLength() <= 8);
     if (list.size() == 0 && !other()) {
       out.write(106);
     } else if (allBytes && list.size() < 65536 && !other()) {

@@ -38,14 +38,13 @@ class BackPressureTest {
       Await.until(
           "the socket accepts no more data",
           () -> {
-            node.onLoop(
-                () -> {
-                  while (connection.isWritable()) {
-                    connection.send(CONTROL, KILOBYTE);
-                    sent[0]++;
-                  }
-                  assertTrue(connection.pendingBytes() > 100_000);
-                });
+            node.onLoop(() -> {
+              while (connection.isWritable()) {
+                connection.send(CONTROL, KILOBYTE);
+                sent[0]++;
+              }
+              assertTrue(connection.pendingBytes() > 100_000);
+            });
             return isStuck(node, connection);
           });
       assertEquals(0, peer.readBytes(0).length);
@@ -53,11 +52,10 @@ class BackPressureTest {
       byte[] all = peer.readBytes(sent[0] * FRAME_BYTES);
       assertEquals(sent[0] * FRAME_BYTES, all.length);
       Await.until("writable again", () -> node.handler.writableCalls > before);
-      node.onLoop(
-          () -> {
-            assertTrue(connection.isWritable());
-            assertEquals(0, connection.pendingBytes());
-          });
+      node.onLoop(() -> {
+        assertTrue(connection.isWritable());
+        assertEquals(0, connection.pendingBytes());
+      });
     }
   }
 
@@ -68,19 +66,16 @@ class BackPressureTest {
                 "m@127.0.0.1", o -> o.maxPendingBytes(1_000_000).waterMarks(20_000, 100_000));
         RawPeer peer = RawPeer.connect(node, PEER)) {
       Connection connection = connection(node);
-      node.onLoop(
-          () -> {
-            int limit = 100_000;
-            while (connection.send(CONTROL, KILOBYTE)) {
-              assertTrue(connection.pendingBytes() <= 1_000_000 + 2 * FRAME_BYTES);
-              assertTrue(--limit > 0, "the limit is never reached");
-            }
-            assertFalse(connection.isWritable());
-            assertEquals(
-                1,
-                node.handler.events.size(),
-                "the connection is not closed during the call of send");
-          });
+      node.onLoop(() -> {
+        int limit = 100_000;
+        while (connection.send(CONTROL, KILOBYTE)) {
+          assertTrue(connection.pendingBytes() <= 1_000_000 + 2 * FRAME_BYTES);
+          assertTrue(--limit > 0, "the limit is never reached");
+        }
+        assertFalse(connection.isWritable());
+        assertEquals(
+            1, node.handler.events.size(), "the connection is not closed during the call of send");
+      });
       node.handler.awaitEvents("connected " + PEER, "closed " + PEER + " OVERFLOW");
       peer.expectClosed();
     }
@@ -94,15 +89,14 @@ class BackPressureTest {
                 "m@127.0.0.1", o -> o.maxPendingBytes(1_000_000).waterMarks(20_000, 100_000));
         RawPeer peer = RawPeer.connect(node, PEER)) {
       Connection connection = connection(node);
-      node.onLoop(
-          () -> {
-            int sent = 0;
-            while (connection.send(FROM_PROCESS, large)) {
-              assertTrue(connection.isWritable(), "large messages do not count");
-              sent++;
-            }
-            assertEquals(10, sent, "the last message exceeds the limit");
-          });
+      node.onLoop(() -> {
+        int sent = 0;
+        while (connection.send(FROM_PROCESS, large)) {
+          assertTrue(connection.isWritable(), "large messages do not count");
+          sent++;
+        }
+        assertEquals(10, sent, "the last message exceeds the limit");
+      });
       node.handler.awaitEvents("connected " + PEER, "closed " + PEER + " OVERFLOW");
       peer.expectClosed();
     }
@@ -115,12 +109,11 @@ class BackPressureTest {
     try (TestNode node = TestNode.start("m@127.0.0.1");
         RawPeer peer = RawPeer.connect(node, PEER)) {
       Connection connection = connection(node);
-      node.onLoop(
-          () -> {
-            assertTrue(connection.send(FROM_PROCESS, large));
-            assertTrue(connection.send(FROM_PROCESS, KILOBYTE));
-            assertTrue(connection.send(CONTROL, KILOBYTE));
-          });
+      node.onLoop(() -> {
+        assertTrue(connection.send(FROM_PROCESS, large));
+        assertTrue(connection.send(FROM_PROCESS, KILOBYTE));
+        assertTrue(connection.send(CONTROL, KILOBYTE));
+      });
       WireFrames frames = peer.frames();
       for (int i = 0; i < 3; i++) {
         frames.next();
@@ -162,11 +155,10 @@ class BackPressureTest {
             TestNode.startWithHandler("m@127.0.0.1", closing, o -> o.waterMarks(100, 1_000));
         RawPeer peer = RawPeer.connect(node, PEER)) {
       Connection connection = connection(node);
-      node.onLoop(
-          () -> {
-            connection.send(CONTROL, KILOBYTE);
-            connection.close();
-          });
+      node.onLoop(() -> {
+        connection.send(CONTROL, KILOBYTE);
+        connection.close();
+      });
       peer.expectClosed();
       closing.awaitEvents("connected " + PEER, "closed " + PEER + " LOCAL");
     }

@@ -50,11 +50,10 @@ class ConnectTest {
       assertEquals(0xd07cf5fbdL, toA.peer().flags());
 
       TupleTerm control = TupleTerm.of(IntegerTerm.of(6), Atom.of("x"));
-      a.onLoop(
-          () -> {
-            assertTrue(toB.send(control));
-            assertTrue(toB.send(control, Atom.of("payload")));
-          });
+      a.onLoop(() -> {
+        assertTrue(toB.send(control));
+        assertTrue(toB.send(control, Atom.of("payload")));
+      });
       Await.until("both messages arrived", () -> b.handler.messages.size() == 2);
       assertEquals(
           List.of(
@@ -98,11 +97,10 @@ class ConnectTest {
     try (TestNode a = TestNode.start("a@127.0.0.1");
         TestNode b = TestNode.start("b@127.0.0.1")) {
       Connection connection = a.connect(b);
-      a.onLoop(
-          () -> {
-            connection.send(TupleTerm.of(Atom.of("bye")));
-            connection.close();
-          });
+      a.onLoop(() -> {
+        connection.send(TupleTerm.of(Atom.of("bye")));
+        connection.close();
+      });
       b.handler.awaitEvent("closed a@127.0.0.1 REMOTE_CLOSED");
       assertEquals(1, b.handler.messages.size());
     }

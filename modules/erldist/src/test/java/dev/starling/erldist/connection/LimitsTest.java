@@ -226,13 +226,12 @@ class LimitsTest {
         TestNode b = TestNode.start(PEER)) {
       Connection connection = a.connect(b);
       TupleTerm control = TupleTerm.of(Atom.OK);
-      a.onLoop(
-          () -> {
-            assertThrows(
-                IllegalArgumentException.class,
-                () -> connection.send(control, BinaryTerm.wrap(new byte[1_024])));
-            assertTrue(connection.send(control));
-          });
+      a.onLoop(() -> {
+        assertThrows(
+            IllegalArgumentException.class,
+            () -> connection.send(control, BinaryTerm.wrap(new byte[1_024])));
+        assertTrue(connection.send(control));
+      });
       Await.until("the next one arrives", () -> b.handler.messages.size() == 1);
     }
   }
@@ -258,14 +257,13 @@ class LimitsTest {
       Connection connection = a.connect(b);
       TupleTerm control = TupleTerm.of(Atom.OK);
       List<Term> sent = new ArrayList<>();
-      a.onLoop(
-          () -> {
-            for (int i = 0; i < 50; i++) {
-              Term next = i % 3 == 0 ? large(i) : IntegerTerm.of(i);
-              sent.add(next);
-              connection.send(control, next);
-            }
-          });
+      a.onLoop(() -> {
+        for (int i = 0; i < 50; i++) {
+          Term next = i % 3 == 0 ? large(i) : IntegerTerm.of(i);
+          sent.add(next);
+          connection.send(control, next);
+        }
+      });
       Await.until("all arrive", () -> b.handler.messages.size() == 50);
       assertEquals(sent, b.handler.messages.stream().map(m -> m.payload()).toList());
     }
@@ -330,14 +328,13 @@ class LimitsTest {
       Connection reader = node.handler.connected.get(0);
       Connection stalled = node.handler.connected.get(1);
       TupleTerm control = TupleTerm.of(Atom.OK);
-      node.onLoop(
-          () -> {
-            for (int i = 0;
-                i < 10_000 && stalled.send(control, BinaryTerm.wrap(new byte[1_000]));
-                i++) {
-              reader.send(control);
-            }
-          });
+      node.onLoop(() -> {
+        for (int i = 0;
+            i < 10_000 && stalled.send(control, BinaryTerm.wrap(new byte[1_000]));
+            i++) {
+          reader.send(control);
+        }
+      });
       node.handler.awaitEvent("closed q@127.0.0.1 OVERFLOW");
       assertEquals(node.endpoint.connection(PEER), reader, "the other connection stays open");
       one.sendHex("00000000");

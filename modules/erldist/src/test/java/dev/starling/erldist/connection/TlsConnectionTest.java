@@ -78,11 +78,10 @@ class TlsConnectionTest {
       TupleTerm control = TupleTerm.of(IntegerTerm.of(6), sender, Atom.EMPTY, Atom.of("x"));
       byte[] large = new byte[3_000_000];
       large[large.length - 1] = 7;
-      a.onLoop(
-          () -> {
-            connection.send(control, BinaryTerm.of(large));
-            connection.send(control, Atom.of("last"));
-          });
+      a.onLoop(() -> {
+        connection.send(control, BinaryTerm.of(large));
+        connection.send(control, Atom.of("last"));
+      });
       Await.until("both messages arrive", () -> b.handler.messages.size() == 2);
       assertEquals(BinaryTerm.of(large), b.handler.messages.get(0).payload());
       assertEquals(Atom.of("last"), b.handler.messages.get(1).payload());

@@ -220,10 +220,9 @@ class EpmdResolverTest {
   @Test
   void unknownHostIsReported() {
     EpmdService service =
-        memberWith(
-            name -> {
-              throw new UnknownHostException(name);
-            });
+        memberWith(name -> {
+          throw new UnknownHostException(name);
+        });
     ConnectException e = failure(ConnectFailure.UNREACHABLE, service.resolve("a@nowhere"));
     assertTrue(e.getMessage().contains("nowhere"), e.getMessage());
   }
@@ -289,14 +288,13 @@ class EpmdResolverTest {
   }
 
   private EpmdService memberThatLooksUp(String... addresses) {
-    return memberWith(
-        name -> {
-          InetAddress[] found = new InetAddress[addresses.length];
-          for (int i = 0; i < found.length; i++) {
-            found[i] = InetAddress.getByName(addresses[i]);
-          }
-          return found;
-        });
+    return memberWith(name -> {
+      InetAddress[] found = new InetAddress[addresses.length];
+      for (int i = 0; i < found.length; i++) {
+        found[i] = InetAddress.getByName(addresses[i]);
+      }
+      return found;
+    });
   }
 
   private EpmdService memberWith(HostResolver.Lookup lookup) {

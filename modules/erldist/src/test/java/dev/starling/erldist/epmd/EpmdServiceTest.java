@@ -68,15 +68,14 @@ class EpmdServiceTest {
         member
             .service()
             .register("a", 5001, false)
-            .thenApply(
-                registered -> {
-                  // Runs on the event loop: nothing that comes later on it has happened yet.
-                  try (Socket socket = new Socket(own, host.port())) {
-                    return socket.getPort();
-                  } catch (IOException e) {
-                    throw new AssertionError(e);
-                  }
-                });
+            .thenApply(registered -> {
+              // Runs on the event loop: nothing that comes later on it has happened yet.
+              try (Socket socket = new Socket(own, host.port())) {
+                return socket.getPort();
+              } catch (IOException e) {
+                throw new AssertionError(e);
+              }
+            });
     assertEquals(host.port(), Loop.await(connected));
   }
 
@@ -221,11 +220,10 @@ class EpmdServiceTest {
   @Test
   void withoutEpmdFixedPortsAreUsed() {
     Host.Member member =
-        host.member(
-            builder ->
-                builder
-                    .mode(EpmdPolicy.NONE)
-                    .fixedPorts(FixedPorts.of(Map.of("a@127.0.0.1", 7001, "b@127.0.0.1", 7000))));
+        host.member(builder ->
+            builder
+                .mode(EpmdPolicy.NONE)
+                .fixedPorts(FixedPorts.of(Map.of("a@127.0.0.1", 7001, "b@127.0.0.1", 7000))));
     member.register("a", 7001);
     assertEquals(List.of(), host.names("127.0.0.1"), "nothing is served");
     assertEquals(7001, Loop.await(member.service().resolve("a@127.0.0.1")).getPort());
@@ -244,15 +242,13 @@ class EpmdServiceTest {
   void fixedPortsNeedAKnownHostAndAValidName() {
     FixedPorts ports = FixedPorts.common(7000);
     EpmdService service =
-        host.member(
-                builder ->
-                    builder
-                        .mode(EpmdPolicy.NONE)
-                        .fixedPorts(ports)
-                        .lookup(
-                            name -> {
-                              throw new UnknownHostException(name);
-                            }))
+        host.member(builder ->
+                builder
+                    .mode(EpmdPolicy.NONE)
+                    .fixedPorts(ports)
+                    .lookup(name -> {
+                      throw new UnknownHostException(name);
+                    }))
             .service();
     for (String node : List.of("a@nowhere", "no-host")) {
       ConnectException e = Loop.failureOf(ConnectException.class, service.resolve(node));

@@ -43,16 +43,15 @@ class PortLookupsTest {
     List<CompletionStage<InetSocketAddress>> wanted =
         member
             .loop()
-            .call(
-                () -> {
-                  List<CompletionStage<InetSocketAddress>> stages = new ArrayList<>();
-                  for (int i = 0; i < NODES; i++) {
-                    stages.add(member.service().resolve("n" + i + "@127.0.0.1"));
-                    stages.add(member.service().resolve("n" + i + "@127.0.0.1"));
-                  }
-                  stages.add(member.service().resolve("stranger@127.0.0.1"));
-                  return stages;
-                });
+            .call(() -> {
+              List<CompletionStage<InetSocketAddress>> stages = new ArrayList<>();
+              for (int i = 0; i < NODES; i++) {
+                stages.add(member.service().resolve("n" + i + "@127.0.0.1"));
+                stages.add(member.service().resolve("n" + i + "@127.0.0.1"));
+              }
+              stages.add(member.service().resolve("stranger@127.0.0.1"));
+              return stages;
+            });
     for (int i = 0; i < 2 * NODES; i++) {
       assertEquals(5_000 + i / 2, Loop.await(wanted.get(i)).getPort());
     }
@@ -70,12 +69,11 @@ class PortLookupsTest {
       List<CompletionStage<InetSocketAddress>> wanted =
           member
               .loop()
-              .call(
-                  () ->
-                      List.of(
-                          member.service().resolve("a@127.0.0.1"),
-                          member.service().resolve("b@127.0.0.1"),
-                          member.service().resolve("c@127.0.0.1")));
+              .call(() ->
+                  List.of(
+                      member.service().resolve("a@127.0.0.1"),
+                      member.service().resolve("b@127.0.0.1"),
+                      member.service().resolve("c@127.0.0.1")));
       wanted.forEach(stage -> Loop.failureOf(ConnectException.class, stage));
       silent.setSoTimeout(1_000);
       silent.accept().close();

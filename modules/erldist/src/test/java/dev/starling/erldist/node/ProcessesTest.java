@@ -71,10 +71,9 @@ class ProcessesTest {
   @Test
   void exceptionInAHandlerEndsOnlyItsProcess() {
     LocalProcess one =
-        node.core.spawn(
-            (self, message) -> {
-              throw new IllegalStateException("broken");
-            });
+        node.core.spawn((self, message) -> {
+          throw new IllegalStateException("broken");
+        });
     LocalProcess two = node.recorder("two");
     two.monitor(one.pid());
     node.turn();

@@ -33,14 +33,13 @@ class RexTest {
             "m",
             "f",
             1,
-            FunctionTable.async(
-                call -> {
-                  if (exception != null) {
-                    throw exception;
-                  }
-                  node.events.add("called " + call.arguments().get(0));
-                  return call.arguments().get(0);
-                }));
+            FunctionTable.async(call -> {
+              if (exception != null) {
+                throw exception;
+              }
+              node.events.add("called " + call.arguments().get(0));
+              return call.arguments().get(0);
+            }));
     node.events();
   }
 

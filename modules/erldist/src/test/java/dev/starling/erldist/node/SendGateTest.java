@@ -61,18 +61,17 @@ class SendGateTest {
   }
 
   private CompletableFuture<Integer> senderOf(int count, AtomicInteger sent) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          int refused = 0;
-          for (int i = 0; i < count; i++) {
-            if (core.send(pid, "store", BEAM, IntegerTerm.of(i))) {
-              sent.incrementAndGet();
-            } else {
-              refused++;
-            }
-          }
-          return refused;
-        });
+    return CompletableFuture.supplyAsync(() -> {
+      int refused = 0;
+      for (int i = 0; i < count; i++) {
+        if (core.send(pid, "store", BEAM, IntegerTerm.of(i))) {
+          sent.incrementAndGet();
+        } else {
+          refused++;
+        }
+      }
+      return refused;
+    });
   }
 
   /**
@@ -82,13 +81,12 @@ class SendGateTest {
     // The loop waits here until the first batch is full, so that the limit is exact.
     AtomicInteger sent = new AtomicInteger();
     CompletableFuture<Integer> sender =
-        onLoopGet(
-            () -> {
-              connection.writable = false;
-              CompletableFuture<Integer> started = senderOf(LIMIT + MORE, sent);
-              Await.until("the first batch is full", () -> sent.get() >= SendGate.BATCH_SIZE);
-              return started;
-            });
+        onLoopGet(() -> {
+          connection.writable = false;
+          CompletableFuture<Integer> started = senderOf(LIMIT + MORE, sent);
+          Await.until("the first batch is full", () -> sent.get() >= SendGate.BATCH_SIZE);
+          return started;
+        });
     Await.until("both batches are full", () -> sent.get() >= LIMIT);
     onLoop(() -> {});
     assertEquals(LIMIT, sent.get());
@@ -121,11 +119,10 @@ class SendGateTest {
     CompletableFuture<Integer> sender = blockedSender();
     onLoop(() -> assertEquals(List.of(), connection.taken()));
 
-    onLoop(
-        () -> {
-          connection.writable = true;
-          core.writable(connection);
-        });
+    onLoop(() -> {
+      connection.writable = true;
+      core.writable(connection);
+    });
     assertEquals(0, sender.get(10, TimeUnit.SECONDS));
     assertSentInOrder(LIMIT + MORE);
   }
@@ -142,12 +139,11 @@ class SendGateTest {
   void interruptedSenderReturnsFalse() throws Exception {
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     Thread sender =
-        new Thread(
-            () -> {
-              Thread.currentThread().interrupt();
-              boolean sent = core.send(pid, "store", BEAM, Atom.OK);
-              result.complete(!sent && Thread.currentThread().isInterrupted());
-            });
+        new Thread(() -> {
+          Thread.currentThread().interrupt();
+          boolean sent = core.send(pid, "store", BEAM, Atom.OK);
+          result.complete(!sent && Thread.currentThread().isInterrupted());
+        });
     sender.start();
     assertTrue(result.get(10, TimeUnit.SECONDS));
   }
@@ -158,13 +154,12 @@ class SendGateTest {
     BinaryTerm fourMebibytes = BinaryTerm.wrap(new byte[4 << 20]);
     AtomicInteger sent = new AtomicInteger();
     CompletableFuture<Void> sender =
-        CompletableFuture.runAsync(
-            () -> {
-              for (int i = 0; i < 20; i++) {
-                assertTrue(core.send(pid, "store", BEAM, fourMebibytes));
-                sent.incrementAndGet();
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (int i = 0; i < 20; i++) {
+            assertTrue(core.send(pid, "store", BEAM, fourMebibytes));
+            sent.incrementAndGet();
+          }
+        });
     Await.until("exactly fifteen messages are queued", () -> sent.get() == 15);
     assertTrue(core.send(pid, "store", BEAM, Atom.OK));
     onLoop(() -> {});
@@ -174,11 +169,10 @@ class SendGateTest {
     Await.until(
         "all messages are sent as earlier ones leave the queue",
         () -> {
-          onLoop(
-              () -> {
-                List.copyOf(connection.largeMessageCallbacks).forEach(Runnable::run);
-                connection.largeMessageCallbacks.clear();
-              });
+          onLoop(() -> {
+            List.copyOf(connection.largeMessageCallbacks).forEach(Runnable::run);
+            connection.largeMessageCallbacks.clear();
+          });
           return sender.isDone();
         });
     assertEquals(20, sent.get());
@@ -244,12 +238,11 @@ class SendGateTest {
     AtomicInteger received = new AtomicInteger();
     LocalProcess process = core.spawn((self, message) -> received.incrementAndGet());
     TupleTerm control = TupleTerm.of(IntegerTerm.of(2), Atom.EMPTY, process.pid());
-    onLoop(
-        () -> {
-          core.received(connection, control, Atom.OK);
-          process.exit(Atom.OK);
-          core.received(connection, control, Atom.OK);
-        });
+    onLoop(() -> {
+      core.received(connection, control, Atom.OK);
+      process.exit(Atom.OK);
+      core.received(connection, control, Atom.OK);
+    });
     assertEquals(1, received.get());
     assertEquals(1, NodeStats.of(anomalies).undeliverableMessages());
   }
@@ -265,12 +258,11 @@ class SendGateTest {
     AtomicInteger received = new AtomicInteger();
     LocalProcess counter = core.spawn((self, message) -> received.incrementAndGet());
     CompletableFuture<Void> sender =
-        CompletableFuture.runAsync(
-            () -> {
-              for (int i = 0; i < 20_000; i++) {
-                assertTrue(core.send(pid, counter.pid(), Atom.OK));
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (int i = 0; i < 20_000; i++) {
+            assertTrue(core.send(pid, counter.pid(), Atom.OK));
+          }
+        });
     sender.get(10, TimeUnit.SECONDS);
     Await.until("all messages have arrived", () -> received.get() == 20_000);
   }

@@ -89,11 +89,10 @@ class SignalOrderTest {
   static Stream<Arguments> pairs() {
     return Stream.of(Kind.values())
         .filter(first -> first != Kind.END)
-        .flatMap(
-            first ->
-                Stream.of(Kind.values())
-                    .filter(second -> second != first)
-                    .map(second -> Arguments.of(first, second)));
+        .flatMap(first ->
+            Stream.of(Kind.values())
+                .filter(second -> second != first)
+                .map(second -> Arguments.of(first, second)));
   }
 
   @ParameterizedTest
@@ -106,17 +105,16 @@ class SignalOrderTest {
       if (first == Kind.UNLINK || (second == Kind.UNLINK && first != Kind.LINK)) {
         process.link(BOB);
       }
-      onLoop(
-          () ->
-              core.monitors()
-                  .watch(
-                      core.peers().all().stream()
-                          .filter(peer -> peer.connection() == connection)
-                          .findFirst()
-                          .orElseThrow(),
-                      BOB,
-                      process.pid(),
-                      REF));
+      onLoop(() ->
+          core.monitors()
+              .watch(
+                  core.peers().all().stream()
+                      .filter(peer -> peer.connection() == connection)
+                      .findFirst()
+                      .orElseThrow(),
+                  BOB,
+                  process.pid(),
+                  REF));
       onLoop(connection::taken);
 
       // Messages of others wake the event loop at any time.
@@ -143,17 +141,15 @@ class SignalOrderTest {
     LocalProcess process = core.spawn((self, message) -> {});
     LocalProcess other = core.spawn((self, message) -> {});
     process.send(BOB, IntegerTerm.of(1));
-    onLoop(
-        () -> {
-          process.send(BOB, IntegerTerm.of(2));
-          other.send(BOB, IntegerTerm.of(3));
-        });
+    onLoop(() -> {
+      process.send(BOB, IntegerTerm.of(2));
+      other.send(BOB, IntegerTerm.of(3));
+    });
     assertEquals(List.of(3L), sentNumbers());
-    onLoop(
-        () -> {
-          connection.writable = true;
-          core.writable(connection);
-        });
+    onLoop(() -> {
+      connection.writable = true;
+      core.writable(connection);
+    });
     assertEquals(List.of(1L, 2L), sentNumbers());
   }
 
@@ -162,12 +158,11 @@ class SignalOrderTest {
     onLoop(() -> connection.writable = false);
     LocalProcess process = core.spawn((self, message) -> {});
     process.send(BOB, IntegerTerm.of(0));
-    onLoop(
-        () -> {
-          for (int i = 1; i <= SendGate.BATCH_SIZE + 1; i++) {
-            process.send(BOB, IntegerTerm.of(i));
-          }
-        });
+    onLoop(() -> {
+      for (int i = 1; i <= SendGate.BATCH_SIZE + 1; i++) {
+        process.send(BOB, IntegerTerm.of(i));
+      }
+    });
     List<Long> sent = sentNumbers();
     assertEquals(SendGate.BATCH_SIZE + 2, sent.size());
     assertEquals(sent.stream().sorted().toList(), sent);
@@ -175,11 +170,8 @@ class SignalOrderTest {
 
   private List<Long> sentNumbers() throws Exception {
     List<Long> numbers = new ArrayList<>();
-    onLoop(
-        () ->
-            connection
-                .taken()
-                .forEach(frame -> numbers.add(((IntegerTerm) frame.payload()).small())));
+    onLoop(() ->
+        connection.taken().forEach(frame -> numbers.add(((IntegerTerm) frame.payload()).small())));
     return numbers;
   }
 

@@ -39,10 +39,9 @@ class SystemProcessesTest {
     FakeConnection beam = node.connect();
     LocalProcess throwing =
         node.core
-            .spawn(
-                (self, message) -> {
-                  throw new StackOverflowError("on purpose");
-                })
+            .spawn((self, message) -> {
+              throw new StackOverflowError("on purpose");
+            })
             .permanent();
     throwing.register("needed");
     int restarts = 0;

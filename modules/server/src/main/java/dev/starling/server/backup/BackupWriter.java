@@ -107,19 +107,17 @@ public final class BackupWriter {
   }
 
   private void writeHeading(String node) throws IOException {
-    writeLine(
-        json ->
-            json.writeNumberProperty("backup", FORMAT)
-                .writeStringProperty("node", node)
-                .writeNumberProperty("at", System.currentTimeMillis()));
+    writeLine(json ->
+        json.writeNumberProperty("backup", FORMAT)
+            .writeStringProperty("node", node)
+            .writeNumberProperty("at", System.currentTimeMillis()));
   }
 
   private void writeHistory() throws IOException {
     for (Map.Entry<String, Long> retired : new TreeMap<>(store.vector().retired()).entrySet()) {
-      writeLine(
-          json ->
-              json.writeStringProperty("retired", retired.getKey())
-                  .writeNumberProperty("incarnation", retired.getValue()));
+      writeLine(json ->
+          json.writeStringProperty("retired", retired.getKey())
+              .writeNumberProperty("incarnation", retired.getValue()));
     }
     Set<Replica> live = new HashSet<>();
     boolean isLong = store.vector().size() > MANY_WRITERS;
@@ -138,11 +136,10 @@ public final class BackupWriter {
 
   private void writeWriter(Replica writer, long changes) throws IOException {
     writers.put(writer, nextPosition++);
-    writeLine(
-        json ->
-            json.writeStringProperty("writer", writer.node())
-                .writeNumberProperty("incarnation", writer.incarnation())
-                .writeNumberProperty("changes", changes));
+    writeLine(json ->
+        json.writeStringProperty("writer", writer.node())
+            .writeNumberProperty("incarnation", writer.incarnation())
+            .writeNumberProperty("changes", changes));
   }
 
   private void writeEntries() throws IOException {
@@ -197,19 +194,17 @@ public final class BackupWriter {
   private void writeCounters(Map<String, Long> counters) throws IOException {
     for (Map.Entry<String, Long> counter : counters.entrySet()) {
       entries++;
-      writeLine(
-          json ->
-              json.writeStringProperty("kind", "counter")
-                  .writeStringProperty("name", counter.getKey())
-                  .writeNumberProperty("value", counter.getValue()));
+      writeLine(json ->
+          json.writeStringProperty("kind", "counter")
+              .writeStringProperty("name", counter.getKey())
+              .writeNumberProperty("value", counter.getValue()));
     }
   }
 
   private void writeEnd() throws IOException {
-    writeLine(
-        json ->
-            json.writeNumberProperty("entries", entries)
-                .writeNumberProperty("checksum", checksum.getValue()));
+    writeLine(json ->
+        json.writeNumberProperty("entries", entries)
+            .writeNumberProperty("checksum", checksum.getValue()));
     out.flush();
   }
 

@@ -244,14 +244,13 @@ public final class Restore {
       CausalStore<OverlayKey, Value.Dictionary> merged) {
     CausalStore<OverlayKey, Value.Dictionary> after = current();
     long[] removed = {0};
-    before.forEach(
-        write -> {
-          if (saved.hasSeen(write.dot())
-              && merged.get(write.key()) == null
-              && after.get(write.key()) == null) {
-            removed[0] += BackupWriter.isInternal(write.key()) ? 0 : 1;
-          }
-        });
+    before.forEach(write -> {
+      if (saved.hasSeen(write.dot())
+          && merged.get(write.key()) == null
+          && after.get(write.key()) == null) {
+        removed[0] += BackupWriter.isInternal(write.key()) ? 0 : 1;
+      }
+    });
     return removed[0];
   }
 

@@ -110,24 +110,22 @@ public final class JsonValueWriter {
     List<Value> keys = new ArrayList<>();
     List<Value> values = new ArrayList<>();
     map.entries()
-        .forEach(
-            (key, value) -> {
-              if (!name.equals(nameOf(key))) {
-                keys.add(key);
-                values.add(value);
-              }
-            });
+        .forEach((key, value) -> {
+          if (!name.equals(nameOf(key))) {
+            keys.add(key);
+            values.add(value);
+          }
+        });
     return Value.map(keys, values);
   }
 
   private static void writeEntries(Value.Dictionary map, JsonGenerator out) {
     SortedMap<String, Value> byName = new TreeMap<>();
     map.entries().forEach((key, element) -> byName.put(String.valueOf(nameOf(key)), element));
-    byName.forEach(
-        (name, element) -> {
-          out.writeName(name);
-          write(element, out);
-        });
+    byName.forEach((name, element) -> {
+      out.writeName(name);
+      write(element, out);
+    });
   }
 
   private static void writeArray(List<Value> elements, JsonGenerator out) {

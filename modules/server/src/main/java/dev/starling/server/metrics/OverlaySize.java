@@ -59,16 +59,15 @@ final class OverlaySize {
       Map<Enum<?>, Size> measured = new HashMap<>();
       snapshot
           .store()
-          .forEach(
-              write -> {
-                OverlayKey key = write.key();
-                SharedKey place = SharedKey.of(key);
-                long bytes = key.heapBytes() + write.value().heapBytes();
-                measured.merge(
-                    place == null ? key.kind() : place.kind(),
-                    new Size(HiddenEntries.includes(key) ? 0 : 1, bytes),
-                    Size::plus);
-              });
+          .forEach(write -> {
+            OverlayKey key = write.key();
+            SharedKey place = SharedKey.of(key);
+            long bytes = key.heapBytes() + write.value().heapBytes();
+            measured.merge(
+                place == null ? key.kind() : place.kind(),
+                new Size(HiddenEntries.includes(key) ? 0 : 1, bytes),
+                Size::plus);
+          });
       sizes = measured;
       measuredAt = snapshot.vector();
     }

@@ -64,10 +64,9 @@ final class SwarmMeters {
     overlay = new OverlaySize(swarm);
     links = new LinkMeters(swarm, registry, tags, hasSeries);
     health =
-        new Cached<>(
-            () ->
-                swarm.monitor().all().stream()
-                    .collect(Collectors.toMap(NodeHealth::node, Function.identity())));
+        new Cached<>(() ->
+            swarm.monitor().all().stream()
+                .collect(Collectors.toMap(NodeHealth::node, Function.identity())));
     counters = new Cached<>(swarm::counters);
     healthy = gauges("starling.node.healthy", "1 if the node is healthy, otherwise 0");
     ordinary = gauges("starling.node.ordinary", "1 for each Starling node that is no leaf");

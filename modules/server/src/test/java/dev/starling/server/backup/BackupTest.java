@@ -546,11 +546,10 @@ class BackupTest {
             whole(0, "{\"backup\":2}", "{\"writer\":\"a@h\",\"incarnation\":9000000000000000000}"),
             "incarnation must be");
 
-    causes.forEach(
-        (backup, cause) -> {
-          Exception e = assertThrows(BackupException.class, () -> restore(b, backup, Mode.FILL));
-          assertTrue(e.getMessage().contains(cause), e.getMessage());
-        });
+    causes.forEach((backup, cause) -> {
+      Exception e = assertThrows(BackupException.class, () -> restore(b, backup, Mode.FILL));
+      assertTrue(e.getMessage().contains(cause), e.getMessage());
+    });
     assertEquals(Map.of(), values(b));
   }
 

@@ -78,11 +78,10 @@ class FleetRestoreTest {
     StringBuilder text = new StringBuilder("{\"backup\":1,\"at\":" + millis + "}\n");
     jobs(base)
         .asMap()
-        .forEach(
-            (key, value) ->
-                text.append(
-                    "{\"kind\":\"map\",\"name\":\"jobs\",\"key\":\"%s\",\"value\":\"%s\"%s}\n"
-                        .formatted(key, value, expires ? ",\"ttlMs\":3600000" : "")));
+        .forEach((key, value) ->
+            text.append(
+                "{\"kind\":\"map\",\"name\":\"jobs\",\"key\":\"%s\",\"value\":\"%s\"%s}\n"
+                    .formatted(key, value, expires ? ",\"ttlMs\":3600000" : "")));
     return text + "{\"entries\":" + jobs(base).size() + "}\n";
   }
 

@@ -274,15 +274,14 @@ class ConditionalPutTest {
     CompletableFuture<Boolean> held = new CompletableFuture<>();
     CompletableFuture<Integer> next = new CompletableFuture<>();
     started.add(0, () -> next.complete(0));
-    new Thread(
-            () ->
-                stock(node)
-                    .update(
-                        key,
-                        old -> {
-                          held.complete(true);
-                          return next.join();
-                        }))
+    new Thread(() ->
+        stock(node)
+            .update(
+                key,
+                old -> {
+                  held.complete(true);
+                  return next.join();
+                }))
         .start();
     held.orTimeout(1, TimeUnit.MINUTES).join();
     return next;

@@ -112,10 +112,9 @@ class FleetCallsTest {
         Swarm truck = base.startPeer(it -> it.leaf(true).redeliverOnFailure(false))) {
       truck
           .comms()
-          .onMessage(
-              message -> {
-                throw new IllegalStateException();
-              });
+          .onMessage(message -> {
+            throw new IllegalStateException();
+          });
       store(base, ServedNode.PEER, "unload", "k");
       Await.until(
           "the base knows",

@@ -130,10 +130,9 @@ class LargeFleetTest {
         Swarm leaf = base.startPeer(it -> it.leaf(true).redeliverOnFailure(true))) {
       leaf.setTag("zone", "North");
       leaf.comms()
-          .onMessage(
-              message -> {
-                throw new IllegalStateException();
-              });
+          .onMessage(message -> {
+            throw new IllegalStateException();
+          });
       for (String to : List.of("a@fleet", ServedNode.PEER)) {
         base.swarm
             .outbox()

@@ -35,14 +35,13 @@ class OperatorsTest {
   void eachOverrideIsLoggedOnceWithItsRequester(@TempDir Path data) throws Exception {
     List<String> lines = new CopyOnWriteArrayList<>();
     Logger logger = Logger.getLogger("dev.starling.audit");
-    logger.setFilter(
-        entry -> {
-          String line = entry.getLevel() + " " + new SimpleFormatter().formatMessage(entry);
-          if (line.startsWith("WARNING audited@")) {
-            lines.add(line.split(": ", 2)[1]);
-          }
-          return false;
-        });
+    logger.setFilter(entry -> {
+      String line = entry.getLevel() + " " + new SimpleFormatter().formatMessage(entry);
+      if (line.startsWith("WARNING audited@")) {
+        lines.add(line.split(": ", 2)[1]);
+      }
+      return false;
+    });
     try (ServedNode node =
         new ServedNode(
             it -> it.name("audited@127.0.0.1").quorum(Quorum.majorityOf(3)).dataDirectory(data))) {

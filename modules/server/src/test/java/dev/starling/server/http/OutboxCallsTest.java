@@ -70,10 +70,9 @@ class OutboxCallsTest {
         Swarm truck = base.startPeer(it -> it.redeliverOnFailure(true))) {
       truck
           .comms()
-          .onMessage(
-              message -> {
-                throw new IllegalStateException("secret");
-              });
+          .onMessage(message -> {
+            throw new IllegalStateException("secret");
+          });
       String id = store(base, order(truck.self().name(), 1));
       store(base, order(truck.self().name(), 2));
       Await.until("the reason", () -> base.get("outbox/" + id).has("blocked"));
@@ -122,12 +121,11 @@ class OutboxCallsTest {
       Outbox outbox = base.outbox();
       List<String> ids =
           Stream.of("first", "canceled", "last")
-              .map(
-                  body ->
-                      outbox
-                          .send(ServedNode.NAME, Value.of(body), Duration.ofHours(1))
-                          .toCompletableFuture()
-                          .join())
+              .map(body ->
+                  outbox
+                      .send(ServedNode.NAME, Value.of(body), Duration.ofHours(1))
+                      .toCompletableFuture()
+                      .join())
               .toList();
       awaitInbox(truck, "first", "canceled", "last");
       base.comms().send(ServedNode.NAME, Value.of("stop"), Priority.CRITICAL);

@@ -236,12 +236,11 @@ class RoutesPageTest {
     return EVENTS_HEAD
         + meanings
             .propertyStream()
-            .map(
-                type ->
-                    row(
-                        "`" + type.getKey() + "`",
-                        fields.get(type.getKey()),
-                        type.getValue().asString()))
+            .map(type ->
+                row(
+                    "`" + type.getKey() + "`",
+                    fields.get(type.getKey()),
+                    type.getValue().asString()))
             .collect(Collectors.joining());
   }
 

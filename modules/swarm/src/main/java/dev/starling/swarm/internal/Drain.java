@@ -85,11 +85,10 @@ final class Drain {
     if (listed == null) {
       CompletableFuture<Set<String>> known = new CompletableFuture<>();
       if (parts.labels.withdrawTags()) {
-        parts.loop.input(
-            (core, now) -> {
-              parts.labels.announceNow(core, now);
-              core.topics().awaitKnown(now, known::complete);
-            });
+        parts.loop.input((core, now) -> {
+          parts.labels.announceNow(core, now);
+          core.topics().awaitKnown(now, known::complete);
+        });
       } else {
         known.complete(Set.of());
       }

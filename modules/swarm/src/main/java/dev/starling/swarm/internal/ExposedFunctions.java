@@ -89,18 +89,16 @@ final class ExposedFunctions {
       throw e;
     }
     AtomicBoolean ended = new AtomicBoolean();
-    return subscriptions.add(
-        () -> {
-          if (ended.compareAndSet(false, true)) {
-            if (module.equals(HostedNode.SERVER_MODULE)
-                && function.equals(HostedNode.PROCESS_INFO)) {
-              declineProcessInfo();
-            } else {
-              node.unregisterFunction(module, function, ErlNode.ANY_ARITY);
-            }
-            names.remove(name);
-          }
-        });
+    return subscriptions.add(() -> {
+      if (ended.compareAndSet(false, true)) {
+        if (module.equals(HostedNode.SERVER_MODULE) && function.equals(HostedNode.PROCESS_INFO)) {
+          declineProcessInfo();
+        } else {
+          node.unregisterFunction(module, function, ErlNode.ANY_ARITY);
+        }
+        names.remove(name);
+      }
+    });
   }
 
   private CompletionStage<Term> call(
@@ -119,15 +117,14 @@ final class ExposedFunctions {
         CompletableFuture.supplyAsync(() -> started.run(call, implementation), executor)
             .thenCompose(answer -> answer)
             .thenApply(ValueCodec::toMessage)
-            .whenComplete(
-                (result, failure) -> {
-                  if (failure == null) {
-                    reply.complete(result);
-                  } else {
-                    reply.completeExceptionally(failure);
-                  }
-                  running.remove(started); // Only now, with the reply on its way.
-                });
+            .whenComplete((result, failure) -> {
+              if (failure == null) {
+                reply.complete(result);
+              } else {
+                reply.completeExceptionally(failure);
+              }
+              running.remove(started); // Only now, with the reply on its way.
+            });
     return reply;
   }
 

@@ -1,6 +1,5 @@
 package dev.starling.swarm.internal;
 
-import dev.starling.swarm.internal.messaging.InboxClient;
 import dev.starling.core.CoreConfig;
 import dev.starling.core.SwarmCore;
 import dev.starling.core.api.Right;
@@ -46,6 +45,7 @@ import dev.starling.swarm.internal.messaging.Bundles;
 import dev.starling.swarm.internal.messaging.BusyReports;
 import dev.starling.swarm.internal.messaging.ConnectionReports;
 import dev.starling.swarm.internal.messaging.ErlTransport;
+import dev.starling.swarm.internal.messaging.InboxClient;
 import dev.starling.swarm.internal.messaging.InboxProblems;
 import dev.starling.swarm.internal.messaging.MeshCompletion;
 import dev.starling.swarm.internal.messaging.MessageInbox;
@@ -249,14 +249,13 @@ final class NodeParts {
 
   /** Listeners see a stored message only now, when it can no longer be canceled. */
   private void concluded(SwarmEvent.MessageReceived message, StoredMessage.Verdict verdict) {
-    loop.input(
-        (core, now) -> {
-          core.outbox().handleVerdict(message.number(), verdict);
-          if (verdict == StoredMessage.Verdict.HANDLED) {
-            views.events.emit(message);
-            beamViews.events.emit(message);
-          }
-        });
+    loop.input((core, now) -> {
+      core.outbox().handleVerdict(message.number(), verdict);
+      if (verdict == StoredMessage.Verdict.HANDLED) {
+        views.events.emit(message);
+        beamViews.events.emit(message);
+      }
+    });
   }
 
   private @Nullable LeaseCalls leaseCalls() {
@@ -322,9 +321,8 @@ final class NodeParts {
         "nodes",
         0,
         call ->
-            mesh.nodes(
-                peer ->
-                    loop.isLeaf(peer) || RightsAccess.of(permissions.rights()).isRestricted(peer)));
+            mesh.nodes(peer ->
+                loop.isLeaf(peer) || RightsAccess.of(permissions.rights()).isRestricted(peer)));
     PlainMessageServer plain =
         new PlainMessageServer(
             settings.messaging().comms().maxMessageBytes(), this::receivedPlain, this::refused);
@@ -433,17 +431,16 @@ final class NodeParts {
         String to, DialFailure failure, String detail, List<String> nodesThere, boolean isRefusal) {
       boolean isFound = reports.dialUnderOwnName(to, nodesThere);
       DialFailure counted = isFound ? DialFailure.SUPERSEDED : failure;
-      loop.input(
-          (core, now) -> {
-            core.connector().handleDialFailed(now, to, counted, detail);
-            if (isRefusal) {
-              core.connector().handleIncompatible(to, detail);
-            }
-            if (!core.connector().isRequested(to)) {
-              connector.handleDialFailed(
-                  to, settings.discovery().bases().isEmpty() ? detail : detail + BY_NAME);
-            }
-          });
+      loop.input((core, now) -> {
+        core.connector().handleDialFailed(now, to, counted, detail);
+        if (isRefusal) {
+          core.connector().handleIncompatible(to, detail);
+        }
+        if (!core.connector().isRequested(to)) {
+          connector.handleDialFailed(
+              to, settings.discovery().bases().isEmpty() ? detail : detail + BY_NAME);
+        }
+      });
     }
 
     @Override

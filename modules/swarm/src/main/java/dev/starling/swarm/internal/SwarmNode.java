@@ -210,10 +210,9 @@ public final class SwarmNode implements Swarm, HostedNode {
     loop.when(
         core -> core.lifecycle().isLeaving(),
         (core, now) ->
-            loop.afterInput(
-                () ->
-                    parts.beamServers.handleLeaving(
-                        leaveTimeout, Duration.ofNanos(drain.spentNanos()))));
+            loop.afterInput(() ->
+                parts.beamServers.handleLeaving(
+                    leaveTimeout, Duration.ofNanos(drain.spentNanos()))));
     if (!settings.deployment().grantsCarryData()) {
       loop.input((core, now) -> core.locks().carryNoData(now));
     }
@@ -245,12 +244,8 @@ public final class SwarmNode implements Swarm, HostedNode {
         loop.input((core, now) -> core.connector().completeMesh());
       }
     }
-    loop.input(
-        (core, now) ->
-            settings
-                .discovery()
-                .bases()
-                .forEach(address -> core.connector().addAddress(now, address)));
+    loop.input((core, now) ->
+        settings.discovery().bases().forEach(address -> core.connector().addAddress(now, address)));
     discovery.start(strategies, ErlNodeFactory.place(settings, parts.node), parts.reports);
     IsolationWatch.start(discovery.diagnoses(), loop, parts.node.eventLoop());
     loop.input((core, now) -> core.topology().handleDiscoveryStarted(now));
@@ -285,9 +280,8 @@ public final class SwarmNode implements Swarm, HostedNode {
         if (why != null) {
           throw new SwarmException("cannot start " + parts.node.name() + ": " + why);
         }
-        loop.input(
-            (core, now) ->
-                failure.set(watch.failure(core, now, parts.bundles.unfinishedStateBytes())));
+        loop.input((core, now) ->
+            failure.set(watch.failure(core, now, parts.bundles.unfinishedStateBytes())));
       }
     } catch (SwarmException e) {
       close();
@@ -476,30 +470,28 @@ public final class SwarmNode implements Swarm, HostedNode {
 
   private void checkProofOfNames(Rights rights) {
     boolean plain = !settings.security().requiresTls();
-    loop.input(
-        (core, now) -> {
-          if (plain && RightsAccess.of(rights).hasRestricted() && !settings.identity().leaf()) {
-            core.problems()
-                .report(
-                    now.epochMillis(),
-                    ProblemCause.RESTRICTED_WITHOUT_TLS,
-                    "rights",
-                    "some leaves are restricted, but without TLS each of them can take the name"
-                        + " of a base; "
-                        + ProblemCause.RESTRICTED_WITHOUT_TLS.advice());
-          } else {
-            core.problems().solved(ProblemCause.RESTRICTED_WITHOUT_TLS, "rights");
-          }
-        });
+    loop.input((core, now) -> {
+      if (plain && RightsAccess.of(rights).hasRestricted() && !settings.identity().leaf()) {
+        core.problems()
+            .report(
+                now.epochMillis(),
+                ProblemCause.RESTRICTED_WITHOUT_TLS,
+                "rights",
+                "some leaves are restricted, but without TLS each of them can take the name"
+                    + " of a base; "
+                    + ProblemCause.RESTRICTED_WITHOUT_TLS.advice());
+      } else {
+        core.problems().solved(ProblemCause.RESTRICTED_WITHOUT_TLS, "rights");
+      }
+    });
   }
 
   /** Reads a file regularly. */
   private void watch(WatchedFile file, Runnable read, Supplier<@Nullable String> failure) {
-    repeat(
-        () -> {
-          read.run();
-          showFailure(file, failure.get());
-        });
+    repeat(() -> {
+      read.run();
+      showFailure(file, failure.get());
+    });
   }
 
   private void repeat(Runnable refresh) {
@@ -661,10 +653,9 @@ public final class SwarmNode implements Swarm, HostedNode {
                     .thenCompose(done -> parts.node.rpc(to, module, function, terms, timeout)),
                 parts.executor::executeInternal)
             .thenApply(ValueCodec::fromMessage)
-            .exceptionally(
-                error -> {
-                  throw BeamErrors.failure(module + ":" + function + " on " + to, error);
-                });
+            .exceptionally(error -> {
+              throw BeamErrors.failure(module + ":" + function + " on " + to, error);
+            });
     return OffloadedFuture.of(answer, parts.executor);
   }
 
@@ -909,12 +900,11 @@ public final class SwarmNode implements Swarm, HostedNode {
     if (parts.disk != null) {
       parts.disk.drain();
     }
-    loop.input(
-        (core, now) -> {
-          core.sessions().handleLeave(now);
-          views.calls.end();
-          parts.beamViews.calls.end();
-        });
+    loop.input((core, now) -> {
+      core.sessions().handleLeave(now);
+      views.calls.end();
+      parts.beamViews.calls.end();
+    });
     loop.flushInputs();
     departure.awaitFarewell();
     parts.node.close();

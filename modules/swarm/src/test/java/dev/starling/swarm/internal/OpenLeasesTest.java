@@ -177,12 +177,11 @@ class OpenLeasesTest {
       batch.onLost(why -> batch.close());
       other
           .comms()
-          .onMessage(
-              message -> {
-                begun.complete(null);
-                other.lock("stock").acquireAsync(TIMEOUT).join().close();
-                done.complete(null);
-              });
+          .onMessage(message -> {
+            begun.complete(null);
+            other.lock("stock").acquireAsync(TIMEOUT).join().close();
+            done.complete(null);
+          });
       other.comms().send(other.self().name(), Value.NULL, Priority.CRITICAL);
       begun.join();
     }

@@ -48,11 +48,10 @@ final class ObservedRosters {
   /** Returns whether one of some senders calls this process healthy. */
   boolean praises(String node, long creation, Predicate<String> senders) {
     return byNode.getOrDefault(node, Map.of()).entrySet().stream()
-        .anyMatch(
-            each ->
-                isHealthy(each.getValue())
-                    && each.getValue().creation() == creation
-                    && senders.test(each.getKey().sender()));
+        .anyMatch(each ->
+            isHealthy(each.getValue())
+                && each.getValue().creation() == creation
+                && senders.test(each.getKey().sender()));
   }
 
   private static boolean isHealthy(RosterEntry entry) {

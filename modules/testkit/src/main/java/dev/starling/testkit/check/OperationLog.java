@@ -187,14 +187,13 @@ public final class OperationLog {
     }
     after
         .retired()
-        .forEach(
-            (node, through) -> {
-              if (!through.equals(before.retired().get(node))) {
-                for (String replica : replicasUpTo(node, through)) {
-                  addKeys(replica, before.count(replica), after.count(replica), keys);
-                }
-              }
-            });
+        .forEach((node, through) -> {
+          if (!through.equals(before.retired().get(node))) {
+            for (String replica : replicasUpTo(node, through)) {
+              addKeys(replica, before.count(replica), after.count(replica), keys);
+            }
+          }
+        });
     return keys;
   }
 
@@ -208,18 +207,17 @@ public final class OperationLog {
   void checkCounters(KnownOperations known) {
     known
         .counters()
-        .forEach(
-            (replica, counter) -> {
-              if (counter > operationsOf(replica).size()) {
-                throw new AssertionError(
-                    "it knows "
-                        + counter
-                        + " operations of "
-                        + replica
-                        + ", which made "
-                        + operationsOf(replica).size());
-              }
-            });
+        .forEach((replica, counter) -> {
+          if (counter > operationsOf(replica).size()) {
+            throw new AssertionError(
+                "it knows "
+                    + counter
+                    + " operations of "
+                    + replica
+                    + ", which made "
+                    + operationsOf(replica).size());
+          }
+        });
   }
 
   /** Compares replicas, written as {@code node#incarnation}, by node and then by incarnation. */

@@ -283,23 +283,18 @@ public final class OverlayChecker implements Observer {
   private void checkDisk() {
     writeLog
         .takeFromDisk(self.node())
-        .forEach(
-            (replica, counter) ->
-                check(
-                    vector.count(replica) >= counter || writeLog.isAbandoned(replica),
-                    "its disk has lost acknowledged operations: of "
-                        + replica
-                        + " up to "
-                        + counter));
+        .forEach((replica, counter) ->
+            check(
+                vector.count(replica) >= counter || writeLog.isAbandoned(replica),
+                "its disk has lost acknowledged operations: of " + replica + " up to " + counter));
     vector
         .counters()
-        .forEach(
-            (replica, counter) -> {
-              if (isOwn(replica)) {
-                stored.put(replica, counter);
-                adopt(replica, counter);
-              }
-            });
+        .forEach((replica, counter) -> {
+          if (isOwn(replica)) {
+            stored.put(replica, counter);
+            adopt(replica, counter);
+          }
+        });
   }
 
   private void adopt(String replica, long upTo) {
@@ -404,11 +399,10 @@ public final class OverlayChecker implements Observer {
     }
     before
         .retired()
-        .forEach(
-            (node, through) ->
-                check(
-                    vector.retired().getOrDefault(node, Long.MIN_VALUE) >= through,
-                    "it had retired incarnations of " + node + ", but has lost this information"));
+        .forEach((node, through) ->
+            check(
+                vector.retired().getOrDefault(node, Long.MIN_VALUE) >= through,
+                "it had retired incarnations of " + node + ", but has lost this information"));
   }
 
   /** A node may repeat its operations under a higher incarnation, ordered by kind and id. */

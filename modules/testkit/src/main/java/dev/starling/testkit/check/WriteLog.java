@@ -248,19 +248,18 @@ public final class WriteLog {
    * that node is about to take a higher one.
    */
   void checkRetired(OverlayChecker first, KnownOperations before, Map<String, Long> incarnations) {
-    incarnations.forEach(
-        (node, through) -> {
-          if (through <= retired.through(node)) {
-            return;
-          }
-          for (String replica : log.replicasUpTo(node, through)) {
-            if (RetiredOperations.incarnationOf(replica) > retired.through(node)) {
-              checkRetired(first, before.count(replica), replica);
-              retired.count(replica, before.count(replica));
-            }
-          }
-          retired.retire(node, through);
-        });
+    incarnations.forEach((node, through) -> {
+      if (through <= retired.through(node)) {
+        return;
+      }
+      for (String replica : log.replicasUpTo(node, through)) {
+        if (RetiredOperations.incarnationOf(replica) > retired.through(node)) {
+          checkRetired(first, before.count(replica), replica);
+          retired.count(replica, before.count(replica));
+        }
+      }
+      retired.retire(node, through);
+    });
   }
 
   private void checkRetired(OverlayChecker first, long count, String replica) {

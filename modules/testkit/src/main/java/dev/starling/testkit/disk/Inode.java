@@ -92,14 +92,13 @@ final class Inode {
   private byte[] written(BitSet pages, int size) {
     byte[] result = Arrays.copyOf(synced, size);
     pages.stream()
-        .forEach(
-            page -> {
-              int from = page * pageBytes;
-              int to = Math.min(from + pageBytes, Math.min(size, current.length));
-              if (from < to) {
-                System.arraycopy(current, from, result, from, to - from);
-              }
-            });
+        .forEach(page -> {
+          int from = page * pageBytes;
+          int to = Math.min(from + pageBytes, Math.min(size, current.length));
+          if (from < to) {
+            System.arraycopy(current, from, result, from, to - from);
+          }
+        });
     return result;
   }
 }

@@ -244,11 +244,10 @@ public final class VirtualDisk implements Storage {
     act(
         Operation.RENAME,
         () ->
-            change(
-                files -> {
-                  files.remove(from, inode);
-                  files.put(to, inode);
-                }));
+            change(files -> {
+              files.remove(from, inode);
+              files.put(to, inode);
+            }));
   }
 
   @Override

@@ -69,10 +69,9 @@ public enum Fault {
             Arrays.stream(values())
                 .filter(fault -> fault.option().equals(word))
                 .findAny()
-                .orElseThrow(
-                    () ->
-                        new IllegalArgumentException(
-                            "there is no fault \"" + word + "\"; there are all, none, " + list())));
+                .orElseThrow(() ->
+                    new IllegalArgumentException(
+                        "there is no fault \"" + word + "\"; there are all, none, " + list())));
       }
     }
     return faults;

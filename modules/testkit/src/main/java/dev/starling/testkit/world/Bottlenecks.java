@@ -53,12 +53,11 @@ public final class Bottlenecks {
     List<Bottleneck> path = new ArrayList<>();
     addIfPresent(path, uplinks, from);
     addIfPresent(path, links, List.of(from, to));
-    channels.forEach(
-        (hosts, channel) -> {
-          if (hosts.contains(from) && hosts.contains(to)) {
-            path.add(channel);
-          }
-        });
+    channels.forEach((hosts, channel) -> {
+      if (hosts.contains(from) && hosts.contains(to)) {
+        path.add(channel);
+      }
+    });
     addIfPresent(path, downlinks, to);
     return from.equals(to) ? List.of() : List.copyOf(path);
   }

@@ -70,12 +70,11 @@ final class Network {
 
   void setPower(String host, boolean on) {
     if (on ? withoutPower.remove(host) : withoutPower.add(host)) {
-      forEachWire(
-          (from, to) -> {
-            if (from.equals(host) || to.equals(host)) {
-              wire(from, to).setEndsWithoutPower(endsWithoutPower(from, to));
-            }
-          });
+      forEachWire((from, to) -> {
+        if (from.equals(host) || to.equals(host)) {
+          wire(from, to).setEndsWithoutPower(endsWithoutPower(from, to));
+        }
+      });
     }
   }
 
@@ -348,11 +347,10 @@ final class Network {
     if (old != null
         && old.isInterruptedAt(dialer)
         && !acceptor.connections.containsKey(dialer.node)) {
-      back.send(
-          () -> {
-            settle(dial, DialFailure.SUPERSEDED);
-            dropNow(old, dialer);
-          });
+      back.send(() -> {
+        settle(dial, DialFailure.SUPERSEDED);
+        dropNow(old, dialer);
+      });
       return;
     }
     VirtualDial own = acceptor.dials.get(dialer.node);

@@ -28,12 +28,11 @@ final class NodeSetups {
   void add(String host, Consumer<SwarmBuilder> change) {
     Consumer<SwarmBuilder> all = changes.getOrDefault(host, builder -> {}).andThen(change);
     NodeSetup setup = build(host, all);
-    accepted.forEach(
-        (otherHost, other) -> {
-          if (!otherHost.equals(host)) {
-            setup.requireCookieOf(other);
-          }
-        });
+    accepted.forEach((otherHost, other) -> {
+      if (!otherHost.equals(host)) {
+        setup.requireCookieOf(other);
+      }
+    });
     changes.put(host, all);
     accepted.put(host, setup);
   }

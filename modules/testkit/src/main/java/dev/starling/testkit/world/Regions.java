@@ -34,22 +34,20 @@ public final class Regions {
   public void isolate(int region) {
     heal();
     isolated = region;
-    network.forEachWire(
-        (from, to) -> {
-          if (areSeparated(from, to)) {
-            network.cut(from, to);
-          }
-        });
+    network.forEachWire((from, to) -> {
+      if (areSeparated(from, to)) {
+        network.cut(from, to);
+      }
+    });
   }
 
   /** Ends the isolation of a region. */
   public void heal() {
-    network.forEachWire(
-        (from, to) -> {
-          if (areSeparated(from, to)) {
-            network.wire(from, to).heal();
-          }
-        });
+    network.forEachWire((from, to) -> {
+      if (areSeparated(from, to)) {
+        network.wire(from, to).heal();
+      }
+    });
     isolated = null;
   }
 

@@ -159,11 +159,10 @@ final class Wire {
       in.close();
     } else {
       dial.answered = !isCut() && !back().isCut();
-      send(
-          () -> {
-            dial.answered = true;
-            arrival.run();
-          });
+      send(() -> {
+        dial.answered = true;
+        arrival.run();
+      });
     }
   }
 

@@ -181,11 +181,10 @@ class AtomicCallsTest extends ThreeVoters {
   void callsTakeTheirRoundTrips(String node, int update, int claim, int read) {
     swarm
         .nodes()
-        .forEach(
-            one ->
-                swarm.nodes().stream()
-                    .filter(it -> it.compareTo(one) > 0)
-                    .forEach(other -> swarm.link(one, other).roundTrip(ofMillis(100))));
+        .forEach(one ->
+            swarm.nodes().stream()
+                .filter(it -> it.compareTo(one) > 0)
+                .forEach(other -> swarm.link(one, other).roundTrip(ofMillis(100))));
     swarm.advance(ofSeconds(5));
     map(node).update("other", AtomicCallsTest::plusOne);
     assertEquals(update, roundTrips(() -> map(node).update("n", AtomicCallsTest::plusOne)), 0.3);

@@ -103,13 +103,12 @@ class AtomicOverloadTest extends ThreeVoters {
         map(node)
             .async(ofSeconds(2))
             .update("n", AtomicOverloadTest::plusOne)
-            .whenComplete(
-                (value, failure) -> {
-                  counts.merge(failure == null ? node : failure.toString(), 1, Integer::sum);
-                  if (swarm.elapsed().compareTo(until) < 0) {
-                    keepUpdating(node, until, counts);
-                  }
-                });
+            .whenComplete((value, failure) -> {
+              counts.merge(failure == null ? node : failure.toString(), 1, Integer::sum);
+              if (swarm.elapsed().compareTo(until) < 0) {
+                keepUpdating(node, until, counts);
+              }
+            });
   }
 
   private Map<String, Integer> updateFor(Duration time, int callers) {

@@ -38,13 +38,12 @@ class CommonDeltasTest {
     Map<String, Integer> mostEntries = new HashMap<>();
     worldOf(swarm)
         .requireProcess("a")
-        .lose(
-            (to, message) -> {
-              if (message instanceof OverlayMessage.Changes changes) {
-                mostEntries.merge(to, changes.delta().entries().size(), Math::max);
-              }
-              return false;
-            });
+        .lose((to, message) -> {
+          if (message instanceof OverlayMessage.Changes changes) {
+            mostEntries.merge(to, changes.delta().entries().size(), Math::max);
+          }
+          return false;
+        });
     SplittableRandom random = new SplittableRandom(1);
     byte[] picture = new byte[1_000];
     for (int round = 0; round < 4; round++) {

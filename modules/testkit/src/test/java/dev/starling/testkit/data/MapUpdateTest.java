@@ -407,20 +407,19 @@ class MapUpdateTest extends ThreeVoters {
         swarm
             .node("a")
             .topology()
-            .whileCommander(
-                term -> {
-                  terms.add(term);
-                  results.add(map("a").update("n", MapUpdateTest::plusOne));
-                  try {
-                    term.sleep(ofMinutes(10));
-                  } catch (InterruptedException ended) {
-                    results.add(
-                        assertThrows(
-                                OverlayException.class,
-                                () -> map("a").update("n", MapUpdateTest::never))
-                            .reason());
-                  }
-                });
+            .whileCommander(term -> {
+              terms.add(term);
+              results.add(map("a").update("n", MapUpdateTest::plusOne));
+              try {
+                term.sleep(ofMinutes(10));
+              } catch (InterruptedException ended) {
+                results.add(
+                    assertThrows(
+                            OverlayException.class,
+                            () -> map("a").update("n", MapUpdateTest::never))
+                        .reason());
+              }
+            });
     swarm.advance(ofSeconds(5));
     SharedMap<String, Integer> guarded = map("a").guardedBy(terms.get(0));
     assertEquals(2, guarded.update("n", MapUpdateTest::plusOne));
@@ -438,14 +437,13 @@ class MapUpdateTest extends ThreeVoters {
     List<String> errors = new ArrayList<>();
     SharedSet<String> orders = swarm.node("b").set("orders", String.class);
     var unused =
-        orders.watch(
-            order ->
-                errors.add(
-                    String.valueOf(
-                        assertThrows(
-                                IllegalStateException.class,
-                                () -> map("b").update("n", MapUpdateTest::never))
-                            .getMessage())));
+        orders.watch(order ->
+            errors.add(
+                String.valueOf(
+                    assertThrows(
+                            IllegalStateException.class,
+                            () -> map("b").update("n", MapUpdateTest::never))
+                        .getMessage())));
     await(orders.add("first"));
 
     assertTrue(errors.get(0).contains("call update from the test or from a job"), errors.get(0));

@@ -161,13 +161,12 @@ final class WatchScenario {
       case 3 -> swarm.stepClock(node, ofSeconds(random.nextInt(-20, 20)));
       case 4 -> {
         Rights rights = rights(any(GRANTS));
-        BASES.forEach(
-            base ->
-                worldOf(swarm)
-                    .requireProcess(base)
-                    .input(
-                        CoreInput.of(CoreInput.Kind.WRITE, base),
-                        (core, now) -> core.sessions().handleRights(rights)));
+        BASES.forEach(base ->
+            worldOf(swarm)
+                .requireProcess(base)
+                .input(
+                    CoreInput.of(CoreInput.Kind.WRITE, base),
+                    (core, now) -> core.sessions().handleRights(rights)));
         count("grants");
       }
       case 5 -> restore(any(BASES));
@@ -195,16 +194,15 @@ final class WatchScenario {
 
   private List<String> judge() {
     List<String> violations = new ArrayList<>();
-    copies.forEach(
-        (node, all) -> {
-          for (WatchedCopy copy : all) {
-            copy.checkEnd();
-            copy.errors.forEach(error -> violations.add(node + ", " + copy.temper + ": " + error));
-            counts.merge("changes for " + copy.temper, copy.changes, Integer::sum);
-            counts.merge("changes on " + node, copy.changes, Integer::sum);
-            counts.merge("closed", copy.isClosed() ? 1 : 0, Integer::sum);
-          }
-        });
+    copies.forEach((node, all) -> {
+      for (WatchedCopy copy : all) {
+        copy.checkEnd();
+        copy.errors.forEach(error -> violations.add(node + ", " + copy.temper + ": " + error));
+        counts.merge("changes for " + copy.temper, copy.changes, Integer::sum);
+        counts.merge("changes on " + node, copy.changes, Integer::sum);
+        counts.merge("closed", copy.isClosed() ? 1 : 0, Integer::sum);
+      }
+    });
     return violations;
   }
 

@@ -171,13 +171,12 @@ class WatchTest {
 
   private Watch watchRefusing(Predicate<Change<String, Integer>> refused) {
     return map("a")
-        .watch(
-            change -> {
-              changes.add(change);
-              if (refused.test(change)) {
-                throw new AssertionError("the database is away");
-              }
-            });
+        .watch(change -> {
+          changes.add(change);
+          if (refused.test(change)) {
+            throw new AssertionError("the database is away");
+          }
+        });
   }
 
   @Test

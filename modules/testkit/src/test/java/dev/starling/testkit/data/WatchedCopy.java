@@ -57,12 +57,11 @@ final class WatchedCopy {
     this.watch =
         set == null
             ? map.watch(change -> apply(change.key(), change.before(), change.after()))
-            : set.watch(
-                change ->
-                    apply(
-                        change.element(),
-                        change.isMember() ? null : true,
-                        change.isMember() ? true : null));
+            : set.watch(change ->
+                apply(
+                    change.element(),
+                    change.isMember() ? null : true,
+                    change.isMember() ? true : null));
   }
 
   private void apply(int key, @Nullable Object before, @Nullable Object after) {

@@ -301,13 +301,12 @@ final class DurableScenario {
     Set<List<String>> earlier = views();
     List<String> members = write.ack() == Ack.ALL ? members(write.node()) : List.of();
     var unused =
-        done.thenRun(
-            () -> {
-              confirm(kind, write.word(), earlier, holds);
-              if (!members.isEmpty()) {
-                confirmAll(write, members);
-              }
-            });
+        done.thenRun(() -> {
+          confirm(kind, write.word(), earlier, holds);
+          if (!members.isEmpty()) {
+            confirmAll(write, members);
+          }
+        });
   }
 
   /** Returns the bases that a full node does not take for down. */
@@ -315,13 +314,12 @@ final class DurableScenario {
     return node.equals(RESTRICTED)
         ? List.of()
         : BASES.stream()
-            .filter(
-                base ->
-                    base.equals(node)
-                        || worldOf(swarm)
-                            .health(node, base)
-                            .filter(it -> it.status() != NodeStatus.DOWN)
-                            .isPresent())
+            .filter(base ->
+                base.equals(node)
+                    || worldOf(swarm)
+                        .health(node, base)
+                        .filter(it -> it.status() != NodeStatus.DOWN)
+                        .isPresent())
             .toList();
   }
 
@@ -382,15 +380,14 @@ final class DurableScenario {
     var unused =
         write
             .thenCompose(done -> lease.handedOver())
-            .thenAccept(
-                safe -> {
-                  if (safe && hasRead) {
-                    confirm("read under a lock", read, earlier, inMap(read));
-                  }
-                  if (safe && !word.isEmpty()) {
-                    confirm("write under a lock", word, earlier, inMap(word));
-                  }
-                });
+            .thenAccept(safe -> {
+              if (safe && hasRead) {
+                confirm("read under a lock", read, earlier, inMap(read));
+              }
+              if (safe && !word.isEmpty()) {
+                confirm("write under a lock", word, earlier, inMap(word));
+              }
+            });
   }
 
   /** Returns the sets of voters that the running nodes know. They differ during a change. */
@@ -478,13 +475,12 @@ final class DurableScenario {
         reader
             .lock("l")
             .acquireAsync(ofSeconds(60))
-            .thenAccept(
-                lease -> {
-                  facts.values().stream()
-                      .filter(fact -> !fact.holds().test(reader))
-                      .forEach(fact -> lost.add(fact.what() + " on " + node));
-                  var unused = lease.closeAsync();
-                });
+            .thenAccept(lease -> {
+              facts.values().stream()
+                  .filter(fact -> !fact.holds().test(reader))
+                  .forEach(fact -> lost.add(fact.what() + " on " + node));
+              var unused = lease.closeAsync();
+            });
     return swarm.advanceUntil(checked::isDone, ofSeconds(70))
         && !checked.isCompletedExceptionally();
   }

@@ -181,13 +181,12 @@ class HungDisksTest {
 
   private static boolean hasLeader(VirtualSwarm swarm) {
     return swarm.nodes().stream()
-        .anyMatch(
-            node ->
-                swarm
-                    .node(node)
-                    .topology()
-                    .commander()
-                    .filter(it -> it.node().equals(node))
-                    .isPresent());
+        .anyMatch(node ->
+            swarm
+                .node(node)
+                .topology()
+                .commander()
+                .filter(it -> it.node().equals(node))
+                .isPresent());
   }
 }

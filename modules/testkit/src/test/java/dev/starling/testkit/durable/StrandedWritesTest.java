@@ -106,10 +106,9 @@ class StrandedWritesTest {
     var unused = map().put("brief", 1L, ofSeconds(10));
     swarm
         .nodes()
-        .forEach(
-            node -> {
-              var unusedToo = swarm.node(node).counter("n").add(1);
-            });
+        .forEach(node -> {
+          var unusedToo = swarm.node(node).counter("n").add(1);
+        });
     swarm.advance(ofSeconds(2));
     others(swarm::kill);
     swarm.advance(ofSeconds(40));

@@ -61,15 +61,12 @@ final class AlertWatch {
       }
     }
     pendingSinceNanos.keySet().retainAll(causes.keySet());
-    causes.forEach(
-        (alert, problems) -> {
-          long sinceNanos = pendingSinceNanos.computeIfAbsent(alert, first -> world.nowNanos());
-          if (Duration.ofNanos(world.nowNanos() - sinceNanos).compareTo(waits.get(alert.name()))
-              >= 0) {
-            fired.putIfAbsent(
-                alert.toString(), Duration.ofNanos(world.nowNanos()) + " " + problems);
-          }
-        });
+    causes.forEach((alert, problems) -> {
+      long sinceNanos = pendingSinceNanos.computeIfAbsent(alert, first -> world.nowNanos());
+      if (Duration.ofNanos(world.nowNanos() - sinceNanos).compareTo(waits.get(alert.name())) >= 0) {
+        fired.putIfAbsent(alert.toString(), Duration.ofNanos(world.nowNanos()) + " " + problems);
+      }
+    });
     world.eventQueue().after(SCRAPE.toNanos(), this::scrape);
   }
 
@@ -87,14 +84,12 @@ final class AlertWatch {
     }
     core.leafProblems()
         .all()
-        .forEach(
-            (leaf, report) -> {
-              if (report.faults() > 0) {
-                causes
-                    .computeIfAbsent(
-                        new Alert("StarlingLeafProblem", ""), none -> new ArrayList<>())
-                    .add(leaf + " at " + node + ": " + report.problems());
-              }
-            });
+        .forEach((leaf, report) -> {
+          if (report.faults() > 0) {
+            causes
+                .computeIfAbsent(new Alert("StarlingLeafProblem", ""), none -> new ArrayList<>())
+                .add(leaf + " at " + node + ": " + report.problems());
+          }
+        });
   }
 }

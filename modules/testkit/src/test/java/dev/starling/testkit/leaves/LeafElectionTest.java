@@ -153,8 +153,7 @@ class LeafElectionTest {
 
   private boolean isReported() {
     return swarm.node("t2").problems().stream()
-        .anyMatch(
-            problem ->
-                problem.code().equals("commander-relayed") && problem.text().contains("--leaf"));
+        .anyMatch(problem ->
+            problem.code().equals("commander-relayed") && problem.text().contains("--leaf"));
   }
 }

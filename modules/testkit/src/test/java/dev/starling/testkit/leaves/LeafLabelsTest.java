@@ -36,13 +36,12 @@ class LeafLabelsTest {
     swarm.advance(ofSeconds(70));
     worldOf(swarm)
         .requireProcess("east")
-        .lose(
-            (to, message) -> {
-              if (to.equals("quiet") && message instanceof LabelMessage labels) {
-                toQuiet.add(labels);
-              }
-              return false;
-            });
+        .lose((to, message) -> {
+          if (to.equals("quiet") && message instanceof LabelMessage labels) {
+            toQuiet.add(labels);
+          }
+          return false;
+        });
   }
 
   private void move(int times) {
@@ -86,15 +85,14 @@ class LeafLabelsTest {
     swarm
         .node("quiet")
         .comms()
-        .onMessage(
-            request -> {
-              int number = request.body().as(Integer.class);
-              var unused =
-                  swarm
-                      .node("quiet")
-                      .topic("reply" + number, Integer.class)
-                      .publish(number, Priority.HIGH);
-            });
+        .onMessage(request -> {
+          int number = request.body().as(Integer.class);
+          var unused =
+              swarm
+                  .node("quiet")
+                  .topic("reply" + number, Integer.class)
+                  .publish(number, Priority.HIGH);
+        });
     for (int i = 0; i < 30; i++) {
       List<Integer> replies = new ArrayList<>();
       Subscription reply =

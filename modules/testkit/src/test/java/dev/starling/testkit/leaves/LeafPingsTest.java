@@ -36,11 +36,10 @@ class LeafPingsTest {
     List<Message> sent = new ArrayList<>();
     worldOf(swarm)
         .requireProcess("base")
-        .lose(
-            (to, message) -> {
-              sent.add(message);
-              return false;
-            });
+        .lose((to, message) -> {
+          sent.add(message);
+          return false;
+        });
     swarm.advance(ofSeconds(100));
 
     assertEquals(10, sent.stream().filter(SessionMessage.Pong.class::isInstance).count());

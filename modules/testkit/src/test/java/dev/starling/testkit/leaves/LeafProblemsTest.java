@@ -44,13 +44,12 @@ class LeafProblemsTest {
     for (String node : swarm.nodes()) {
       worldOf(swarm)
           .requireProcess(node)
-          .lose(
-              (to, message) -> {
-                if (message instanceof ProblemMessage) {
-                  sent.add(node + ">" + to);
-                }
-                return false;
-              });
+          .lose((to, message) -> {
+            if (message instanceof ProblemMessage) {
+              sent.add(node + ">" + to);
+            }
+            return false;
+          });
     }
   }
 

@@ -215,12 +215,11 @@ class LeavesTest {
             Swarm.builder().mesh(Mesh.FULL),
             "accepted: 200ms to 60m",
             Swarm.builder().downAfter(ofHours(2)));
-    builders.forEach(
-        (text, builder) -> {
-          String why =
-              assertThrows(IllegalArgumentException.class, builder.leaf(true)::start).getMessage();
-          assertTrue(why.contains(text), why);
-        });
+    builders.forEach((text, builder) -> {
+      String why =
+          assertThrows(IllegalArgumentException.class, builder.leaf(true)::start).getMessage();
+      assertTrue(why.contains(text), why);
+    });
   }
 
   @Test
@@ -400,13 +399,12 @@ class LeavesTest {
     List<String> told = new ArrayList<>();
     worldOf(swarm)
         .requireProcess("base")
-        .lose(
-            (to, message) -> {
-              if (message instanceof RosterMessage) {
-                told.add(to);
-              }
-              return false;
-            });
+        .lose((to, message) -> {
+          if (message instanceof RosterMessage) {
+            told.add(to);
+          }
+          return false;
+        });
     swarm.kill("t1");
     swarm.start("t1");
     swarm.advance(ofMinutes(1));
@@ -447,13 +445,12 @@ class LeavesTest {
     Set<Class<?>> sent = new HashSet<>();
     worldOf(star.swarm)
         .requireProcess("base")
-        .lose(
-            (to, message) -> {
-              if (to.equals("t0")) {
-                sent.add(message.getClass().getEnclosingClass());
-              }
-              return false;
-            });
+        .lose((to, message) -> {
+          if (to.equals("t0")) {
+            sent.add(message.getClass().getEnclosingClass());
+          }
+          return false;
+        });
     long before = link.bytes();
     star.swarm.advance(ofMinutes(2));
     sent.removeAll(Set.of(LinkMessage.class, OverlayMessage.class));

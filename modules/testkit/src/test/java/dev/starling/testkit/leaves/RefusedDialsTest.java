@@ -38,12 +38,11 @@ class RefusedDialsTest {
       swarm.start(node);
       swarm
           .node(node)
-          .subscribe(
-              event -> {
-                if (event instanceof SwarmEvent.NodeDown) {
-                  downs.add(event);
-                }
-              });
+          .subscribe(event -> {
+            if (event instanceof SwarmEvent.NodeDown) {
+              downs.add(event);
+            }
+          });
     }
     swarm.advance(time);
   }

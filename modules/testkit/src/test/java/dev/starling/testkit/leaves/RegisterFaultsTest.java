@@ -68,15 +68,14 @@ class RegisterFaultsTest {
       assertEquals(fleet.entries(BASES.get(0)).entries(), fleet.entries(base).entries());
       assertFalse(fleet.problems(base).toString().contains("register"));
     }
-    trips.forEach(
-        (leaf, trip) -> {
-          Value entry = fleet.entry(BASES.get(0), leaf);
-          String both = leaf + ": " + trip + " and " + entry;
-          long earlyMillis = trip.endMillis - entry.integer("lastContactAt");
-          assertTrue(Math.abs(earlyMillis) <= PRECISION_MILLIS, both);
-          assertEquals(fleet.nameOf(trip.base), entry.text("base"), both);
-          assertEquals(trip.tag, entry.get("tags").text("trip"), both);
-        });
+    trips.forEach((leaf, trip) -> {
+      Value entry = fleet.entry(BASES.get(0), leaf);
+      String both = leaf + ": " + trip + " and " + entry;
+      long earlyMillis = trip.endMillis - entry.integer("lastContactAt");
+      assertTrue(Math.abs(earlyMillis) <= PRECISION_MILLIS, both);
+      assertEquals(fleet.nameOf(trip.base), entry.text("base"), both);
+      assertEquals(trip.tag, entry.get("tags").text("trip"), both);
+    });
   }
 
   /** Starts a leaf within reach of one base, and switches it off again. */

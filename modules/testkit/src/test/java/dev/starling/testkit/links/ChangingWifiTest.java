@@ -39,11 +39,9 @@ class ChangingWifiTest {
       swarm
           .node(peer)
           .comms()
-          .onMessage(
-              message ->
-                  (message.priority() == Priority.HIGH ? streamMillis : alarmMillis)
-                      .add(
-                          swarm.elapsed().toMillis() - message.body().as(Note.class).sentMillis()));
+          .onMessage(message ->
+              (message.priority() == Priority.HIGH ? streamMillis : alarmMillis)
+                  .add(swarm.elapsed().toMillis() - message.body().as(Note.class).sentMillis()));
     }
     swarm.advance(ofSeconds(30));
   }
@@ -99,11 +97,10 @@ class ChangingWifiTest {
   @Test
   void aFallDuringJitterFindsLittleUnderWay() {
     SeveralSeeds seeds = SeveralSeeds.medianOfNine();
-    seeds.judge(
-        seed -> {
-          long millis = longestAlarmMillisAfterAFall(seed);
-          seeds.expect(millis <= 2_000, millis + " ms");
-        });
+    seeds.judge(seed -> {
+      long millis = longestAlarmMillisAfterAFall(seed);
+      seeds.expect(millis <= 2_000, millis + " ms");
+    });
   }
 
   private long longestAlarmMillisAfterAFall(long seed) {

@@ -119,14 +119,13 @@ class CriticalBacklogTest {
   @CsvSource({"64000, 12, 1500", "1000000, 20, 12000"})
   void aNoteThatFollowsAShortBurstArrivesAfterIt(int rate, int pieces, int pieceBytes) {
     SeveralSeeds.allButOneOfFour()
-        .judge(
-            seed -> {
-              swarm = new VirtualSwarm(seed, true);
-              start("ship", "base", rate);
-              for (int round = 0; round < 2; round++) {
-                assertNoteFollowsBurst(pieces, pieceBytes);
-              }
-            });
+        .judge(seed -> {
+          swarm = new VirtualSwarm(seed, true);
+          start("ship", "base", rate);
+          for (int round = 0; round < 2; round++) {
+            assertNoteFollowsBurst(pieces, pieceBytes);
+          }
+        });
   }
 
   private void assertNoteFollowsBurst(int pieces, int pieceBytes) {

@@ -54,12 +54,11 @@ class CrowdedChannelTest {
       swarm.node(node).comms().onMessage(message -> {});
       swarm
           .node(node)
-          .subscribe(
-              event -> {
-                if (event instanceof SwarmEvent.NodeDown) {
-                  downs.add(event);
-                }
-              });
+          .subscribe(event -> {
+            if (event instanceof SwarmEvent.NodeDown) {
+              downs.add(event);
+            }
+          });
       swarm.advance(ofSeconds(secondsApart));
     }
   }
@@ -155,12 +154,11 @@ class CrowdedChannelTest {
           .comms()
           .send("u" + (1 + i % 7), Value.of(i), Priority.CRITICAL)
           .completion()
-          .thenAccept(
-              outcome -> {
-                if (outcome.equals(SendOutcome.DELIVERED)) {
-                  millis.add(swarm.elapsed().minus(sent).toMillis());
-                }
-              });
+          .thenAccept(outcome -> {
+            if (outcome.equals(SendOutcome.DELIVERED)) {
+              millis.add(swarm.elapsed().minus(sent).toMillis());
+            }
+          });
       swarm.advance(ofSeconds(2));
     }
     assertEquals(60, millis.size(), "orders that were delivered");

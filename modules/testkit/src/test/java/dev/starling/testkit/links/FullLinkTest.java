@@ -198,12 +198,11 @@ class FullLinkTest {
     long[] sent = new long[others.size()];
     run(
         30,
-        flood.andThen(
-            tick -> {
-              for (int i = 0; i < sent.length; i++) {
-                sent[i] += comms(others.get(i)).traffic().get(0).sentBitsPerSecond();
-              }
-            }));
+        flood.andThen(tick -> {
+          for (int i = 0; i < sent.length; i++) {
+            sent[i] += comms(others.get(i)).traffic().get(0).sentBitsPerSecond();
+          }
+        }));
 
     assertTrue(
         percentile("a", Priority.CRITICAL, 90) < 400, arrivals("a", Priority.CRITICAL).toString());

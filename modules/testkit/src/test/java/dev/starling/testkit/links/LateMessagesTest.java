@@ -126,14 +126,13 @@ class LateMessagesTest {
   @Test
   void aBurstOnARadioLosesNoMoreThanTheMessagesThatLeaveInParts() {
     SeveralSeeds.allButOneOfFour()
-        .judge(
-            seed -> {
-              Radio radio = new Radio(seed, 120);
-              for (int round = 0; round < 6; round++) {
-                radio.burst(round % 2 == 0);
-              }
-              assertTrue(radio.unfinished < 3 * Radio.VEHICLES, "most messages must leave whole");
-            });
+        .judge(seed -> {
+          Radio radio = new Radio(seed, 120);
+          for (int round = 0; round < 6; round++) {
+            radio.burst(round % 2 == 0);
+          }
+          assertTrue(radio.unfinished < 3 * Radio.VEHICLES, "most messages must leave whole");
+        });
   }
 
   /** A base and its vehicles on a channel that needs 5 s for one message of each. */
@@ -154,9 +153,8 @@ class LateMessagesTest {
       swarm = new VirtualSwarm(seed, true);
       swarm.add("base");
       vehicles.forEach(swarm::add);
-      vehicles.forEach(
-          name ->
-              worldOf(swarm).setLeaf(name, HealthConfig.DEFAULT, OverlayConfig.DEFAULT, "base"));
+      vehicles.forEach(name ->
+          worldOf(swarm).setLeaf(name, HealthConfig.DEFAULT, OverlayConfig.DEFAULT, "base"));
       String[] all = swarm.nodes().toArray(String[]::new);
       swarm.channel(all).rate(64_000).roundTrip(ofMillis(200));
       worldOf(swarm).start(all);

@@ -57,11 +57,10 @@ class OrdinaryNetworksTest {
   record Note(long sentMillis, byte[] noise) {}
 
   private void withSeveralSeeds(Runnable story) {
-    seeds.judge(
-        seed -> {
-          create(seed);
-          story.run();
-        });
+    seeds.judge(seed -> {
+      create(seed);
+      story.run();
+    });
   }
 
   private void create(long seed) {
@@ -191,23 +190,21 @@ class OrdinaryNetworksTest {
   @ParameterizedTest
   @EnumSource(names = {"CRITICAL", "HIGH"})
   void aDownloadDoesNotStarveMessages(Priority priority) {
-    withSeveralSeeds(
-        () -> {
-          start(1_000, 80, 125_000);
-          shape(each -> each.otherTraffic(1));
-          expectAsFastAsTcp(priority, 300, 1_000, 200);
-        });
+    withSeveralSeeds(() -> {
+      start(1_000, 80, 125_000);
+      shape(each -> each.otherTraffic(1));
+      expectAsFastAsTcp(priority, 300, 1_000, 200);
+    });
   }
 
   @ParameterizedTest
   @EnumSource(names = {"CRITICAL", "HIGH"})
   void aSecondOfJitterDoesNotStarveMessages(Priority priority) {
-    withSeveralSeeds(
-        () -> {
-          start(1_000, 80, 125_000);
-          shape(each -> each.jitter(ofMillis(0), ofSeconds(1)));
-          expectAsFastAsTcp(priority, 90, 3_750, 1_000);
-        });
+    withSeveralSeeds(() -> {
+      start(1_000, 80, 125_000);
+      shape(each -> each.jitter(ofMillis(0), ofSeconds(1)));
+      expectAsFastAsTcp(priority, 90, 3_750, 1_000);
+    });
   }
 
   private void downloadOnALinkThatSeemedNarrow(Priority priority) {
@@ -220,11 +217,10 @@ class OrdinaryNetworksTest {
 
   @Test
   void aDownloadDoesNotStarveHighMessagesOnALinkThatSeemedNarrow() {
-    withSeveralSeeds(
-        () -> {
-          downloadOnALinkThatSeemedNarrow(Priority.HIGH);
-          expectNearTcp(1.5, tookMillis, bareMillis);
-        });
+    withSeveralSeeds(() -> {
+      downloadOnALinkThatSeemedNarrow(Priority.HIGH);
+      expectNearTcp(1.5, tookMillis, bareMillis);
+    });
   }
 
   /**
@@ -246,69 +242,64 @@ class OrdinaryNetworksTest {
   /** Without its allowance, the stream lags until probes show that the delay is foreign. */
   @Test
   void criticalMessagesCatchUpWithinHalfAMinuteOnALinkThatSeemedNarrow() {
-    withSeveralSeeds(
-        () -> {
-          downloadOnALinkThatSeemedNarrow(Priority.CRITICAL);
-          expectNearTcp(1.5, tookMillis.subList(150, 300), bareMillis.subList(150, 300));
-        });
+    withSeveralSeeds(() -> {
+      downloadOnALinkThatSeemedNarrow(Priority.CRITICAL);
+      expectNearTcp(1.5, tookMillis.subList(150, 300), bareMillis.subList(150, 300));
+    });
   }
 
   @Test
   void jitterDoesNotStarveALinkThatIsBusyFromItsStart() {
-    withSeveralSeeds(
-        () -> {
-          shape(each -> each.jitter(ofMillis(0), ofSeconds(1)));
-          startUnmeasured(1_000, 80, 125_000);
-          expectAsFastAsTcp(Priority.HIGH, 400, 1_000, 200);
-        });
+    withSeveralSeeds(() -> {
+      shape(each -> each.jitter(ofMillis(0), ofSeconds(1)));
+      startUnmeasured(1_000, 80, 125_000);
+      expectAsFastAsTcp(Priority.HIGH, 400, 1_000, 200);
+    });
   }
 
   @Test
   void criticalMessagesDoNotUseUpTheAllowanceOfHighOnes() {
-    withSeveralSeeds(
-        () -> {
-          startUnmeasured(1_000, 600, 125_000);
-          shape(each -> each.jitter(ofMillis(0), ofMillis(500)));
-          for (int i = 0; i < 30; i++) {
-            send(i % 2 == 0 ? Priority.CRITICAL : Priority.HIGH, 1_000);
-            swarm.advance(ofMillis(150));
-          }
-          swarm.advance(ofSeconds(20));
+    withSeveralSeeds(() -> {
+      startUnmeasured(1_000, 600, 125_000);
+      shape(each -> each.jitter(ofMillis(0), ofMillis(500)));
+      for (int i = 0; i < 30; i++) {
+        send(i % 2 == 0 ? Priority.CRITICAL : Priority.HIGH, 1_000);
+        swarm.advance(ofMillis(150));
+      }
+      swarm.advance(ofSeconds(20));
 
-          assertEquals(30, tookMillis.size());
-          seeds.expect(p90(tookMillis) < 1.25 * (300 + 500), tookMillis.toString());
-        });
+      assertEquals(30, tookMillis.size());
+      seeds.expect(p90(tookMillis) < 1.25 * (300 + 500), tookMillis.toString());
+    });
   }
 
   @Test
   void burstsSlightlyAboveTheRateDoNotDelayCriticalMessages() {
-    withSeveralSeeds(
-        () -> {
-          start(64, 200, 60_000);
-          for (int burst = 0; burst < 4; burst++) {
-            for (int i = 0; i < 100; i++) {
-              swarm.node("a").comms().send("b", note(UNTIMED, 1_000), Priority.HIGH);
-              if (i % 10 == 9) {
-                send(Priority.CRITICAL, 32);
-              }
-              swarm.advance(ofMillis(100));
-            }
-            swarm.advance(ofSeconds(20));
+    withSeveralSeeds(() -> {
+      start(64, 200, 60_000);
+      for (int burst = 0; burst < 4; burst++) {
+        for (int i = 0; i < 100; i++) {
+          swarm.node("a").comms().send("b", note(UNTIMED, 1_000), Priority.HIGH);
+          if (i % 10 == 9) {
+            send(Priority.CRITICAL, 32);
           }
+          swarm.advance(ofMillis(100));
+        }
+        swarm.advance(ofSeconds(20));
+      }
 
-          seeds.expect(p90(tookMillis) < 700, tookMillis.toString());
-        });
+      seeds.expect(p90(tookMillis) < 700, tookMillis.toString());
+    });
   }
 
   @Test
   void bulkDataFillAMobileLinkWithJitter() {
-    withSeveralSeeds(
-        () -> {
-          start(1_000, 80, 125_000);
-          shape(each -> each.jitter(ofMillis(5), ofMillis(100)));
-          expectShareOfTcp(0.85, 60);
-          seeds.expect(p90(tookMillis) < 500, tookMillis.toString());
-        });
+    withSeveralSeeds(() -> {
+      start(1_000, 80, 125_000);
+      shape(each -> each.jitter(ofMillis(5), ofMillis(100)));
+      expectShareOfTcp(0.85, 60);
+      seeds.expect(p90(tookMillis) < 500, tookMillis.toString());
+    });
   }
 
   @Test
@@ -324,93 +315,86 @@ class OrdinaryNetworksTest {
 
   @Test
   void bulkDataFillBusyWiFi() {
-    withSeveralSeeds(
-        () -> {
-          start(10_000, 4, 250_000);
-          shape(each -> each.jitter(ofMillis(5), ofMillis(100)));
-          expectShareOfTcp(0.7, 40);
-          seeds.expect(p90(tookMillis) < 400, tookMillis.toString());
-        });
+    withSeveralSeeds(() -> {
+      start(10_000, 4, 250_000);
+      shape(each -> each.jitter(ofMillis(5), ofMillis(100)));
+      expectShareOfTcp(0.7, 40);
+      seeds.expect(p90(tookMillis) < 400, tookMillis.toString());
+    });
   }
 
   @ParameterizedTest
   @ValueSource(ints = {12_000, 60_000, 1_000_000})
   void aBurstAfterAPauseIsAsFastAsTcp(int bytes) {
-    withSeveralSeeds(
-        () -> {
-          start(50_000, 80, 1_000_000);
-          expectAsFastAsTcp(Priority.HIGH, 6, bytes, 7_300);
-        });
+    withSeveralSeeds(() -> {
+      start(50_000, 80, 1_000_000);
+      expectAsFastAsTcp(Priority.HIGH, 6, bytes, 7_300);
+    });
   }
 
   @ParameterizedTest(name = "to {0} ms")
   @CsvSource({"140", "600"})
   void aRouteThatGrewWhileTheLinkWasIdleIsNoQueue(int roundTripMillis) {
-    withSeveralSeeds(
-        () -> {
-          start(4_000, 20, 500_000);
-          shape(each -> each.roundTrip(ofMillis(roundTripMillis)));
-          swarm.advance(ofMinutes(2));
-          expectShareOfTcp(0.75, 40);
-        });
+    withSeveralSeeds(() -> {
+      start(4_000, 20, 500_000);
+      shape(each -> each.roundTrip(ofMillis(roundTripMillis)));
+      swarm.advance(ofMinutes(2));
+      expectShareOfTcp(0.75, 40);
+    });
   }
 
   @Test
   void bulkDataCompeteWithADownloadAndTheQueueEndsWithIt() {
-    withSeveralSeeds(
-        () -> {
-          start(1_000, 80, 125_000);
-          shape(each -> each.otherTraffic(1));
-          expectShareOfTcp(0.5, 90);
-          link.otherTraffic(0);
-          var unused = flood(36);
+    withSeveralSeeds(() -> {
+      start(1_000, 80, 125_000);
+      shape(each -> each.otherTraffic(1));
+      expectShareOfTcp(0.5, 90);
+      link.otherTraffic(0);
+      var unused = flood(36);
 
-          long bytes = flood(20);
-          seeds.expect(bytes > 0.85 * 20 * 125_000, bytes + " bytes");
-          seeds.expect(p90(tookMillis) < 150, tookMillis.toString());
-        });
+      long bytes = flood(20);
+      seeds.expect(bytes > 0.85 * 20 * 125_000, bytes + " bytes");
+      seeds.expect(p90(tookMillis) < 150, tookMillis.toString());
+    });
   }
 
   @Test
   void aLinkThatBecameNarrowWhileIdleDoesNotStartLikeTcp() {
-    withSeveralSeeds(
-        () -> {
-          start(5_000, 200, 64_000);
-          link.rate(32_000);
-          swarm.advance(ofSeconds(20));
-          var unused = flood(15);
+    withSeveralSeeds(() -> {
+      start(5_000, 200, 64_000);
+      link.rate(32_000);
+      swarm.advance(ofSeconds(20));
+      var unused = flood(15);
 
-          seeds.expect(p90(tookMillis) < 1_200, tookMillis.toString());
-        });
+      seeds.expect(p90(tookMillis) < 1_200, tookMillis.toString());
+    });
   }
 
   @Test
   void aDownloadInTheOtherDirectionDoesNotStarveMessages() {
-    withSeveralSeeds(
-        () -> {
-          start(64, 200, 24_000);
-          swarm.link("b", "a").otherTraffic(1);
-          swarm.advance(ofSeconds(20));
-          for (int i = 0; i < 400; i++) {
-            send(Priority.HIGH, 500);
-            swarm.advance(ofMillis(310));
-          }
+    withSeveralSeeds(() -> {
+      start(64, 200, 24_000);
+      swarm.link("b", "a").otherTraffic(1);
+      swarm.advance(ofSeconds(20));
+      for (int i = 0; i < 400; i++) {
+        send(Priority.HIGH, 500);
+        swarm.advance(ofMillis(310));
+      }
 
-          seeds.expect(p90(tookMillis) < 1_000, tookMillis.toString());
-        });
+      seeds.expect(p90(tookMillis) < 1_000, tookMillis.toString());
+    });
   }
 
   @Test
   void withoutPacingALinkCarriesAsMuchAsTcpAndFillsItsBuffer() {
-    withSeveralSeeds(
-        () -> {
-          swarm.setPacing(false);
-          start(1_000, 80, 125_000);
-          expectShareOfTcp(0.95, 30);
-          // The buffer holds a second. All beyond it and the socket waits in the node, and is
-          // overtaken.
-          double mean = tookMillis.stream().mapToLong(Long::longValue).average().orElseThrow();
-          seeds.expect(Math.abs(mean - 1_500) <= 600, mean + " ms on average");
-        });
+    withSeveralSeeds(() -> {
+      swarm.setPacing(false);
+      start(1_000, 80, 125_000);
+      expectShareOfTcp(0.95, 30);
+      // The buffer holds a second. All beyond it and the socket waits in the node, and is
+      // overtaken.
+      double mean = tookMillis.stream().mapToLong(Long::longValue).average().orElseThrow();
+      seeds.expect(Math.abs(mean - 1_500) <= 600, mean + " ms on average");
+    });
   }
 }

@@ -100,11 +100,10 @@ class TunnelFaultsTest {
     node.comms()
         .onMessage(each -> note.accept("sent by " + each.from(), each.body().as(Integer.class)));
     node.topic("t", Integer.class)
-        .listen(
-            event -> {
-              if (event instanceof TopicEvent.Message<Integer> each) {
-                note.accept("published by " + each.from(), each.value());
-              }
-            });
+        .listen(event -> {
+          if (event instanceof TopicEvent.Message<Integer> each) {
+            note.accept("published by " + each.from(), each.value());
+          }
+        });
   }
 }

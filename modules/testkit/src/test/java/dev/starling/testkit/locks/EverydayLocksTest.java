@@ -117,11 +117,10 @@ class EverydayLocksTest {
     Lease first = on("a").tryAcquire().orElseThrow();
     CompletableFuture<Lease> grant = on("b").acquireAsync(ofMinutes(1));
     CompletableFuture<Boolean> work =
-        grant.thenCompose(
-            lease -> {
-              received.add(lease);
-              return new CompletableFuture<Boolean>();
-            });
+        grant.thenCompose(lease -> {
+          received.add(lease);
+          return new CompletableFuture<Boolean>();
+        });
     grant.thenAccept(received::add).cancel(false);
     first.close();
     assertFalse(isFree());

@@ -116,22 +116,20 @@ class GuardedWritesTest extends ThreeVoters {
     swarm
         .node("a")
         .topology()
-        .whileCommander(
-            term -> {
-              while (true) {
-                var unused = map("a").put("n", 1);
-                term.sleep(ofSeconds(1));
-              }
-            });
+        .whileCommander(term -> {
+          while (true) {
+            var unused = map("a").put("n", 1);
+            term.sleep(ofSeconds(1));
+          }
+        });
     swarm.advance(ofSeconds(2));
     isolate("a");
     swarm
         .node("b")
         .topology()
-        .whileCommander(
-            term -> {
-              var unused = map("b").put("n", 50);
-            });
+        .whileCommander(term -> {
+          var unused = map("b").put("n", 50);
+        });
     swarm.advance(ofSeconds(15));
     heal();
     assertEquals(50, read("a"));

@@ -75,11 +75,10 @@ class HandoverDataTest extends ThreeVoters {
       var unused =
           lock("c")
               .acquireAsync(Duration.ofMinutes(5))
-              .thenCompose(
-                  lease -> {
-                    begun.add("c" + read("c"));
-                    return lease.closeAsync();
-                  });
+              .thenCompose(lease -> {
+                begun.add("c" + read("c"));
+                return lease.closeAsync();
+              });
     }
     swarm.advance(ofSeconds(1));
     lock("b").acquire(ofSeconds(15)).close();
@@ -115,14 +114,13 @@ class HandoverDataTest extends ThreeVoters {
     swarm
         .node("a")
         .topology()
-        .whileCommander(
-            term -> {
-              try {
-                term.sleep(Duration.ofDays(1));
-              } finally {
-                var unused = map("a").put("n", 20);
-              }
-            });
+        .whileCommander(term -> {
+          try {
+            term.sleep(Duration.ofDays(1));
+          } finally {
+            var unused = map("a").put("n", 20);
+          }
+        });
     addJob("b");
     swarm.advance(ofSeconds(1));
     overload("a", "a");
@@ -153,11 +151,10 @@ class HandoverDataTest extends ThreeVoters {
       var unused =
           lock("a")
               .acquireAsync(Duration.ofHours(1))
-              .thenCompose(
-                  lease -> {
-                    order.add(place);
-                    return lease.closeAsync();
-                  });
+              .thenCompose(lease -> {
+                order.add(place);
+                return lease.closeAsync();
+              });
     }
     swarm.node("a").lock("unrelated").acquire(WAIT).close();
     assertEquals(

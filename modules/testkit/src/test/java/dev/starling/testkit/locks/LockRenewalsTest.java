@@ -217,10 +217,9 @@ class LockRenewalsTest {
   private void loseTurns() {
     worldOf(swarm)
         .requireProcess("a")
-        .lose(
-            (to, message) ->
-                message instanceof LockMessage.Answer answer
-                    && answer.result() == LockMessage.Result.TURN);
+        .lose((to, message) ->
+            message instanceof LockMessage.Answer answer
+                && answer.result() == LockMessage.Result.TURN);
   }
 
   private void join(int firstGroup, int endGroup, String... nodes) {

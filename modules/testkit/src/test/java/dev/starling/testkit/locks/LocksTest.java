@@ -271,11 +271,10 @@ class LocksTest {
     var unused =
         first
             .closeAsync()
-            .thenRun(
-                () ->
-                    steps.add(
-                        assertThrows(IllegalStateException.class, () -> on("c").tryAcquire())
-                            .getMessage()));
+            .thenRun(() ->
+                steps.add(
+                    assertThrows(IllegalStateException.class, () -> on("c").tryAcquire())
+                        .getMessage()));
     swarm.advance(ofSeconds(1));
     assertTrue(steps.contains("job") && steps.toString().contains("acquireAsync"), steps::toString);
   }

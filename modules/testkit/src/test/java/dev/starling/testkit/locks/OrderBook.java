@@ -67,12 +67,11 @@ final class OrderBook {
   void judge(Predicate<String> hasHolderWon) {
     history.judge(this::report);
     String kind = "an earlier write wins" + (wrongClocks.isEmpty() ? "" : " beside a wrong clock");
-    run.forEach(
-        (race, holder) -> {
-          if (holder.confirmed && !hasHolderWon.test(race.key())) {
-            report("%s: %s against %s".formatted(kind, race, holder.token));
-          }
-        });
+    run.forEach((race, holder) -> {
+      if (holder.confirmed && !hasHolderWon.test(race.key())) {
+        report("%s: %s against %s".formatted(kind, race, holder.token));
+      }
+    });
     if (!violations.isEmpty()) {
       throw new AssertionError(String.join("; ", violations.values()));
     }

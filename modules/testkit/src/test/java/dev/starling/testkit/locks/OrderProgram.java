@@ -82,12 +82,11 @@ final class OrderProgram {
 
   private void expectSuccess(CompletionStage<?> plain) {
     var unused =
-        plain.whenComplete(
-            (done, failure) -> {
-              if (isRefusal(failure)) {
-                book.report("a plain write is refused: " + failure);
-              }
-            });
+        plain.whenComplete((done, failure) -> {
+          if (isRefusal(failure)) {
+            book.report("a plain write is refused: " + failure);
+          }
+        });
   }
 
   private static boolean isRefusal(@Nullable Throwable failure) {
@@ -108,12 +107,11 @@ final class OrderProgram {
     SequentialMap.Step step = book.history.add(kind, key, by, get(key), late);
     CompletionStage<?> write = kind == Kind.PUT ? view.put(key, step.number()) : view.remove(key);
     var unused =
-        write.whenComplete(
-            (done, failure) -> {
-              if (isRefusal(failure)) {
-                book.history.refuse(step);
-              }
-            });
+        write.whenComplete((done, failure) -> {
+          if (isRefusal(failure)) {
+            book.history.refuse(step);
+          }
+        });
     return write;
   }
 

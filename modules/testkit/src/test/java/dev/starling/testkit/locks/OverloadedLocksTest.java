@@ -103,14 +103,13 @@ class OverloadedLocksTest extends ThreeVoters {
     var unused =
         lock(node)
             .acquireAsync(wait)
-            .whenComplete(
-                (lease, refusal) -> {
-                  if (lease != null) {
-                    var unusedWrite = map(node).guardedBy(lease).put("n", read(node) + 1);
-                    var unusedClose = lease.closeAsync();
-                  }
-                  note(lease != null, asked);
-                });
+            .whenComplete((lease, refusal) -> {
+              if (lease != null) {
+                var unusedWrite = map(node).guardedBy(lease).put("n", read(node) + 1);
+                var unusedClose = lease.closeAsync();
+              }
+              note(lease != null, asked);
+            });
   }
 
   private void ask(Way way, String node, Duration wait) {

@@ -132,26 +132,24 @@ final class UpdateProgram {
           guarded
               .withAck(ack)
               .put(to, value)
-              .whenComplete(
-                  (done, failure) -> {
-                    if (failure == null && ack == Ack.MAJORITY && current.getAsBoolean()) {
-                      checker.confirm(value);
-                    } else if (failure instanceof OverlayException && !current.getAsBoolean()) {
-                      checker.excuse(value, UpdateChecker.Excuse.REFUSED);
-                    }
-                  });
+              .whenComplete((done, failure) -> {
+                if (failure == null && ack == Ack.MAJORITY && current.getAsBoolean()) {
+                  checker.confirm(value);
+                } else if (failure instanceof OverlayException && !current.getAsBoolean()) {
+                  checker.excuse(value, UpdateChecker.Excuse.REFUSED);
+                }
+              });
     }
 
     private void release(Lease held) {
       var unused = held.closeAsync();
       var unusedToo =
           held.handedOver()
-              .thenAccept(
-                  safe ->
-                      written.forEach(
-                          safe
-                              ? checker::confirm
-                              : value -> checker.excuse(value, UpdateChecker.Excuse.TOLD)));
+              .thenAccept(safe ->
+                  written.forEach(
+                      safe
+                          ? checker::confirm
+                          : value -> checker.excuse(value, UpdateChecker.Excuse.TOLD)));
     }
   }
 }

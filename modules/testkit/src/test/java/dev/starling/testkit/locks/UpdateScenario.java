@@ -110,9 +110,8 @@ final class UpdateScenario {
 
   private List<String> problems() {
     return programs.keySet().stream()
-        .flatMap(
-            node ->
-                swarm.node(node).problems().stream().map(problem -> node + ": " + problem.text()))
+        .flatMap(node ->
+            swarm.node(node).problems().stream().map(problem -> node + ": " + problem.text()))
         .toList();
   }
 
@@ -292,12 +291,11 @@ final class UpdateScenario {
 
   private void step() {
     swarm.advance(LEASE.dividedBy(STEPS_OF_A_LEASE));
-    programs.forEach(
-        (node, program) -> {
-          if (runs(node)) {
-            program.step();
-          }
-        });
+    programs.forEach((node, program) -> {
+      if (runs(node)) {
+        program.step();
+      }
+    });
     clerks.keySet().stream().filter(this::runs).forEach(node -> clerk(node).step());
   }
 

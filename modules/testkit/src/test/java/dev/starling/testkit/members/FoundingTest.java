@@ -109,9 +109,8 @@ class FoundingTest {
           node,
           (core, now) ->
               List.of("a", "b", "c")
-                  .forEach(
-                      name ->
-                          core.connector().handleDiscovered(now, "dns", 9, name, ofSeconds(30))));
+                  .forEach(name ->
+                      core.connector().handleDiscovered(now, "dns", 9, name, ofSeconds(30))));
       if (fails) {
         input(node, (core, now) -> core.discovery().handleFailed(now, "dns", "no answer"));
       }

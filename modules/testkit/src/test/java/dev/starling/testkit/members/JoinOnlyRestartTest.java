@@ -32,15 +32,14 @@ class JoinOnlyRestartTest {
     }
     swarm.configure(
         node,
-        more.andThen(
-            it -> {
-              it.joinOnly(joinOnly)
-                  .dataDirectory(Path.of("data"))
-                  .discovery("epmd", Map.of("hosts", "a,b,c"));
-              if (!name.isEmpty()) {
-                it.swarmName(name);
-              }
-            }));
+        more.andThen(it -> {
+          it.joinOnly(joinOnly)
+              .dataDirectory(Path.of("data"))
+              .discovery("epmd", Map.of("hosts", "a,b,c"));
+          if (!name.isEmpty()) {
+            it.swarmName(name);
+          }
+        }));
     swarm.start(node);
   }
 

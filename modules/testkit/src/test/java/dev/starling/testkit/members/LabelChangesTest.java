@@ -62,13 +62,12 @@ class LabelChangesTest {
     for (String node : swarm.nodes()) {
       worldOf(swarm)
           .requireProcess(node)
-          .lose(
-              (to, message) -> {
-                if (message instanceof LabelMessage) {
-                  TermEncoder.encode(MessageCodec.encode(message), sent);
-                }
-                return false;
-              });
+          .lose((to, message) -> {
+            if (message instanceof LabelMessage) {
+              TermEncoder.encode(MessageCodec.encode(message), sent);
+            }
+            return false;
+          });
     }
     swarm.node("a").setTag("load", load);
     assertAllHaveTheTags();
@@ -97,11 +96,10 @@ class LabelChangesTest {
     start();
     subscribeToMany();
     for (List<String> senders : List.of(List.of("a"), List.of("b", "c"), List.of("a"))) {
-      senders.forEach(
-          node ->
-              worldOf(swarm)
-                  .requireProcess(node)
-                  .lose((to, message) -> message instanceof LabelMessage));
+      senders.forEach(node ->
+          worldOf(swarm)
+              .requireProcess(node)
+              .lose((to, message) -> message instanceof LabelMessage));
       swarm.node("a").setTag("lost", senders.toString());
       swarm.advance(ofSeconds(1));
       senders.forEach(node -> worldOf(swarm).requireProcess(node).lose((to, message) -> false));

@@ -93,14 +93,12 @@ class MemberHealthTest {
   private List<Long> millisUntilSuspect(String node, String peer) {
     List<Long> millis = new ArrayList<>();
     var monitor = swarm.node(node).monitor();
-    monitor.subscribe(
-        event -> {
-          if (event instanceof SwarmEvent.StatusChange change
-              && change.to() == NodeStatus.SUSPECT) {
-            long seenMillis = monitor.health(peer).orElseThrow().lastSeenMillis();
-            millis.add(change.atMillis() - seenMillis);
-          }
-        });
+    monitor.subscribe(event -> {
+      if (event instanceof SwarmEvent.StatusChange change && change.to() == NodeStatus.SUSPECT) {
+        long seenMillis = monitor.health(peer).orElseThrow().lastSeenMillis();
+        millis.add(change.atMillis() - seenMillis);
+      }
+    });
     return millis;
   }
 }

@@ -36,11 +36,10 @@ class NewVotersTest {
     for (String node : KEEPERS) {
       worldOf(swarm)
           .requireProcess(node)
-          .lose(
-              (to, message) ->
-                  message instanceof OverlayMessage
-                      && !KEEPERS.contains(to)
-                      && swarm.elapsed().compareTo(until) < 0);
+          .lose((to, message) ->
+              message instanceof OverlayMessage
+                  && !KEEPERS.contains(to)
+                  && swarm.elapsed().compareTo(until) < 0);
     }
     // What a connection has lost is sent again only on the next one.
     worldOf(swarm).eventQueue().after(ofSeconds(4).toNanos(), () -> worldOf(swarm).reset("a", "c"));

@@ -139,12 +139,11 @@ class SwarmMoveTest {
     List<String> removed = new ArrayList<>();
     swarm
         .node("truck")
-        .subscribe(
-            event -> {
-              if (event instanceof SwarmEvent.SharedChanged change && change.after() == null) {
-                removed.add(change.key());
-              }
-            });
+        .subscribe(event -> {
+          if (event instanceof SwarmEvent.SharedChanged change && change.after() == null) {
+            removed.add(change.key());
+          }
+        });
     settle();
     assertState("hq", Map.of("limit", 80));
     assertEquals(List.of("limit", "test", "truck", "unsent"), removed.stream().sorted().toList());

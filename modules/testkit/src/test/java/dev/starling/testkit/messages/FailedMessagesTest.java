@@ -31,13 +31,12 @@ class FailedMessagesTest {
     swarm
         .node("truck")
         .comms()
-        .onMessage(
-            message -> {
-              calls.add(message.body().as(Integer.class));
-              if (message.body().as(Integer.class) % 2 == 1) {
-                throw new IllegalStateException("a failure that the test has ordered");
-              }
-            });
+        .onMessage(message -> {
+          calls.add(message.body().as(Integer.class));
+          if (message.body().as(Integer.class) % 2 == 1) {
+            throw new IllegalStateException("a failure that the test has ordered");
+          }
+        });
   }
 
   private void assertOutcomes(String sender, int count) {

@@ -105,13 +105,12 @@ class MessagesBetweenLeavesTest {
     List<CommsMessage> questions = new ArrayList<>();
     worldOf(swarm)
         .requireProcess("truck")
-        .lose(
-            (to, message) -> {
-              if (message instanceof CommsMessage sent) {
-                questions.add(sent);
-              }
-              return false;
-            });
+        .lose((to, message) -> {
+          if (message instanceof CommsMessage sent) {
+            questions.add(sent);
+          }
+          return false;
+        });
     worldOf(swarm).stall("base", "truck", ofSeconds(1));
     swarm.node("truck").topic("news", Integer.class).listen(event -> {});
     swarm.advance(ofSeconds(1).minusMillis(1));

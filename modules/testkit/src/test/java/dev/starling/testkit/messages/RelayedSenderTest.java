@@ -34,12 +34,11 @@ class RelayedSenderTest {
     swarm
         .node("base")
         .topic("t", String.class)
-        .listen(
-            event -> {
-              if (event instanceof TopicEvent.Message<String> message) {
-                publications.add(message);
-              }
-            });
+        .listen(event -> {
+          if (event instanceof TopicEvent.Message<String> message) {
+            publications.add(message);
+          }
+        });
     swarm.advance(ofSeconds(15));
   }
 

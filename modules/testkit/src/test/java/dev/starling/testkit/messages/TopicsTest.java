@@ -78,12 +78,11 @@ class TopicsTest {
     swarm.node("b").comms().onMessage(message -> seen.add("handler"));
     swarm
         .node("b")
-        .subscribe(
-            event -> {
-              if (event instanceof SwarmEvent.MessageReceived) {
-                seen.add("event");
-              }
-            });
+        .subscribe(event -> {
+          if (event instanceof SwarmEvent.MessageReceived) {
+            seen.add("event");
+          }
+        });
     subscribe("a");
     Subscription ofB = subscribe("b");
     assertEquals(Set.of("a", "b"), await(news("a").publish("one", CRITICAL)).delivered());
@@ -111,14 +110,13 @@ class TopicsTest {
     worldOf(swarm).start("a");
     swarm
         .node("a")
-        .subscribe(
-            event -> {
-              if (event instanceof SwarmEvent.NodeUp) {
-                assertEquals(Set.of(), news("a").subscribers());
-                news("a").publish("first");
-                news("a").publish("second");
-              }
-            });
+        .subscribe(event -> {
+          if (event instanceof SwarmEvent.NodeUp) {
+            assertEquals(Set.of(), news("a").subscribers());
+            news("a").publish("first");
+            news("a").publish("second");
+          }
+        });
     assertSeen(5, "b first", "b second");
   }
 

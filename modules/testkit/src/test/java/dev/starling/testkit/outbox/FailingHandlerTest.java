@@ -47,14 +47,13 @@ class FailingHandlerTest {
     swarm
         .node(TRUCK)
         .comms()
-        .onMessage(
-            message -> {
-              if (!mended && message.body().as(String.class).startsWith("bad")) {
-                failedAtMillis.add(swarm.elapsed().toMillis());
-                throw new IllegalStateException("the database is away");
-              }
-              fleet.handled.add(message);
-            });
+        .onMessage(message -> {
+          if (!mended && message.body().as(String.class).startsWith("bad")) {
+            failedAtMillis.add(swarm.elapsed().toMillis());
+            throw new IllegalStateException("the database is away");
+          }
+          fleet.handled.add(message);
+        });
   }
 
   private String problem(String code) {

@@ -108,12 +108,11 @@ class OutboxDamageTest {
   private static void tearLastRecord(OutboxFleet fleet) {
     fleet.swarm.kill(BASE);
     Map<String, byte[]> files = folder(fleet).files();
-    files.forEach(
-        (name, file) -> {
-          if (name.matches("log-\\d+")) {
-            Arrays.fill(file, file.length - 18, file.length, (byte) 0);
-          }
-        });
+    files.forEach((name, file) -> {
+      if (name.matches("log-\\d+")) {
+        Arrays.fill(file, file.length - 18, file.length, (byte) 0);
+      }
+    });
     folder(fleet).restore(files);
     fleet.swarm.start(BASE);
     fleet.pass(1);

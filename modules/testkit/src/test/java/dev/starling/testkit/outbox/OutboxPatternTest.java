@@ -183,13 +183,12 @@ class OutboxPatternTest {
       fleet
           .world
           .requireProcess(node)
-          .lose(
-              (to, message) -> {
-                if (message instanceof StoredMessage stored) {
-                  sent.add(stored);
-                }
-                return false;
-              });
+          .lose((to, message) -> {
+            if (message instanceof StoredMessage stored) {
+              sent.add(stored);
+            }
+            return false;
+          });
     }
     send(1);
     drain();

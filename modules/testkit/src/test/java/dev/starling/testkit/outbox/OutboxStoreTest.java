@@ -175,10 +175,9 @@ class OutboxStoreTest {
   void aLackOfMemoryOnlyDelaysMessages() {
     start(1 << 20, 100);
     fleet.send("one");
-    folder.failReads(
-        position -> {
-          throw new OutOfMemoryError("planted");
-        });
+    folder.failReads(position -> {
+      throw new OutOfMemoryError("planted");
+    });
     fleet.listen(TRUCK);
     fleet.await(() -> fleet.hasProblem("outbox-disk"));
     folder.failReads(position -> false);

@@ -82,10 +82,9 @@ class DoorListTest {
   private static boolean isIn(String list, Class<?> type) {
     return list.lines()
         .map(line -> List.of(line.split(":? ")))
-        .anyMatch(
-            words ->
-                words.get(0).equals(type.getNestHost().getSimpleName())
-                    && (words.contains("*") || words.contains(type.getSimpleName())));
+        .anyMatch(words ->
+            words.get(0).equals(type.getNestHost().getSimpleName())
+                && (words.contains("*") || words.contains(type.getSimpleName())));
   }
 
   /** Builds a value whose texts all name its sender, and whose lists are empty. */

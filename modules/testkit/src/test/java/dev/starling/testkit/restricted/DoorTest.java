@@ -115,15 +115,14 @@ class DoorTest {
     List<Integer> weather = subscribe(TRUCK, "weather");
     List<Integer> alarms = subscribe(OFFICE, "alarms/truck1");
     Map.of(OFFICE, "weather", TRUCK, "alarms/truck1")
-        .forEach(
-            (node, topic) ->
-                swarm
-                    .node(node)
-                    .topic(topic, Integer.class)
-                    .withLifetime(ofSeconds(5))
-                    .publish(1)
-                    .toCompletableFuture()
-                    .join());
+        .forEach((node, topic) ->
+            swarm
+                .node(node)
+                .topic(topic, Integer.class)
+                .withLifetime(ofSeconds(5))
+                .publish(1)
+                .toCompletableFuture()
+                .join());
     fleet.settle();
 
     assertEquals(List.of(1), weather);
@@ -138,14 +137,13 @@ class DoorTest {
     List<Message> news = new ArrayList<>();
     worldOf(swarm)
         .requireProcess(BASE)
-        .lose(
-            (to, message) -> {
-              if (to.equals(TRUCK)
-                  && !(message instanceof SessionMessage.Pong || message instanceof LinkMessage)) {
-                news.add(message);
-              }
-              return false;
-            });
+        .lose((to, message) -> {
+          if (to.equals(TRUCK)
+              && !(message instanceof SessionMessage.Pong || message instanceof LinkMessage)) {
+            news.add(message);
+          }
+          return false;
+        });
     swarm.node(OTHER).setTag("firmware", "8");
     subscribe(OTHER, "weather");
     subscribe(BASE, "alarms/truck10");
@@ -350,13 +348,12 @@ class DoorTest {
             "unlisted refuse",
             "van@hq",
             "do not restrict it")
-        .forEach(
-            (node, why) -> {
-              fleet.assertProblem(BASE, "refused", why);
-              fleet.assertProblem(node, "refused", why);
-              assertNull(fleet.star.status(BASE, node));
-              assertEquals(0, swarm.node(node).map("wages", String.class, Integer.class).size());
-            });
+        .forEach((node, why) -> {
+          fleet.assertProblem(BASE, "refused", why);
+          fleet.assertProblem(node, "refused", why);
+          assertNull(fleet.star.status(BASE, node));
+          assertEquals(0, swarm.node(node).map("wages", String.class, Integer.class).size());
+        });
   }
 
   @Test

@@ -164,11 +164,10 @@ final class LossChecker {
 
   private boolean mayBeSentAgain(FleetKey key) {
     return inLostHistory.stream()
-        .anyMatch(
-            copy ->
-                copy.key().equals(key)
-                    && key.isWritableBy(copy.truck())
-                    && !seenRemoved.contains(copy));
+        .anyMatch(copy ->
+            copy.key().equals(key)
+                && key.isWritableBy(copy.truck())
+                && !seenRemoved.contains(copy));
   }
 
   /** A replica begins without the values of its bases, and loads them. */
@@ -238,12 +237,9 @@ final class LossChecker {
       }
       assertFalse(onBases.contains(key.id()) && hasExpired(key, 60_000), key + " has not expired");
     }
-    trucks.forEach(
-        (truck, ids) ->
-            assertEquals(
-                lasting(onBases, key -> key.isReadableBy(truck)),
-                lasting(ids, key -> true),
-                truck));
+    trucks.forEach((truck, ids) ->
+        assertEquals(
+            lasting(onBases, key -> key.isReadableBy(truck)), lasting(ids, key -> true), truck));
     forgetExcuses(onBases);
   }
 

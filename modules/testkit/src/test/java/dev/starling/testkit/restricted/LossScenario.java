@@ -301,11 +301,10 @@ final class LossScenario extends RestrictedFleet {
   private void watch(String node) {
     worldOf(swarm)
         .requireProcess(node)
-        .lose(
-            (to, message) -> {
-              inspect(node, to, message);
-              return false;
-            });
+        .lose((to, message) -> {
+          inspect(node, to, message);
+          return false;
+        });
   }
 
   private void inspect(String from, String to, Message message) {

@@ -219,20 +219,17 @@ final class RestrictedChecker {
     Map<String, Call> before = shown.getOrDefault(node, Map.of());
     Map<String, Call> after = new HashMap<>();
     values.forEach((path, value) -> after.put(path, putOf(value)));
-    after.forEach(
-        (path, put) -> {
-          if (!put.equals(before.get(path)) && isLeaf(put.node) && !put.node.equals(node)) {
-            assertTrue(
-                grantsSince(put.firstSentMillis)
-                    .anyMatch(it -> it.allow(put.node, "write:" + path)),
-                () -> node + " shows the forbidden " + put);
-          }
-        });
-    before.forEach(
-        (path, put) ->
-            assertTrue(
-                fate(put, after.get(path)) != null || mayDrop(node, put),
-                () -> node + " has gone from " + put + " to " + after.get(path)));
+    after.forEach((path, put) -> {
+      if (!put.equals(before.get(path)) && isLeaf(put.node) && !put.node.equals(node)) {
+        assertTrue(
+            grantsSince(put.firstSentMillis).anyMatch(it -> it.allow(put.node, "write:" + path)),
+            () -> node + " shows the forbidden " + put);
+      }
+    });
+    before.forEach((path, put) ->
+        assertTrue(
+            fate(put, after.get(path)) != null || mayDrop(node, put),
+            () -> node + " has gone from " + put + " to " + after.get(path)));
     // A node shows its own write before its disk has accepted it.
     after.values().removeIf(put -> put.node.equals(node) && !put.accepted && put.sentTo.isEmpty());
     shown.put(node, after);
@@ -246,11 +243,10 @@ final class RestrictedChecker {
         || (put.ttlMillis > 0 && since(0, Event.CLOCK_SET, node)) // Hidden until the next contact.
         || grantsSince(put.millis - slackMillis).anyMatch(it -> !it.allow(node, "read:" + put.path))
         || callsOf(put)
-            .anyMatch(
-                own ->
-                    own.node.equals(node)
-                        && (own.id > put.id)
-                        && since(own.millis, Event.TOLD_FORBIDDEN, node));
+            .anyMatch(own ->
+                own.node.equals(node)
+                    && (own.id > put.id)
+                    && since(own.millis, Event.TOLD_FORBIDDEN, node));
   }
 
   /** Checks the values on which all nodes agree in the end. */
@@ -313,12 +309,11 @@ final class RestrictedChecker {
                 || Math.abs(removal.millis - put.healedMillis.getOrDefault(removal.node, NEVER))
                     < slackMillis))
         || callsOf(put)
-            .anyMatch(
-                own ->
-                    !own.removes
-                        && own.node.equals(removal.node)
-                        && own.id < removal.id
-                        && !isBefore(own, put));
+            .anyMatch(own ->
+                !own.removes
+                    && own.node.equals(removal.node)
+                    && own.id < removal.id
+                    && !isBefore(own, put));
   }
 
   private @Nullable String fateOfRemoval(Call removal, @Nullable Call last) {

@@ -60,9 +60,8 @@ class RestrictedCommonKeysTest extends RestrictedFleet {
 
   private Map<String, String> entriesOf(String node) {
     Map<String, String> all = new TreeMap<>();
-    MAPS.forEach(
-        name ->
-            map(node, name).entries().forEach((key, value) -> all.put(name + " " + key, value)));
+    MAPS.forEach(name ->
+        map(node, name).entries().forEach((key, value) -> all.put(name + " " + key, value)));
     return all;
   }
 
@@ -128,14 +127,13 @@ class RestrictedCommonKeysTest extends RestrictedFleet {
     Map<Duration, Integer> messages = new HashMap<>();
     worldOf(swarm)
         .requireProcess(A)
-        .lose(
-            (to, message) -> {
-              assertFalse(message instanceof FeedMessage.Offer);
-              if (message instanceof FeedMessage.Values values) {
-                messages.merge(swarm.elapsed(), values.items().size(), Integer::sum);
-              }
-              return false;
-            });
+        .lose((to, message) -> {
+          assertFalse(message instanceof FeedMessage.Offer);
+          if (message instanceof FeedMessage.Values values) {
+            messages.merge(swarm.elapsed(), values.items().size(), Integer::sum);
+          }
+          return false;
+        });
     putMany("limits", "k", 30_000, "v");
     swarm.advance(ofMillis(60));
     trucks.stream().skip(1).forEach(swarm::kill);

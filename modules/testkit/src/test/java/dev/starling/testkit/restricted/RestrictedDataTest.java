@@ -134,12 +134,11 @@ class RestrictedDataTest extends RestrictedFleet {
     List<String> heard = new ArrayList<>();
     swarm
         .node(TRUCK)
-        .subscribe(
-            event -> {
-              if (event instanceof SwarmEvent.SharedChanged change) {
-                heard.add(change.after() == null ? "removed" : change.after().as(String.class));
-              }
-            });
+        .subscribe(event -> {
+          if (event instanceof SwarmEvent.SharedChanged change) {
+            heard.add(change.after() == null ? "removed" : change.after().as(String.class));
+          }
+        });
     put(TRUCK, "own", "k", "away");
     swarm.heal(A, TRUCK);
     settle();
@@ -189,13 +188,12 @@ class RestrictedDataTest extends RestrictedFleet {
     start(A, TRUCK);
     for (String key : List.of("first", "second")) {
       var base = worldOf(swarm).requireProcess(A);
-      base.lose(
-          (to, message) -> {
-            if (message instanceof FeedMessage.Opened) {
-              swarm.cut(A, TRUCK);
-            }
-            return false;
-          });
+      base.lose((to, message) -> {
+        if (message instanceof FeedMessage.Opened) {
+          swarm.cut(A, TRUCK);
+        }
+        return false;
+      });
       restart(TRUCK);
       assertTrue(swarm.advanceUntil(() -> worldOf(swarm).isCut(A, TRUCK), ofSeconds(30)));
       base.lose((to, message) -> false);
@@ -364,11 +362,10 @@ class RestrictedDataTest extends RestrictedFleet {
     start(A);
     Map<String, String> all = new HashMap<>();
     IntStream.range(0, 3_000)
-        .forEach(
-            i ->
-                all.put(
-                    "k" + i,
-                    UUID.nameUUIDFromBytes(("" + i).getBytes(StandardCharsets.UTF_8)).toString()));
+        .forEach(i ->
+            all.put(
+                "k" + i,
+                UUID.nameUUIDFromBytes(("" + i).getBytes(StandardCharsets.UTF_8)).toString()));
     map(A, "limits").asMap().putAll(all);
     start(TRUCK);
     for (int changes : List.of(2, 500)) {

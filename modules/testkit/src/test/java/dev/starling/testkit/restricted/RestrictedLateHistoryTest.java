@@ -192,12 +192,11 @@ class RestrictedLateHistoryTest extends RestrictedFleet {
     // A backup of an earlier release has no note of its beginning.
     var whole = swarm.node(A).overlay().snapshot().store();
     var saved = new CausalStore.SnapshotBuilder<OverlayKey, Value.Dictionary>(whole.vector());
-    whole.forEach(
-        write -> {
-          if (!write.key().equals(HistoryWait.KEY)) {
-            saved.add(write);
-          }
-        });
+    whole.forEach(write -> {
+      if (!write.key().equals(HistoryWait.KEY)) {
+        saved.add(write);
+      }
+    });
     for (int i = 0; i < 2; i++) {
       Stream.of(A, B).forEach(this::destroy);
       swarm.cut(A, TRUCK);

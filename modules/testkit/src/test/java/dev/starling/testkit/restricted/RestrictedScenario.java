@@ -173,11 +173,10 @@ final class RestrictedScenario extends RestrictedFleet {
             : call.ttlMillis == 0
                 ? map.put(parts[2], value)
                 : map.put(parts[2], value, ofMillis(call.ttlMillis));
-    done.whenComplete(
-        (result, failure) -> {
-          call.accepted = failure == null;
-          call.acknowledged = call.accepted && ack != Ack.LOCAL;
-        });
+    done.whenComplete((result, failure) -> {
+      call.accepted = failure == null;
+      call.acknowledged = call.accepted && ack != Ack.LOCAL;
+    });
   }
 
   /** A base removes the jobs of a leaf that may not have stored their confirmation. */
@@ -243,13 +242,12 @@ final class RestrictedScenario extends RestrictedFleet {
     traffic.handleStarted(node);
     worldOf(swarm)
         .requireProcess(node)
-        .lose(
-            (to, message) -> {
-              if (isLeaf(node) || isLeaf(to)) {
-                inspect(node, to, message);
-              }
-              return false;
-            });
+        .lose((to, message) -> {
+          if (isLeaf(node) || isLeaf(to)) {
+            inspect(node, to, message);
+          }
+          return false;
+        });
   }
 
   private void inspect(String from, String to, Message message) {
@@ -369,10 +367,8 @@ final class RestrictedScenario extends RestrictedFleet {
     for (String name : MAPS) {
       map(node, name)
           .asMap()
-          .forEach(
-              (key, value) ->
-                  values.put(
-                      "maps/" + name + "/" + key, value.substring(0, value.indexOf('>') + 1)));
+          .forEach((key, value) ->
+              values.put("maps/" + name + "/" + key, value.substring(0, value.indexOf('>') + 1)));
     }
     return values;
   }

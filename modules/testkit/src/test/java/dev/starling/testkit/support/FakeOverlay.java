@@ -62,11 +62,10 @@ public final class FakeOverlay implements Overlay {
 
   @Override
   public CompletionStage<Void> updateEntities(Map<String, Value.Dictionary> entities) {
-    return write(
-        () -> {
-          entities.forEach((id, entity) -> put(OverlayKind.ENTITY, id, entity));
-          return null;
-        });
+    return write(() -> {
+      entities.forEach((id, entity) -> put(OverlayKind.ENTITY, id, entity));
+      return null;
+    });
   }
 
   @Override
@@ -76,19 +75,18 @@ public final class FakeOverlay implements Overlay {
 
   @Override
   public CompletionStage<String> addWaypoint(Value.Dictionary waypoint) {
-    return write(
-        () -> {
-          Value given = waypoint.entries().get(ID);
-          if (given != null && !(given instanceof Value.Text)) {
-            throw new OverlayException(Reason.BAD_ID, "the id of a waypoint is text, got " + given);
-          }
-          String id = given instanceof Value.Text text ? text.value() : "made-" + (stamp + 1);
-          Map<Value, Value> entries = new LinkedHashMap<>();
-          entries.put(ID, Value.of(id));
-          entries.putAll(waypoint.entries());
-          put(OverlayKind.WAYPOINT, id, new Value.Dictionary(entries));
-          return id;
-        });
+    return write(() -> {
+      Value given = waypoint.entries().get(ID);
+      if (given != null && !(given instanceof Value.Text)) {
+        throw new OverlayException(Reason.BAD_ID, "the id of a waypoint is text, got " + given);
+      }
+      String id = given instanceof Value.Text text ? text.value() : "made-" + (stamp + 1);
+      Map<Value, Value> entries = new LinkedHashMap<>();
+      entries.put(ID, Value.of(id));
+      entries.putAll(waypoint.entries());
+      put(OverlayKind.WAYPOINT, id, new Value.Dictionary(entries));
+      return id;
+    });
   }
 
   @Override

@@ -330,19 +330,18 @@ public final class FakeSwarm implements Swarm {
       @Override
       public List<Link> links() {
         return nodes.stream()
-            .map(
-                node ->
-                    new Link(
-                        node.node(),
-                        node.connected() ? LinkQuality.EXCELLENT : LinkQuality.DISCONNECTED,
-                        node.rtt().isEmpty()
-                            ? OptionalLong.empty()
-                            : OptionalLong.of(node.rtt().p50Nanos()),
-                        node.loss(),
-                        node.via(),
-                        3,
-                        2,
-                        1))
+            .map(node ->
+                new Link(
+                    node.node(),
+                    node.connected() ? LinkQuality.EXCELLENT : LinkQuality.DISCONNECTED,
+                    node.rtt().isEmpty()
+                        ? OptionalLong.empty()
+                        : OptionalLong.of(node.rtt().p50Nanos()),
+                    node.loss(),
+                    node.via(),
+                    3,
+                    2,
+                    1))
             .toList();
       }
 
@@ -359,12 +358,11 @@ public final class FakeSwarm implements Swarm {
       @Override
       public Subscription onMessage(Consumer<? super MessageReceived> handler) {
         Subscription events =
-            FakeSwarm.this.subscribe(
-                event -> {
-                  if (event instanceof MessageReceived message) {
-                    handler.accept(message);
-                  }
-                });
+            FakeSwarm.this.subscribe(event -> {
+              if (event instanceof MessageReceived message) {
+                handler.accept(message);
+              }
+            });
         messageHandlers.incrementAndGet();
         return () -> {
           messageHandlers.decrementAndGet();

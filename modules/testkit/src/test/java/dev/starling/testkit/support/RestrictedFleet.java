@@ -93,13 +93,12 @@ public abstract class RestrictedFleet {
     List<T> all = new ArrayList<>();
     worldOf(swarm)
         .requireProcess(node)
-        .lose(
-            (to, message) -> {
-              if (type.isInstance(message)) {
-                all.add(type.cast(message));
-              }
-              return false;
-            });
+        .lose((to, message) -> {
+          if (type.isInstance(message)) {
+            all.add(type.cast(message));
+          }
+          return false;
+        });
     return all;
   }
 

@@ -38,12 +38,11 @@ public final class SyncedKeys {
   /** Returns the writes that give such an entry its value. */
   public static List<Dot> copies(CausalStore<OverlayKey, Value.Dictionary> store, String word) {
     List<Dot> found = new ArrayList<>();
-    store.forEachKey(
-        key -> {
-          if (key.id().contains(word)) {
-            store.writes(key).forEach(write -> found.add(write.dot()));
-          }
-        });
+    store.forEachKey(key -> {
+      if (key.id().contains(word)) {
+        store.writes(key).forEach(write -> found.add(write.dot()));
+      }
+    });
     return found;
   }
 

@@ -150,13 +150,12 @@ final class DistPeer implements DistHandler, AutoCloseable {
                     throw new IllegalStateException(e);
                   }
                 })
-            .thenCompose(
-                port ->
-                    port < 0
-                        ? CompletableFuture.failedFuture(
-                            new ConnectException(name, ConnectFailure.NOT_IN_EPMD, "unknown"))
-                        : CompletableFuture.completedFuture(
-                            new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
+            .thenCompose(port ->
+                port < 0
+                    ? CompletableFuture.failedFuture(
+                        new ConnectException(name, ConnectFailure.NOT_IN_EPMD, "unknown"))
+                    : CompletableFuture.completedFuture(
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), port)));
   }
 
   @Override

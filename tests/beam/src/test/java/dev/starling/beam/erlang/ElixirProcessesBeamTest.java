@@ -206,19 +206,18 @@ class ElixirProcessesBeamTest {
             BeamAddress.global(APP, Value.of("cart")), "{:global, \"cart\"}",
             BeamAddress.via(APP, "Elixir.Shop.SlowRegistry", key),
                 "{:via, Registry, {Shop.Registry, \"cart\"}}");
-    names.forEach(
-        (address, name) -> {
-          assertEquals(Optional.empty(), await(jvm.beam().whereis(address)));
-          String missing = failure(jvm.beam().cast(address, Value.NULL)).toString();
-          assertTrue(missing.contains("cart") && missing.endsWith("no such process"), missing);
-          assertEquals(Optional.of(startLog("name: " + name)), await(jvm.beam().whereis(address)));
-          List<Integer> numbers = IntStream.range(0, 50).boxed().toList();
-          for (int number : numbers) {
-            var unused = jvm.beam().cast(address, Value.of(number));
-          }
-          assertEquals(
-              numbers, await(jvm.beam().call(address, Value.atom("all"), SOON)).asList(int.class));
-        });
+    names.forEach((address, name) -> {
+      assertEquals(Optional.empty(), await(jvm.beam().whereis(address)));
+      String missing = failure(jvm.beam().cast(address, Value.NULL)).toString();
+      assertTrue(missing.contains("cart") && missing.endsWith("no such process"), missing);
+      assertEquals(Optional.of(startLog("name: " + name)), await(jvm.beam().whereis(address)));
+      List<Integer> numbers = IntStream.range(0, 50).boxed().toList();
+      for (int number : numbers) {
+        var unused = jvm.beam().cast(address, Value.of(number));
+      }
+      assertEquals(
+          numbers, await(jvm.beam().call(address, Value.atom("all"), SOON)).asList(int.class));
+    });
   }
 
   @Test

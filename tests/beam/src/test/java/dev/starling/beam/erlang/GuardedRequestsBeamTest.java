@@ -1,10 +1,11 @@
 package dev.starling.beam.erlang;
 
 import static dev.starling.beam.support.ErlNodes.COOKIE;
-import dev.starling.beam.support.Beam;
-import dev.starling.beam.support.Epmd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.starling.beam.support.Beam;
+import dev.starling.beam.support.Epmd;
 import dev.starling.core.api.Quorum;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
@@ -26,7 +27,8 @@ class GuardedRequestsBeamTest {
       Ask = fun(Lease, Request) ->
         Pid = spawn(fun() -> Me ! {self(), Call({guarded, Lease, Request})} end),
         receive {Pid, Answer} -> Answer end end,
-      Put = fun(Lease, N) -> Ask(Lease, {ack, majority, {put, <<"m">>, <<"n">>, N}}) end, ok"""
+      Put = fun(Lease, N) -> Ask(Lease, {ack, majority, {put, <<"m">>, <<"n">>, N}}) end, ok\
+      """
           .replace('\n', ' ');
 
   @Test

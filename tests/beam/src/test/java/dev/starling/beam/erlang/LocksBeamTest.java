@@ -31,7 +31,8 @@ class LocksBeamTest {
         {Pid, _} = spawn_monitor(fun() ->
           Me ! {self(), Call({lock, Name, Options})}, receive stop -> ok end end),
         receive {Pid, Answer} -> {ok, _} = Answer, Pid end end,
-      Reason = fun(Pid) -> receive {'DOWN', _, _, Pid, Why} -> Why end end, ok"""
+      Reason = fun(Pid) -> receive {'DOWN', _, _, Pid, Why} -> Why end end, ok\
+      """
           .replace('\n', ' ');
 
   @Test

@@ -248,28 +248,28 @@ class MixPackageBeamTest {
     fresh.awaitReady(BUILD);
     elixir.eval(
         """
-          both = ["old@127.0.0.1": :ready, "fresh@127.0.0.1": :ready]
-          Job.await(fn -> Starling.Client.nodes(Moves) == both end)
-          {:ok, tasks} = Task.Supervisor.start_link()
-          holder = Task.Supervisor.async_nolink(tasks, fn ->
-            Starling.Lock.run(Moves, "work", fn _ ->
-              Process.register(self(), :holder)
-              Job.await(fn -> match?([{:"fresh@127.0.0.1", _} | _], Starling.Client.nodes(Moves)) end)
-              Starling.Counter.add(Moves, "done", 1)
-            end)
+        both = ["old@127.0.0.1": :ready, "fresh@127.0.0.1": :ready]
+        Job.await(fn -> Starling.Client.nodes(Moves) == both end)
+        {:ok, tasks} = Task.Supervisor.start_link()
+        holder = Task.Supervisor.async_nolink(tasks, fn ->
+          Starling.Lock.run(Moves, "work", fn _ ->
+            Process.register(self(), :holder)
+            Job.await(fn -> match?([{:"fresh@127.0.0.1", _} | _], Starling.Client.nodes(Moves)) end)
+            Starling.Counter.add(Moves, "done", 1)
           end)
-          Job.await(fn -> Process.whereis(:holder) end)
-          """);
+        end)
+        Job.await(fn -> Process.whereis(:holder) end)
+        """);
     assertEquals(List.of(), old.leave().missed());
     check("{:ok, :ok}", "Task.await(holder, 30_000)");
     check("{:ok, 1}", "Starling.Counter.value(Moves, \"done\")");
     elixir.eval(
         """
-          receive do: ({:starling, {:missed, {:topic, "news"}, :unknown}} -> :ok)
-          {job, _} = receive do: ({:started, pid, {_, _, _} = later} when later > token -> {pid, later})
-          {_, {0, _}} = Job.started()
-          Job.await(fn -> GenServer.whereis(Starling.Singleton.via("one")) == job end)
-          """);
+        receive do: ({:starling, {:missed, {:topic, "news"}, :unknown}} -> :ok)
+        {job, _} = receive do: ({:started, pid, {_, _, _} = later} when later > token -> {pid, later})
+        {_, {0, _}} = Job.started()
+        Job.await(fn -> GenServer.whereis(Starling.Singleton.via("one")) == job end)
+        """);
     fresh.topic("news", Integer.class).publish(7);
     check("7", "receive do: ({:starling, {:topic, \"news\", _, value}} -> value)");
     elixir.eval(

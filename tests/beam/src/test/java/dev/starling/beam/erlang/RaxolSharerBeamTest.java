@@ -259,11 +259,10 @@ class RaxolSharerBeamTest {
     Function<String, String> ids =
         field ->
             Stream.of(x, y)
-                .map(
-                    it ->
-                        it.eval(
-                            "for {id, _} <- :sys.get_state(%s).%s, \"#{id}\" == \"u\", do: id"
-                                .formatted(overlay, field)))
+                .map(it ->
+                    it.eval(
+                        "for {id, _} <- :sys.get_state(%s).%s, \"#{id}\" == \"u\", do: id"
+                            .formatted(overlay, field)))
                 .collect(Collectors.joining(" "));
 
     a.overlay().updateEntity("u", Map.of("heading", 1));

@@ -46,7 +46,8 @@ class SealedOrdersBeamTest {
       assertEquals(
           """
           [%{"@type" => "Drive", "to" => "depot"}, %{"@type" => "Unload"}, \
-          %{"@type" => "Halt"}, %{"@type" => "Halt"}, %{"@type" => "Honk", "times" => 3}]""",
+          %{"@type" => "Halt"}, %{"@type" => "Halt"}, %{"@type" => "Honk", "times" => 3}]\
+          """,
           truck.eval(
               "all = for _ <- 1..5, do: (receive do {:swarm_msg, m} -> m after 30_000 -> nil end)"));
       truck.eval("for m <- all, do: send({:swarm_comms, :\"" + BASE + "\"}, {:swarm_msg, m})");

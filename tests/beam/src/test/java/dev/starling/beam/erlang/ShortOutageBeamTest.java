@@ -39,12 +39,11 @@ class ShortOutageBeamTest {
         Swarm jvm = connect(epmd)) {
       List<NodeStatus> changes = new CopyOnWriteArrayList<>();
       jvm.monitor()
-          .subscribe(
-              event -> {
-                if (event instanceof SwarmEvent.StatusChange change && change.from() != null) {
-                  changes.add(change.to());
-                }
-              });
+          .subscribe(event -> {
+            if (event instanceof SwarmEvent.StatusChange change && change.from() != null) {
+              changes.add(change.to());
+            }
+          });
       String socket = erlang.eval("erlang:system_info(dist_ctrl)");
       // Erlang numbers its ports in order, so a socket that it has accepted leaves a gap.
       String nextPort =

@@ -233,14 +233,13 @@ class SignalsBeamTest {
     for (int i = 0; i < 40; i++) {
       int size = i % 2 == 0 ? 10 : 300_000;
       LocalProcess worker =
-          node.spawn(
-              (self, message) ->
-                  new Thread(
-                          () -> {
-                            self.send("shell", ERL, BinaryTerm.of(new byte[size]));
-                            self.exit(Atom.of("done"));
-                          })
-                      .start());
+          node.spawn((self, message) ->
+              new Thread(
+                      () -> {
+                        self.send("shell", ERL, BinaryTerm.of(new byte[size]));
+                        self.exit(Atom.of("done"));
+                      })
+                  .start());
       worker.register("worker");
       worker.send("shell", ERL, worker.pid());
       String monitored = i % 4 < 2 ? "W" : "{worker, 'us@127.0.0.1'}";

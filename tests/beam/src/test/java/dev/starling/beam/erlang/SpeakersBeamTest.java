@@ -57,12 +57,11 @@ class SpeakersBeamTest {
       for (Swarm node : List.of(base, truck)) {
         node.comms().onMessage(message -> heard.add(message.from()));
         node.topic("t", Integer.class)
-            .listen(
-                event -> {
-                  if (event instanceof TopicEvent.Message<Integer> message) {
-                    heard.add(message.from() + " via " + message.via());
-                  }
-                })
+            .listen(event -> {
+              if (event instanceof TopicEvent.Message<Integer> message) {
+                heard.add(message.from() + " via " + message.via());
+              }
+            })
             .announced()
             .toCompletableFuture()
             .join();

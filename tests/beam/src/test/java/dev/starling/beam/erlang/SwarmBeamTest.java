@@ -173,12 +173,11 @@ class SwarmBeamTest {
     try (Swarm a = Swarm.builder().name(A).cookie(COOKIE).epmdPort(epmd).start();
         Beam b = Beam.start(B, "another-cookie", epmd)) {
       BlockingQueue<SwarmEvent> events = new LinkedBlockingQueue<>();
-      a.subscribe(
-          event -> {
-            if (event instanceof SwarmEvent.ConnectionRefused) {
-              events.add(event);
-            }
-          });
+      a.subscribe(event -> {
+        if (event instanceof SwarmEvent.ConnectionRefused) {
+          events.add(event);
+        }
+      });
       assertEquals("pang", b.eval("net_adm:ping('a@127.0.0.1')"));
       SwarmEvent event = events.poll(10, TimeUnit.SECONDS);
       assertTrue(

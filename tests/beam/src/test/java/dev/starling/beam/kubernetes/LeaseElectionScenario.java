@@ -244,9 +244,8 @@ final class LeaseElectionScenario {
 
   private boolean isKnownToAll(LeasePod leader) {
     return running.stream()
-        .allMatch(
-            pod ->
-                pod.isReady() && pod.problems().isEmpty() && pod.commander().equals(leader.node()));
+        .allMatch(pod ->
+            pod.isReady() && pod.problems().isEmpty() && pod.commander().equals(leader.node()));
   }
 
   private static void awaitWork(LeasePod pod) {

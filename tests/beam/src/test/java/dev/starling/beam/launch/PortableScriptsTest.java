@@ -202,11 +202,10 @@ class PortableScriptsTest {
             "MAVEN_OPTS=-XX:MaxRAM=512m", "Using Serial",
             "MAVEN_OPTS='-Xmx768m -XX:+UseG1GC'", "Using G1",
             "JAVA_TOOL_OPTIONS='-Xmx512m -XX:+UseParallelGC'", "Using Parallel")
-        .forEach(
-            (options, collector) -> {
-              String output = run(options + " 'a clone/starling'; true");
-              assertTrue(output.contains(collector) && output.contains(" version \""), output);
-            });
+        .forEach((options, collector) -> {
+          String output = run(options + " 'a clone/starling'; true");
+          assertTrue(output.contains(collector) && output.contains(" version \""), output);
+        });
   }
 
   @Test
@@ -215,12 +214,11 @@ class PortableScriptsTest {
     program(folder.resolve("bin/cygpath"), "echo \"$2\"");
 
     Map.of("darwin24", "brew install", "msys", "winget install", "linux-musl", "JAVA_HOME")
-        .forEach(
-            (system, advice) -> {
-              String output = run("OSTYPE=" + system + " 'a clone/starling'; echo exit $?");
-              assertTrue(output.contains(advice) && output.endsWith("exit 1\n"), output);
-              assertFalse(output.contains("apt-get"), output);
-            });
+        .forEach((system, advice) -> {
+          String output = run("OSTYPE=" + system + " 'a clone/starling'; echo exit $?");
+          assertTrue(output.contains(advice) && output.endsWith("exit 1\n"), output);
+          assertFalse(output.contains("apt-get"), output);
+        });
   }
 
   @Test

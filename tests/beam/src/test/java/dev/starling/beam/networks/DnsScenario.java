@@ -135,10 +135,9 @@ final class DnsScenario {
           SOON,
           () ->
               events.all().stream()
-                  .anyMatch(
-                      event ->
-                          event.path("type").asString("").equals("discovery_failed")
-                              && event.path("detail").asString("").contains(words)));
+                  .anyMatch(event ->
+                      event.path("type").asString("").equals("discovery_failed")
+                          && event.path("detail").asString("").contains(words)));
     }
   }
 

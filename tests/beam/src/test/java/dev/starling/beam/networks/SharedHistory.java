@@ -89,11 +89,10 @@ final class SharedHistory {
 
   /** Checks all reads of this history, each by what its node had acknowledged before. */
   synchronized void checkReads() {
-    operations.forEach(
-        (key, all) ->
-            all.stream()
-                .filter(operation -> operation.kind() == Kind.READ)
-                .forEach(read -> check(key, read, false)));
+    operations.forEach((key, all) ->
+        all.stream()
+            .filter(operation -> operation.kind() == Kind.READ)
+            .forEach(read -> check(key, read, false)));
   }
 
   /**
@@ -123,10 +122,9 @@ final class SharedHistory {
           && !shown.contains(write)
           && !mayBeRemoved(key, write)
           && shown.stream()
-              .noneMatch(
-                  other ->
-                      other.endNanos() + CLOCK_NANOS > write.startNanos()
-                          || other.endNanos() == UNKNOWN)) {
+              .noneMatch(other ->
+                  other.endNanos() + CLOCK_NANOS > write.startNanos()
+                      || other.endNanos() == UNKNOWN)) {
         throw violation(key, read, "misses " + write);
       }
     }
@@ -151,13 +149,12 @@ final class SharedHistory {
         write.node() == later.node() && write.endNanos() <= later.startNanos();
     return acknowledgedThere
         || operations.get(key).stream()
-            .anyMatch(
-                read ->
-                    read.kind() == Kind.READ
-                        && write.value().equals(read.value())
-                        && read.node() == later.node()
-                        && read.process() == later.process()
-                        && read.endNanos() <= later.startNanos());
+            .anyMatch(read ->
+                read.kind() == Kind.READ
+                    && write.value().equals(read.value())
+                    && read.node() == later.node()
+                    && read.process() == later.process()
+                    && read.endNanos() <= later.startNanos());
   }
 
   /** Returns whether a removal may have seen a write: it did not end before the write began. */

@@ -35,12 +35,11 @@ final class OrderTaker {
             .start()) {
       swarm
           .comms()
-          .onMessage(
-              message -> {
-                System.out.println(
-                    PREFIX + message.body().as(Integer.class) + " " + message.redelivered());
-                LockSupport.parkNanos(message.body().equals(SLOW) ? 600 * WORK_NANOS : WORK_NANOS);
-              });
+          .onMessage(message -> {
+            System.out.println(
+                PREFIX + message.body().as(Integer.class) + " " + message.redelivered());
+            LockSupport.parkNanos(message.body().equals(SLOW) ? 600 * WORK_NANOS : WORK_NANOS);
+          });
       var unused = System.in.read();
     }
   }

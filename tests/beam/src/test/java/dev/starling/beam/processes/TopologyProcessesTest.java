@@ -275,14 +275,13 @@ class TopologyProcessesTest {
     for (int i = 0; i < size; i++) {
       String alive = "t" + (size - i);
       CompletableFuture<OverlayProcess> start =
-          CompletableFuture.supplyAsync(
-              () -> {
-                try {
-                  return launch(alive, quorum);
-                } catch (IOException e) {
-                  throw new UncheckedIOException(e);
-                }
-              });
+          CompletableFuture.supplyAsync(() -> {
+            try {
+              return launch(alive, quorum);
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          });
       starting.add(start);
       // The first one may serve EPMD to the others.
       if (!together || i == 0) {

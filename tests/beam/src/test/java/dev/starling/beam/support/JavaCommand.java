@@ -74,12 +74,11 @@ public final class JavaCommand {
     options.addAll(
         List.of("-Dio.netty.jfr.enabled=false", "-Dio.netty.machineId=02:00:00:00:00:01"));
     JAR.flatMap(JavaCommand::archive)
-        .ifPresent(
-            archive -> {
-              options.add("-XX:SharedArchiveFile=" + archive);
-              // Hides the JVM's warnings about the archive.
-              options.addAll(List.of("-Xlog:disable", "-Xlog:all=error:stderr"));
-            });
+        .ifPresent(archive -> {
+          options.add("-XX:SharedArchiveFile=" + archive);
+          // Hides the JVM's warnings about the archive.
+          options.addAll(List.of("-Xlog:disable", "-Xlog:all=error:stderr"));
+        });
     return List.copyOf(options);
   }
 

@@ -130,25 +130,22 @@ final class MessageCommands {
    */
   private String stream(String to, long from, long count) {
     Semaphore room = new Semaphore(STREAM_WINDOW);
-    daemon(
-        () -> {
-          long startNanos = System.nanoTime();
-          for (long i = 0; i < count; i++) {
-            LockSupport.parkNanos(startNanos + i * STREAM_PACE_NANOS - System.nanoTime());
-            room.acquireUninterruptibly();
-            var unused =
-                swarm
-                    .comms()
-                    .send(to, Value.of(from + i), Priority.CRITICAL)
-                    .completion()
-                    .whenComplete(
-                        (outcome, error) -> {
-                          (SendOutcome.DELIVERED.equals(outcome) ? delivered : lost)
-                              .incrementAndGet();
-                          room.release();
-                        });
-          }
-        });
+    daemon(() -> {
+      long startNanos = System.nanoTime();
+      for (long i = 0; i < count; i++) {
+        LockSupport.parkNanos(startNanos + i * STREAM_PACE_NANOS - System.nanoTime());
+        room.acquireUninterruptibly();
+        var unused =
+            swarm
+                .comms()
+                .send(to, Value.of(from + i), Priority.CRITICAL)
+                .completion()
+                .whenComplete((outcome, error) -> {
+                  (SendOutcome.DELIVERED.equals(outcome) ? delivered : lost).incrementAndGet();
+                  room.release();
+                });
+      }
+    });
     return "null";
   }
 
@@ -180,23 +177,20 @@ final class MessageCommands {
     floodDropped.set(0);
     Value body = Value.of("x".repeat(bytes));
     Semaphore outstanding = new Semaphore(FLOOD_OUTSTANDING + FLOOD_OUTSTANDING_BYTES / bytes);
-    daemon(
-        () -> {
-          while (flooding) {
-            outstanding.acquireUninterruptibly();
-            var unused =
-                swarm
-                    .comms()
-                    .send(to, body, Priority.HIGH)
-                    .completion()
-                    .whenComplete(
-                        (outcome, error) -> {
-                          (SendOutcome.SENT.equals(outcome) ? flooded : floodDropped)
-                              .incrementAndGet();
-                          outstanding.release();
-                        });
-          }
-        });
+    daemon(() -> {
+      while (flooding) {
+        outstanding.acquireUninterruptibly();
+        var unused =
+            swarm
+                .comms()
+                .send(to, body, Priority.HIGH)
+                .completion()
+                .whenComplete((outcome, error) -> {
+                  (SendOutcome.SENT.equals(outcome) ? flooded : floodDropped).incrementAndGet();
+                  outstanding.release();
+                });
+      }
+    });
     return "null";
   }
 

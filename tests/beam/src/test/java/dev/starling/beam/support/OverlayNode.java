@@ -169,23 +169,22 @@ public final class OverlayNode {
   /** Checks the commander every 10 ms, and records each change with its time in milliseconds. */
   private String watch() {
     Thread watcher =
-        new Thread(
-            () -> {
-              String last = "";
-              while (true) {
-                long beforeMillis = System.currentTimeMillis();
-                String now = commander();
-                long afterMillis = System.currentTimeMillis();
-                if (now.equals(swarm.self().name())) {
-                  recordPeriod(now.equals(last), beforeMillis, afterMillis);
-                }
-                if (!now.equals(last)) {
-                  last = now;
-                  watched.add(afterMillis + "=" + now);
-                }
-                LockSupport.parkNanos(10_000_000);
-              }
-            });
+        new Thread(() -> {
+          String last = "";
+          while (true) {
+            long beforeMillis = System.currentTimeMillis();
+            String now = commander();
+            long afterMillis = System.currentTimeMillis();
+            if (now.equals(swarm.self().name())) {
+              recordPeriod(now.equals(last), beforeMillis, afterMillis);
+            }
+            if (!now.equals(last)) {
+              last = now;
+              watched.add(afterMillis + "=" + now);
+            }
+            LockSupport.parkNanos(10_000_000);
+          }
+        });
     watcher.setDaemon(true);
     watcher.start();
     return "true";
@@ -246,21 +245,19 @@ public final class OverlayNode {
   private String operate(String prefix, long from) {
     Semaphore outstanding = new Semaphore(Operations.MAX_OUTSTANDING);
     Thread writer =
-        new Thread(
-            () -> {
-              for (long number = from; ; number++) {
-                outstanding.acquireUninterruptibly();
-                print("try " + number);
-                String done = "ack " + number;
-                var unused =
-                    operation(prefix, number)
-                        .thenRun(
-                            () -> {
-                              print(done);
-                              outstanding.release();
-                            });
-              }
-            });
+        new Thread(() -> {
+          for (long number = from; ; number++) {
+            outstanding.acquireUninterruptibly();
+            print("try " + number);
+            String done = "ack " + number;
+            var unused =
+                operation(prefix, number)
+                    .thenRun(() -> {
+                      print(done);
+                      outstanding.release();
+                    });
+          }
+        });
     writer.setDaemon(true);
     writer.start();
     return "null";

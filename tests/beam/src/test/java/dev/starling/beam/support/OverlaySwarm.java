@@ -68,9 +68,8 @@ public final class OverlaySwarm implements AutoCloseable {
     } catch (AssertionError e) {
       throw new AssertionError(
           nodes.stream()
-              .map(
-                  each ->
-                      each.name() + " shows " + each.ask("digest") + "; output:\n" + each.output())
+              .map(each ->
+                  each.name() + " shows " + each.ask("digest") + "; output:\n" + each.output())
               .collect(Collectors.joining("\n")),
           e);
     }

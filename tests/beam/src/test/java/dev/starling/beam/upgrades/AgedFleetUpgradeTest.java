@@ -130,18 +130,17 @@ class AgedFleetUpgradeTest {
   }
 
   private void awaitOrders() {
-    nodes.forEach(
-        (name, node) ->
-            Await.until(
-                name + " has exactly " + orders,
-                BOUND,
-                () -> {
-                  try {
-                    return orders.equals(new TreeSet<>(node.api.get(ORDERS).propertyNames()));
-                  } catch (NotReachableException | ApiException starting) {
-                    return false;
-                  }
-                }));
+    nodes.forEach((name, node) ->
+        Await.until(
+            name + " has exactly " + orders,
+            BOUND,
+            () -> {
+              try {
+                return orders.equals(new TreeSet<>(node.api.get(ORDERS).propertyNames()));
+              } catch (NotReachableException | ApiException starting) {
+                return false;
+              }
+            }));
   }
 
   private void start(Path directory, String name, List<String> version) throws IOException {

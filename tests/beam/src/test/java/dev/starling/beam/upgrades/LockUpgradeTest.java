@@ -126,11 +126,10 @@ class LockUpgradeTest {
   /** Returns "done", or the reason of the failure. */
   private static String outcome(CompletionStage<?> request) {
     return request
-        .handle(
-            (done, failure) ->
-                failure instanceof LockException refused
-                    ? refused.reason().name()
-                    : failure == null ? "done" : failure.toString())
+        .handle((done, failure) ->
+            failure instanceof LockException refused
+                ? refused.reason().name()
+                : failure == null ? "done" : failure.toString())
         .toCompletableFuture()
         .join();
   }

@@ -153,9 +153,8 @@ class RestrictedRolloutTest {
           }
           return reports.size() == written;
         });
-    bases.forEach(
-        base ->
-            IntStream.rangeClosed(1, written).forEach(i -> awaitValue(base, "/maps/log/" + i, i)));
+    bases.forEach(base ->
+        IntStream.rangeClosed(1, written).forEach(i -> awaitValue(base, "/maps/log/" + i, i)));
     awaitValue(truck, "/maps/limits/speed", written);
   }
 

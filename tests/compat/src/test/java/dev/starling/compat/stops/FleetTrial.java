@@ -35,27 +35,25 @@ final class FleetTrial {
 
   private static void handle(Site site, Swarm node, String name) {
     node.comms()
-        .onMessage(
-            message -> {
-              String body = message.body().as(String.class);
-              site.note(body.isEmpty() ? name + "-confirmed" : name + "-handled", body);
-            });
+        .onMessage(message -> {
+          String body = message.body().as(String.class);
+          site.note(body.isEmpty() ? name + "-confirmed" : name + "-handled", body);
+        });
   }
 
   /** The program of both processes. */
   static void work(Site site, Swarm node, String name) {
     String partner = Site.fullName(partnerOf(name));
     handle(site, node, name);
-    node.subscribe(
-        event -> {
-          if (event instanceof SwarmEvent.NodeDown down) {
-            site.note(name + "-saw", down.reason());
-          } else if (event instanceof SwarmEvent.MessageReceived message
-              && message.body().equals(Value.of(LAST))) {
-            // A listener runs after the verdict has left, so this arrives behind it.
-            node.comms().send(partner, Value.of(""), Priority.CRITICAL);
-          }
-        });
+    node.subscribe(event -> {
+      if (event instanceof SwarmEvent.NodeDown down) {
+        site.note(name + "-saw", down.reason());
+      } else if (event instanceof SwarmEvent.MessageReceived message
+          && message.body().equals(Value.of(LAST))) {
+        // A listener runs after the verdict has left, so this arrives behind it.
+        node.comms().send(partner, Value.of(""), Priority.CRITICAL);
+      }
+    });
     site.note(name + "-started", "");
     if (name.equals("truck")) {
       site.awaitLine("depot-started");

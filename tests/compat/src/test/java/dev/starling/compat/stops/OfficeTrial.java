@@ -33,16 +33,15 @@ final class OfficeTrial {
   private static void lead(Site site, Swarm node, String name) {
     SharedMap<String, Integer> progress = node.map("progress", String.class, Integer.class);
     node.topology()
-        .whileCommander(
-            term -> {
-              while (term.isCurrent() && !Thread.currentThread().isInterrupted()) {
-                int item = progress.get("next").orElse(0);
-                site.note("items", item);
-                progress.put("next", item + 1).toCompletableFuture().join();
-                site.note(name + "-leads", item);
-                Site.pause(20);
-              }
-            });
+        .whileCommander(term -> {
+          while (term.isCurrent() && !Thread.currentThread().isInterrupted()) {
+            int item = progress.get("next").orElse(0);
+            site.note("items", item);
+            progress.put("next", item + 1).toCompletableFuture().join();
+            site.note(name + "-leads", item);
+            Site.pause(20);
+          }
+        });
   }
 
   /** The program of the worker. */
@@ -54,26 +53,23 @@ final class OfficeTrial {
     lead(site, node, "worker");
     Lease lease = node.lock("ledger").acquire(Duration.ofMinutes(1));
     AtomicBoolean isActive = new AtomicBoolean(true);
-    lease.onLost(
-        why -> {
-          isActive.set(false);
-          lease.close();
-        });
+    lease.onLost(why -> {
+      isActive.set(false);
+      lease.close();
+    });
     node.comms()
-        .onMessage(
-            order -> {
-              if (!isActive.get()) {
-                throw new IllegalStateException("this is not the active instance");
-              }
-              Site.pause(WORK_MILLIS);
-              site.note("booked", order.body().as(Integer.class));
-            });
+        .onMessage(order -> {
+          if (!isActive.get()) {
+            throw new IllegalStateException("this is not the active instance");
+          }
+          Site.pause(WORK_MILLIS);
+          site.note("booked", order.body().as(Integer.class));
+        });
     node.topic("news", Integer.class)
-        .subscribe(
-            number -> {
-              Site.pause(WORK_MILLIS);
-              site.note("read", number);
-            });
+        .subscribe(number -> {
+          Site.pause(WORK_MILLIS);
+          site.note("read", number);
+        });
     site.note("worker-started", "");
   }
 

@@ -123,29 +123,25 @@ final class SharedChecker implements Observer {
     }
     compared = vector;
     log.expected(vector)
-        .forEach(
-            (key, value) -> {
-              log.countComparison();
-              Value actual = state.get(key.id());
-              check(
-                  Objects.equals(value, actual), "%s is %s, expected %s", key.id(), actual, value);
-            });
-    Map<String, Long> sums = new TreeMap<>();
-    state.forEach(
-        (id, value) -> {
-          OverlayKey key = new OverlayKey(OverlayKind.ANNOTATION, id);
-          if (isCounter(key)) {
-            String counter = Objects.requireNonNull(SharedKey.of(key)).collection();
-            sums.merge(counter, value.as(Long.class), Long::sum);
-          }
+        .forEach((key, value) -> {
+          log.countComparison();
+          Value actual = state.get(key.id());
+          check(Objects.equals(value, actual), "%s is %s, expected %s", key.id(), actual, value);
         });
+    Map<String, Long> sums = new TreeMap<>();
+    state.forEach((id, value) -> {
+      OverlayKey key = new OverlayKey(OverlayKind.ANNOTATION, id);
+      if (isCounter(key)) {
+        String counter = Objects.requireNonNull(SharedKey.of(key)).collection();
+        sums.merge(counter, value.as(Long.class), Long::sum);
+      }
+    });
     log.expectedCounters(vector)
-        .forEach(
-            (counter, sum) -> {
-              log.countComparison();
-              long actual = sums.getOrDefault(counter, 0L);
-              check(actual == sum, "%s is %s, expected %s", counter, actual, sum);
-            });
+        .forEach((counter, sum) -> {
+          log.countComparison();
+          long actual = sums.getOrDefault(counter, 0L);
+          check(actual == sum, "%s is %s, expected %s", counter, actual, sum);
+        });
   }
 
   /** Checks that no entry that expires is left, neither visible nor in the store. */
@@ -161,14 +157,13 @@ final class SharedChecker implements Observer {
         .overlay()
         .snapshot()
         .store()
-        .forEach(
-            write ->
-                check(
-                    state.containsKey(write.key().id())
-                        || isCounter(write.key())
-                        || SharedKey.of(write.key()) == null,
-                    "%s is stored, but not visible",
-                    write.key().id()));
+        .forEach(write ->
+            check(
+                state.containsKey(write.key().id())
+                    || isCounter(write.key())
+                    || SharedKey.of(write.key()) == null,
+                "%s is stored, but not visible",
+                write.key().id()));
   }
 
   private static boolean isCounter(OverlayKey key) {

@@ -208,11 +208,10 @@ public final class SharedLog {
   boolean mayDisappear(OverlayKey key, VersionVector vector, long nowNanos) {
     return operations.stream()
         .filter(operation -> operation.key.equals(key))
-        .anyMatch(
-            operation ->
-                operation.expires()
-                    ? operation.endNanos <= nowNanos
-                    : operation.value == null && operation.isIn(vector));
+        .anyMatch(operation ->
+            operation.expires()
+                ? operation.endNanos <= nowNanos
+                : operation.value == null && operation.isIn(vector));
   }
 
   /**

@@ -114,17 +114,16 @@ final class FleetChecker {
 
   void checkEachSecond() {
     runs.keySet().removeIf(name -> !fleet.runs(name));
-    runs.forEach(
-        (name, run) -> {
-          run.open.removeIf(this::isSettled);
-          for (String other : runs.keySet()) {
-            if (run.up.contains(other) && runs.get(other).up.contains(name)) {
-              fleet.introduce(name, other);
-            } else if (!other.equals(name) && !run.up.contains(other) && hasPath(name, other)) {
-              violate("missing", name + " does not see " + other);
-            }
-          }
-        });
+    runs.forEach((name, run) -> {
+      run.open.removeIf(this::isSettled);
+      for (String other : runs.keySet()) {
+        if (run.up.contains(other) && runs.get(other).up.contains(name)) {
+          fleet.introduce(name, other);
+        } else if (!other.equals(name) && !run.up.contains(other) && hasPath(name, other)) {
+          violate("missing", name + " does not see " + other);
+        }
+      }
+    });
   }
 
   private boolean isSettled(Order order) {

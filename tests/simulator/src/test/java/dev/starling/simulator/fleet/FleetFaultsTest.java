@@ -60,9 +60,8 @@ class FleetFaultsTest {
       }
       violations = Map.of("failure", e.toString());
     }
-    violations.forEach(
-        (rule, what) ->
-            System.out.println("seed " + seed + ", " + history.shape + ": " + rule + ": " + what));
+    violations.forEach((rule, what) ->
+        System.out.println("seed " + seed + ", " + history.shape + ": " + rule + ": " + what));
     return violations.isEmpty();
   }
 }

@@ -28,11 +28,10 @@ class LinkFaultsTest {
         (only == null ? LongStream.range(Seeds.FIRST, Seeds.FIRST + SEEDS) : LongStream.of(only))
             .toArray()) {
       run(seed, only != null)
-          .forEach(
-              (rule, problem) -> {
-                System.out.println("seed " + seed + ": " + rule + ": " + problem);
-                seedsByRule.computeIfAbsent(rule, key -> new ArrayList<>()).add(seed);
-              });
+          .forEach((rule, problem) -> {
+            System.out.println("seed " + seed + ": " + rule + ": " + problem);
+            seedsByRule.computeIfAbsent(rule, key -> new ArrayList<>()).add(seed);
+          });
     }
     assertTrue(
         seedsByRule.isEmpty(), () -> "to print the steps: -Dstarling.seed=N; " + seedsByRule);

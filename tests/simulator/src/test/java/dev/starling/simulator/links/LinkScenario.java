@@ -144,11 +144,10 @@ final class LinkScenario {
 
   private double timeToReconnect() {
     return LinkChecker.SUSPECT_AFTER
-        + paths.worst(
-            (a, b) ->
-                ROUND_TRIPS_TO_CONNECT * paths.roundTrip(a, b)
-                    + 4_000 / paths.share(a, b)
-                    + 2 * paths.stall(a, b));
+        + paths.worst((a, b) ->
+            ROUND_TRIPS_TO_CONNECT * paths.roundTrip(a, b)
+                + 4_000 / paths.share(a, b)
+                + 2 * paths.stall(a, b));
   }
 
   /** Ends the traffic of a run that is only a yardstick, and lets its messages arrive. */

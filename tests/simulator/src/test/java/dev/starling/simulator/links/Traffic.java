@@ -149,9 +149,8 @@ final class Traffic {
           }
           topic
               .publish(note, Priority.CRITICAL, Timeline.duration(61))
-              .thenAccept(
-                  receipt ->
-                      copies.forEach((node, copy) -> copy.ended(receipt.outcomes().get(node))));
+              .thenAccept(receipt ->
+                  copies.forEach((node, copy) -> copy.ended(receipt.outcomes().get(node))));
         });
   }
 
@@ -299,18 +298,17 @@ final class Traffic {
           double bound = 3 * checker.worstBound();
           CompletionStage<Lease> request =
               swarm.node(node).lock(node + began).acquireAsync(Timeline.duration(30));
-          request.whenComplete(
-              (lease, failure) -> {
-                // A request that fails is late, however soon it fails.
-                checker.sample(
-                    "lock delay",
-                    began,
-                    lease == null ? 0 : bound,
-                    node + " at " + (long) began + " s");
-                if (lease != null) {
-                  lease.closeAsync();
-                }
-              });
+          request.whenComplete((lease, failure) -> {
+            // A request that fails is late, however soon it fails.
+            checker.sample(
+                "lock delay",
+                began,
+                lease == null ? 0 : bound,
+                node + " at " + (long) began + " s");
+            if (lease != null) {
+              lease.closeAsync();
+            }
+          });
         });
   }
 

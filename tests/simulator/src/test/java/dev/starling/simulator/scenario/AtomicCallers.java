@@ -156,12 +156,11 @@ final class AtomicCallers {
             .withAck(Ack.MAJORITY)
             .put(key, key)
             .thenCompose(done -> map(reader).async(WAIT).getLatest(key))
-            .whenComplete(
-                (value, failure) -> {
-                  if (failure == null && value.isEmpty()) {
-                    errors.add(reader + " misses the confirmed put of " + writer);
-                  }
-                });
+            .whenComplete((value, failure) -> {
+              if (failure == null && value.isEmpty()) {
+                errors.add(reader + " misses the confirmed put of " + writer);
+              }
+            });
   }
 
   private static IntPredicate is(int value) {
@@ -179,22 +178,20 @@ final class AtomicCallers {
   private <T> void follow(KeyHistory.Call call, CompletionStage<T> stage, Consumer<T> success) {
     open++;
     var unused =
-        stage.whenComplete(
-            (result, failure) -> {
-              open--;
-              Throwable why = failure == null ? null : cause(failure);
-              if (why == null) {
-                success.accept(result);
-              } else if (why instanceof LockException
-                  || why instanceof OverlayException
-                  || why instanceof SwarmException) {
-                call.fail();
-              } else if (!(why instanceof OutcomeUnknownException)) {
-                errors.add(call + " throws " + why);
-              }
-              counts.merge(
-                  why == null ? "confirmed" : why.getClass().getSimpleName(), 1, Integer::sum);
-            });
+        stage.whenComplete((result, failure) -> {
+          open--;
+          Throwable why = failure == null ? null : cause(failure);
+          if (why == null) {
+            success.accept(result);
+          } else if (why instanceof LockException
+              || why instanceof OverlayException
+              || why instanceof SwarmException) {
+            call.fail();
+          } else if (!(why instanceof OutcomeUnknownException)) {
+            errors.add(call + " throws " + why);
+          }
+          counts.merge(why == null ? "confirmed" : why.getClass().getSimpleName(), 1, Integer::sum);
+        });
   }
 
   boolean isIdle() {

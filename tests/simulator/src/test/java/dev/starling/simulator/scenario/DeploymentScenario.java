@@ -462,10 +462,8 @@ public final class DeploymentScenario {
     return orchestrator.isReady(host)
         && Objects.equals(core.topology().commander(), commander.core().topology().commander())
         && all.stream()
-            .allMatch(
-                other ->
-                    other.equals(host)
-                        || core.monitor().members().isReachable(world.nodeOn(other)));
+            .allMatch(other ->
+                other.equals(host) || core.monitor().members().isReachable(world.nodeOn(other)));
   }
 
   /** Returns how many instances may fail now. */

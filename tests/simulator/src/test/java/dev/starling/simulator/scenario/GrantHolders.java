@@ -184,22 +184,20 @@ final class GrantHolders implements JobData.Jobs {
     Ownership before = ownership;
     ownership = next;
     next.owned()
-        .forEach(
-            (shard, token) -> {
-              if (!token.equals(before.owned().get(shard))) {
-                Holding holding = begin("shard " + shard, () -> shardLeftNanos(shard, token));
-                shards.put(Map.entry(shard, token), holding);
-                keepWriting(holding);
-              }
-            });
+        .forEach((shard, token) -> {
+          if (!token.equals(before.owned().get(shard))) {
+            Holding holding = begin("shard " + shard, () -> shardLeftNanos(shard, token));
+            shards.put(Map.entry(shard, token), holding);
+            keepWriting(holding);
+          }
+        });
     next.stopping()
-        .forEach(
-            (shard, token) -> {
-              Holding holding = shards.remove(Map.entry(shard, token));
-              if (holding != null) {
-                later(20, (core, now) -> stopShard(holding, Map.of(shard, token), core, now));
-              }
-            });
+        .forEach((shard, token) -> {
+          Holding holding = shards.remove(Map.entry(shard, token));
+          if (holding != null) {
+            later(20, (core, now) -> stopShard(holding, Map.of(shard, token), core, now));
+          }
+        });
   }
 
   private long shardLeftNanos(int shard, Token token) {

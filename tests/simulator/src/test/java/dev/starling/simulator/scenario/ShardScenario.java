@@ -215,15 +215,11 @@ public final class ShardScenario implements DeploymentScenario.Service {
       checked.changed(ownership);
       ownership
           .stopping()
-          .forEach(
-              (shard, token) -> {
-                if (interrupted.add(Map.entry(shard, token))
-                    && !(stubborn && random.nextInt(3) == 0)) {
-                  world
-                      .eventQueue()
-                      .after(random.nextLong(MAX_STOP_NANOS), () -> stop(shard, token));
-                }
-              });
+          .forEach((shard, token) -> {
+            if (interrupted.add(Map.entry(shard, token)) && !(stubborn && random.nextInt(3) == 0)) {
+              world.eventQueue().after(random.nextLong(MAX_STOP_NANOS), () -> stop(shard, token));
+            }
+          });
     }
 
     private void stop(int shard, Token token) {

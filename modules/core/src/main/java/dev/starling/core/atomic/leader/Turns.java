@@ -210,15 +210,14 @@ final class Turns {
     if (caller.places == 0) {
       return;
     }
-    lines.forEach(
-        (key, line) -> {
-          line.waiting.removeIf(place -> place.caller.equals(caller) && remove(place));
-          changed.add(key);
-          if (line.holder != null && line.holder.caller.equals(caller)) {
-            line.holder.cutOff = true;
-            line.holder.endNanos = now.nanos() + leaseNanos / 25;
-          }
-        });
+    lines.forEach((key, line) -> {
+      line.waiting.removeIf(place -> place.caller.equals(caller) && remove(place));
+      changed.add(key);
+      if (line.holder != null && line.holder.caller.equals(caller)) {
+        line.holder.cutOff = true;
+        line.holder.endNanos = now.nanos() + leaseNanos / 25;
+      }
+    });
   }
 
   /**
@@ -266,16 +265,15 @@ final class Turns {
 
   /** Ends all turns, and gives each request for one to an action. */
   void clear(BiConsumer<Caller, Step> waiting) {
-    lines.forEach(
-        (key, line) -> {
-          for (Place place : line.waiting) {
-            remove(place);
-            waiting.accept(place.caller, new Step(AtomicMessage.Ask.WAIT, place.covers, key, 0));
-          }
-          if (line.holder != null) {
-            remove(line.holder);
-          }
-        });
+    lines.forEach((key, line) -> {
+      for (Place place : line.waiting) {
+        remove(place);
+        waiting.accept(place.caller, new Step(AtomicMessage.Ask.WAIT, place.covers, key, 0));
+      }
+      if (line.holder != null) {
+        remove(line.holder);
+      }
+    });
     lines.clear();
     changed.clear();
   }

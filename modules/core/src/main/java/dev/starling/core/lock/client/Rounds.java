@@ -134,23 +134,14 @@ final class Rounds {
     Set<Long> changed = new HashSet<>();
     answer.changed().forEach(changed::add);
     List<Outcome> outcomes = new ArrayList<>();
-    numbers.forEach(
-        (claim, number) -> {
-          Answer renewal =
-              stamps == null || refused.contains(claim)
-                  ? null
-                  : new Answer(
-                      claim,
-                      number,
-                      Result.DONE,
-                      validMillis,
-                      LockChanges.NONE,
-                      null,
-                      stamps,
-                      false);
-          outcomes.add(
-              new Outcome(claim, number, renewal, renewal == null || changed.contains(claim)));
-        });
+    numbers.forEach((claim, number) -> {
+      Answer renewal =
+          stamps == null || refused.contains(claim)
+              ? null
+              : new Answer(
+                  claim, number, Result.DONE, validMillis, LockChanges.NONE, null, stamps, false);
+      outcomes.add(new Outcome(claim, number, renewal, renewal == null || changed.contains(claim)));
+    });
     refused.forEach(numbers::remove);
     return outcomes;
   }

@@ -190,18 +190,17 @@ public final class ShardClaim {
 
   /** This node has the data for the shards that came with a token. */
   void begin(Now now, Token token, GrantData data, Consumer<Now> overtaken) {
-    arriving.forEach(
-        (shard, granted) -> {
-          if (granted.equals(token)) {
-            owned.put(shard, token);
-            String what = "shard " + shard + " of \"" + name + "\"";
-            WriteGuard writeGuard =
-                data.beginWriteGuard(now, what, stamps, then -> stampsOf(then, shard), overtaken);
-            if (writeGuard != null) {
-              writeGuards.put(shard, writeGuard);
-            }
-          }
-        });
+    arriving.forEach((shard, granted) -> {
+      if (granted.equals(token)) {
+        owned.put(shard, token);
+        String what = "shard " + shard + " of \"" + name + "\"";
+        WriteGuard writeGuard =
+            data.beginWriteGuard(now, what, stamps, then -> stampsOf(then, shard), overtaken);
+        if (writeGuard != null) {
+          writeGuards.put(shard, writeGuard);
+        }
+      }
+    });
     arriving.keySet().removeAll(owned.keySet());
     publish();
   }
@@ -221,12 +220,11 @@ public final class ShardClaim {
 
   /** Ends the terms that have these tokens. */
   void stop(Map<Integer, Token> shards) {
-    shards.forEach(
-        (shard, token) -> {
-          if (end != null && owned.remove(shard, token)) {
-            stopping.put(shard, new Stopping(token, end, stamps));
-          }
-        });
+    shards.forEach((shard, token) -> {
+      if (end != null && owned.remove(shard, token)) {
+        stopping.put(shard, new Stopping(token, end, stamps));
+      }
+    });
     publish();
   }
 
@@ -251,16 +249,15 @@ public final class ShardClaim {
    */
   Map<Integer, Token> stopped(Now now, Map<Integer, Token> shards) {
     Map<Integer, Token> stopped = new TreeMap<>();
-    stopping.forEach(
-        (shard, stop) -> {
-          if (stop.token().equals(shards.get(shard))) {
-            stopped.put(shard, stop.token());
-            WriteGuard writeGuard = writeGuards.get(shard);
-            if (writeGuard != null) {
-              writeGuard.close(now);
-            }
-          }
-        });
+    stopping.forEach((shard, stop) -> {
+      if (stop.token().equals(shards.get(shard))) {
+        stopped.put(shard, stop.token());
+        WriteGuard writeGuard = writeGuards.get(shard);
+        if (writeGuard != null) {
+          writeGuard.close(now);
+        }
+      }
+    });
     if (stopping.keySet().removeAll(stopped.keySet())) {
       securing.putAll(stopped);
       publish();

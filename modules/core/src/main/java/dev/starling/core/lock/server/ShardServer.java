@@ -202,12 +202,11 @@ final class ShardServer {
     Map<Long, Integer> quotas = quotas(group);
     boolean anyFree = !group.isEmpty() && free(group).size() > 0;
     return group.stream()
-        .filter(
-            entry -> {
-              int size = shards(entry).size();
-              int quota = quotas.getOrDefault(entry.claim(), size);
-              return size > quota || (size < quota && anyFree);
-            });
+        .filter(entry -> {
+          int size = shards(entry).size();
+          int quota = quotas.getOrDefault(entry.claim(), size);
+          return size > quota || (size < quota && anyFree);
+        });
   }
 
   /** Tells such participants to ask before their renewal. */

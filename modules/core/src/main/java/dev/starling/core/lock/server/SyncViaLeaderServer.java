@@ -90,19 +90,18 @@ public final class SyncViaLeaderServer {
     }
     open.values().removeIf(sync -> !commands || now.nanos() - sync.endNanos() >= 0);
     new LinkedHashMap<>(open)
-        .forEach(
-            (key, sync) -> {
-              VersionVector writes = sync.request().wrote();
-              if (sync.surveyed()) {
-                answerSurvey(key, sync.request());
-              } else if (key.action() == Action.SECURE && data.passOn(now, sync.changes())) {
-                VersionVector whole = sync.whole();
-                if (whole != null) {
-                  data.noteSecured(whole);
-                }
-                answer(key, sync.request(), writes == null ? VersionVector.EMPTY : writes);
-              }
-            });
+        .forEach((key, sync) -> {
+          VersionVector writes = sync.request().wrote();
+          if (sync.surveyed()) {
+            answerSurvey(key, sync.request());
+          } else if (key.action() == Action.SECURE && data.passOn(now, sync.changes())) {
+            VersionVector whole = sync.whole();
+            if (whole != null) {
+              data.noteSecured(whole);
+            }
+            answer(key, sync.request(), writes == null ? VersionVector.EMPTY : writes);
+          }
+        });
   }
 
   private void answer(Key key, Request request, VersionVector writes) {

@@ -297,12 +297,11 @@ public final class Replication {
       mandate.handleLocksChanged(now);
       return;
     }
-    copies.forEach(
-        (node, copy) -> {
-          if (changes.whole() || copy.sent == changes.version() - 1) {
-            send(now, node, copy, transfers.shortest(changes, prolonged));
-          }
-        });
+    copies.forEach((node, copy) -> {
+      if (changes.whole() || copy.sent == changes.version() - 1) {
+        send(now, node, copy, transfers.shortest(changes, prolonged));
+      }
+    });
     own.sent = changes.version();
     journal.store(now, changes, version -> stored(own, version));
   }

@@ -100,11 +100,9 @@ public final class CounterShare {
   /** Returns the value under which this share is stored. */
   public Value.Dictionary toStored() {
     List<Value> elements = new ArrayList<>(sums.size());
-    sums.forEach(
-        (incarnation, sum) ->
-            elements.add(
-                Value.tuple(
-                    Value.of(incarnation), Value.of(sum.added()), Value.of(sum.subtracted()))));
+    sums.forEach((incarnation, sum) ->
+        elements.add(
+            Value.tuple(Value.of(incarnation), Value.of(sum.added()), Value.of(sum.subtracted()))));
     return Value.map(
         List.of(THROUGH, COMBINED, SUMS),
         List.of(Value.of(through), Value.of(combined), new Value.Sequence(elements)));
@@ -212,12 +210,11 @@ public final class CounterShare {
   /** Returns this share of a process after a removal of the counter. */
   CounterShare canceled() {
     NavigableMap<Long, Sums> all = new TreeMap<>(sums);
-    sums.forEach(
-        (number, sum) -> {
-          if (number % 2 == 0) {
-            all.put(number + 1, sum.opposite());
-          }
-        });
+    sums.forEach((number, sum) -> {
+      if (number % 2 == 0) {
+        all.put(number + 1, sum.opposite());
+      }
+    });
     return new CounterShare(through, combined, all);
   }
 

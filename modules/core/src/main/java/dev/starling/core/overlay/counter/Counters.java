@@ -162,10 +162,8 @@ public final class Counters {
   public boolean exists(String counter) {
     return !packed(counter).isEmpty()
         || index.holders().stream()
-            .anyMatch(
-                holder ->
-                    index.countersOf(holder).contains(counter)
-                        && !share(counter, holder).isRemoved());
+            .anyMatch(holder ->
+                index.countersOf(holder).contains(counter) && !share(counter, holder).isRemoved());
   }
 
   /**
@@ -443,9 +441,8 @@ public final class Counters {
   /** Returns the share under the bare name, with the sums that earlier releases have left in it. */
   private CounterShare combined(String counter) {
     return share(counter, replica.node())
-        .combineRetired(
-            incarnation ->
-                replica.vector().get(Replica.of(replica.node(), incarnation)) == VersionVector.ALL);
+        .combineRetired(incarnation ->
+            replica.vector().get(Replica.of(replica.node(), incarnation)) == VersionVector.ALL);
   }
 
   /** Records a tally as folded once all its shares are, and then lets its will expire. */

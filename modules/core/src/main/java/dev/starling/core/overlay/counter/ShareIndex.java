@@ -41,18 +41,17 @@ public final class ShareIndex implements ShareListener {
 
   public ShareIndex(CausalStore<OverlayKey, Value.Dictionary> store) {
     Set<String> counters = new HashSet<>();
-    store.forEachKey(
-        key -> {
-          if (covers(key)) {
-            SharedKey place = SharedKey.of(key);
-            if (place == null) {
-              update(0, key, store, true, event -> {});
-            } else {
-              staged(place.key(), place.collection());
-              counters.add(place.collection());
-            }
-          }
-        });
+    store.forEachKey(key -> {
+      if (covers(key)) {
+        SharedKey place = SharedKey.of(key);
+        if (place == null) {
+          update(0, key, store, true, event -> {});
+        } else {
+          staged(place.key(), place.collection());
+          counters.add(place.collection());
+        }
+      }
+    });
     counters.forEach(counter -> new Update(0, counter, store, event -> {}).recountAll());
   }
 
@@ -207,14 +206,11 @@ public final class ShareIndex implements ShareListener {
   /** See {@link CounterShare#totalsIn}. */
   public Map<SharedKey, Long> totals() {
     Map<SharedKey, Long> all = new HashMap<>();
-    totals.forEach(
-        (holder, shares) ->
-            shares.forEach(
-                (counter, total) -> {
-                  SharedKey key =
-                      new SharedKey(SharedKind.COUNTER, counter, CounterShare.nodeOf(holder));
-                  total.ifPresent(amount -> all.merge(key, amount, Long::sum));
-                }));
+    totals.forEach((holder, shares) ->
+        shares.forEach((counter, total) -> {
+          SharedKey key = new SharedKey(SharedKind.COUNTER, counter, CounterShare.nodeOf(holder));
+          total.ifPresent(amount -> all.merge(key, amount, Long::sum));
+        }));
     return all;
   }
 

@@ -149,9 +149,8 @@ public final class FollowedWriters {
   /** All changes travel along a tree from now on. */
   public void stopAll() {
     Map<SyncPeer, List<Replica>> released = new LinkedHashMap<>();
-    forwarders.forEach(
-        (writer, former) ->
-            released.computeIfAbsent(former, none -> new ArrayList<>()).add(writer));
+    forwarders.forEach((writer, former) ->
+        released.computeIfAbsent(former, none -> new ArrayList<>()).add(writer));
     forwarders.clear();
     released.forEach(this::stop);
   }

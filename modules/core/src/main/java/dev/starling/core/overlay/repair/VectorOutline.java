@@ -47,9 +47,8 @@ final class VectorOutline {
       groups.add(new ArrayList<>());
     }
     if (count > 0) {
-      names.forEach(
-          (name, entries) ->
-              groups.get(Math.floorMod(Replica.of(name).digest(), count)).add(entries));
+      names.forEach((name, entries) ->
+          groups.get(Math.floorMod(Replica.of(name).digest(), count)).add(entries));
     }
     return groups;
   }

@@ -164,9 +164,8 @@ final class IncarnationRetirement {
       Map.Entry<String, VersionVector> node = round.remove();
       List<Hold> open = holds.computeIfAbsent(node.getKey(), none -> new ArrayList<>());
       Set<Replica> held = new HashSet<>();
-      open.removeIf(
-          hold ->
-              !hold.shrinkTo(vector) || !hasEnded(hold.last, vector, self) || !held.add(hold.last));
+      open.removeIf(hold ->
+          !hold.shrinkTo(vector) || !hasEnded(hold.last, vector, self) || !held.add(hold.last));
       checked += open.size();
       int retired = 0;
       for (int i = 0; i < open.size(); i++) {

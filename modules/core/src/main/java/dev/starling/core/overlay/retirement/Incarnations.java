@@ -131,14 +131,13 @@ public final class Incarnations {
     }
     replica.retire(incarnations);
     for (SyncPeer peer : peers.all()) {
-      incarnations.forEach(
-          (node, through) -> {
-            if (peer.isKnown() && before.isSameUpTo(peer.theirVector(), node, through)) {
-              // It will also retire them when it receives the vector, or pull a snapshot.
-              peer.expectRetired(node, through);
-              vectors.announceRetirement(peer, node, through);
-            }
-          });
+      incarnations.forEach((node, through) -> {
+        if (peer.isKnown() && before.isSameUpTo(peer.theirVector(), node, through)) {
+          // It will also retire them when it receives the vector, or pull a snapshot.
+          peer.expectRetired(node, through);
+          vectors.announceRetirement(peer, node, through);
+        }
+      });
     }
     vectors.changed(now);
   }

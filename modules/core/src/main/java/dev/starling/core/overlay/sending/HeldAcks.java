@@ -83,13 +83,12 @@ final class HeldAcks {
     // A connection may end within a call that sends to it.
     List<Runnable> due = new ArrayList<>();
     new LinkedHashMap<>(held)
-        .forEach(
-            (peer, queue) -> {
-              while (!queue.isEmpty() && queue.getFirst().mark() <= stored && mayConfirmTo(peer)) {
-                Ack ack = queue.removeFirst().ack();
-                due.add(() -> send.accept(peer, ack));
-              }
-            });
+        .forEach((peer, queue) -> {
+          while (!queue.isEmpty() && queue.getFirst().mark() <= stored && mayConfirmTo(peer)) {
+            Ack ack = queue.removeFirst().ack();
+            due.add(() -> send.accept(peer, ack));
+          }
+        });
     held.values().removeIf(Deque::isEmpty);
     due.forEach(Runnable::run);
   }

@@ -77,15 +77,14 @@ final class AppliedNumbers {
         batch.series(),
         new Applied(batch.numbers().get(batch.numbers().size() - 1), List.copyOf(delayed)));
     List<Value> rows = new ArrayList<>();
-    bySeries.forEach(
-        (series, applied) -> {
-          List<Value> row =
-              new ArrayList<>(List.of(Value.of(series.longValue()), Value.of(applied.upTo())));
-          for (long number : applied.delayed()) {
-            row.add(Value.of(number));
-          }
-          rows.add(new Value.Sequence(row));
-        });
+    bySeries.forEach((series, applied) -> {
+      List<Value> row =
+          new ArrayList<>(List.of(Value.of(series.longValue()), Value.of(applied.upTo())));
+      for (long number : applied.delayed()) {
+        row.add(Value.of(number));
+      }
+      rows.add(new Value.Sequence(row));
+    });
     return Notes.item(key, stamp, rows.subList(Math.max(0, rows.size() - MAX_SERIES), rows.size()));
   }
 }

@@ -107,12 +107,11 @@ final class BaseHistory {
     Set<OverlayKey> notes = new LinkedHashSet<>();
     parts
         .store()
-        .forEachKey(
-            key -> {
-              if (Notes.ROUND.includes(key) || Notes.EMPTY.includes(key)) {
-                notes.add(key);
-              }
-            });
+        .forEachKey(key -> {
+          if (Notes.ROUND.includes(key) || Notes.EMPTY.includes(key)) {
+            notes.add(key);
+          }
+        });
     for (OverlayKey key : notes) {
       if (Notes.ROUND.includes(key) && !key.equals(ownKey)) {
         all.add(Objects.requireNonNull(parts.store().write(key)));
@@ -147,13 +146,12 @@ final class BaseHistory {
     seen.values()
         .removeIf(old -> seen.size() > MAX_WRITERS || now.nanos() - old.nanos() > RECENT_NANOS);
     List<Value> rows = new ArrayList<>();
-    seen.forEach(
-        (writer, last) ->
-            rows.add(
-                Value.list(
-                    Value.of(writer.node()),
-                    Value.of(writer.incarnation()),
-                    Value.of(last.counter()))));
+    seen.forEach((writer, last) ->
+        rows.add(
+            Value.list(
+                Value.of(writer.node()),
+                Value.of(writer.incarnation()),
+                Value.of(last.counter()))));
     return rows;
   }
 
@@ -301,10 +299,9 @@ final class BaseHistory {
     boolean hasChanges =
         Notes.fields(parts.store().get(Notes.SEEN.beside(key))).stream()
             .map(Notes::elements)
-            .allMatch(
-                row ->
-                    vector.get(Replica.of(Notes.text(row, 0), Notes.number(row, 1)))
-                        >= Notes.number(row, 2));
+            .allMatch(row ->
+                vector.get(Replica.of(Notes.text(row, 0), Notes.number(row, 1)))
+                    >= Notes.number(row, 2));
     return hasChanges ? Notes.number(Notes.fields(parts.store().get(key)), 0) : 0;
   }
 

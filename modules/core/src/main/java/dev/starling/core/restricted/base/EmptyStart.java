@@ -94,10 +94,9 @@ final class EmptyStart {
         && HistoryWait.isYoung(sinceMillis, nowMillis)
         && (sinceMillis <= nowMillis || SwarmTime.agree(sinceMillis, nowMillis))
         && store.writes(HistoryWait.KEY).stream()
-            .noneMatch(
-                note ->
-                    note.value().equals(HistoryWait.ENDED)
-                        && HybridClock.millisOf(note.stamp()) >= sinceMillis);
+            .noneMatch(note ->
+                note.value().equals(HistoryWait.ENDED)
+                    && HybridClock.millisOf(note.stamp()) >= sinceMillis);
   }
 
   boolean owesNote() {
@@ -111,12 +110,11 @@ final class EmptyStart {
     }
     var store = parts.store();
     long[] earliestMillis = {sinceMillis};
-    store.forEachKey(
-        note -> {
-          if (Notes.EMPTY.includes(note)) {
-            earliestMillis[0] = Math.min(earliestMillis[0], noted(store, note));
-          }
-        });
+    store.forEachKey(note -> {
+      if (Notes.EMPTY.includes(note)) {
+        earliestMillis[0] = Math.min(earliestMillis[0], noted(store, note));
+      }
+    });
     hasOlderData =
         new HistoryWait().beganMillis(store, parts.writes().clockMillis(now)) < earliestMillis[0];
     hasMetFullLeaf = !hasOlderData;

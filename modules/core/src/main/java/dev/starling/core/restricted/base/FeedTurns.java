@@ -28,11 +28,10 @@ final class FeedTurns {
 
   /** The feeds with changes that wait for their turn. */
   private final NavigableSet<ServedFeed> turns =
-      new TreeSet<>(
-          (a, b) ->
-              a.turnNanos == b.turnNanos
-                  ? a.node.compareTo(b.node)
-                  : Long.signum(a.turnNanos - b.turnNanos));
+      new TreeSet<>((a, b) ->
+          a.turnNanos == b.turnNanos
+              ? a.node.compareTo(b.node)
+              : Long.signum(a.turnNanos - b.turnNanos));
 
   /** The feeds whose link has room, and that wait for the event loop. */
   private final Set<ServedFeed> queue = new LinkedHashSet<>();

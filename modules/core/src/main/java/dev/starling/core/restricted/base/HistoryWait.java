@@ -81,11 +81,10 @@ public final class HistoryWait {
   /** A time from before the clock was set would make the data look decades old. */
   private static long earliest(LongStream times, long nowMillis) {
     return times
-        .filter(
-            millis ->
-                millis == LONG_AGO
-                    || SwarmTime.isDate(millis)
-                    || (millis > 0 && !SwarmTime.isDate(nowMillis)))
+        .filter(millis ->
+            millis == LONG_AGO
+                || SwarmTime.isDate(millis)
+                || (millis > 0 && !SwarmTime.isDate(nowMillis)))
         .reduce(Math.max(LONG_AGO + 1, nowMillis), Math::min);
   }
 

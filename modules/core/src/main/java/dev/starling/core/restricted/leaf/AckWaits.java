@@ -48,12 +48,11 @@ final class AckWaits implements Timed {
   }
 
   private final NavigableSet<Waiter> all =
-      new TreeSet<>(
-          (a, b) ->
-              Long.signum(
-                  a.deadlineNanos == b.deadlineNanos
-                      ? a.call - b.call
-                      : a.deadlineNanos - b.deadlineNanos));
+      new TreeSet<>((a, b) ->
+          Long.signum(
+              a.deadlineNanos == b.deadlineNanos
+                  ? a.call - b.call
+                  : a.deadlineNanos - b.deadlineNanos));
   private final Map<OverlayKey, Set<Waiter>> byKey = new HashMap<>();
 
   /** Those that wait for further nodes, and of these the ones that a request to the base covers. */
@@ -122,13 +121,12 @@ final class AckWaits implements Timed {
 
   /** Sends one request at a time for each kind of acknowledgement. */
   void ask(Consumer<FeedMessage> base) {
-    confirmed.forEach(
-        (ack, waiters) -> {
-          if (!waiters.isEmpty() && !asked.containsKey(ack)) {
-            asked.put(ack, List.copyOf(waiters));
-            base.accept(new FeedMessage.Keep(ack));
-          }
-        });
+    confirmed.forEach((ack, waiters) -> {
+      if (!waiters.isEmpty() && !asked.containsKey(ack)) {
+        asked.put(ack, List.copyOf(waiters));
+        base.accept(new FeedMessage.Keep(ack));
+      }
+    });
   }
 
   void handleKept(Ack ack) {

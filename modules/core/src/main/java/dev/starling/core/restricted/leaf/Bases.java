@@ -77,12 +77,11 @@ final class Bases {
 
   Map<String, Grants> grantsInReach() {
     Map<String, Grants> offered = new LinkedHashMap<>();
-    byNode.forEach(
-        (node, base) -> {
-          if (base.offers > 0 && !isUnanswered.test(node)) {
-            offered.put(node, base.scope.grants);
-          }
-        });
+    byNode.forEach((node, base) -> {
+      if (base.offers > 0 && !isUnanswered.test(node)) {
+        offered.put(node, base.scope.grants);
+      }
+    });
     return offered;
   }
 }

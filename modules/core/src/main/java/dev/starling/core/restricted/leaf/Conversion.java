@@ -126,17 +126,13 @@ public final class Conversion {
       Replica writer,
       Predicate<OverlayKey> wanted) {
     List<Write<OverlayKey, Value.Dictionary>> writes = new ArrayList<>();
-    store.forEach(
-        write -> {
-          if (wanted.test(write.key())) {
-            writes.add(
-                new Write<>(
-                    new Dot(writer, writes.size() + 1L),
-                    write.stamp(),
-                    write.key(),
-                    write.value()));
-          }
-        });
+    store.forEach(write -> {
+      if (wanted.test(write.key())) {
+        writes.add(
+            new Write<>(
+                new Dot(writer, writes.size() + 1L), write.stamp(), write.key(), write.value()));
+      }
+    });
     var copy =
         new CausalStore.SnapshotBuilder<OverlayKey, Value.Dictionary>(
             VersionVector.EMPTY.with(writer, writes.size()));
@@ -219,12 +215,11 @@ public final class Conversion {
       hidesRemovals = hasAny(unsent);
       parts
           .store()
-          .forEach(
-              write -> {
-                if (unsent.test(write.dot()) && !HiddenEntries.includes(write.key())) {
-                  unsure.add(write.key());
-                }
-              });
+          .forEach(write -> {
+            if (unsent.test(write.dot()) && !HiddenEntries.includes(write.key())) {
+              unsure.add(write.key());
+            }
+          });
     }
   }
 
@@ -234,12 +229,11 @@ public final class Conversion {
     Predicate<Dot> unsent = unsent(atBase);
     parts
         .store()
-        .forEach(
-            write -> {
-              if (unsent.test(write.dot()) && !HiddenEntries.includes(write.key())) {
-                store.send(write.key(), write.stamp());
-              }
-            });
+        .forEach(write -> {
+          if (unsent.test(write.dot()) && !HiddenEntries.includes(write.key())) {
+            store.send(write.key(), write.stamp());
+          }
+        });
     enter(hasAny(unsent) ? Phase.REMOVALS : Phase.COMPARING);
   }
 

@@ -249,10 +249,9 @@ final class Download {
       lackOfMemory = full.getMessage();
       taken
           .values()
-          .removeIf(
-              item ->
-                  Scope.bytes(item.key(), item.value())
-                      > Scope.bytes(item.key(), parts.store().get(item.key())));
+          .removeIf(item ->
+              Scope.bytes(item.key(), item.value())
+                  > Scope.bytes(item.key(), parts.store().get(item.key())));
       parts.writes().stage(now, taken.values(), false);
       fullHeapBytes = parts.store().heapBytes();
     }
@@ -302,13 +301,12 @@ final class Download {
     if (values.lacked() != null) {
       Set<Long> lacked = new HashSet<>();
       values.lacked().forEach(lacked::add);
-      page.forEach(
-          (key, listed) -> {
-            var own = parts.store().write(key);
-            if (own != null && own.dot().equals(listed.dot()) && lacked.contains(listed.hash())) {
-              items.add(Item.removal(key, -1));
-            }
-          });
+      page.forEach((key, listed) -> {
+        var own = parts.store().write(key);
+        if (own != null && own.dot().equals(listed.dot()) && lacked.contains(listed.hash())) {
+          items.add(Item.removal(key, -1));
+        }
+      });
     }
     return items;
   }

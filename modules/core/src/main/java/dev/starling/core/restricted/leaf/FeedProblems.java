@@ -53,12 +53,11 @@ final class FeedProblems {
         store.delayed.values().stream()
             .filter(write -> write.neededBytes() > 0)
             .findFirst()
-            .map(
-                write ->
-                    ("writes such as that of %s wait on this leaf, because its quota of %s bytes"
-                            + " or the store of its base is full; "
-                            + ProblemCause.WRITES_DELAYED.advice())
-                        .formatted(Scope.describe(write.key()), scope.grants.quotaBytes()))
+            .map(write ->
+                ("writes such as that of %s wait on this leaf, because its quota of %s bytes"
+                        + " or the store of its base is full; "
+                        + ProblemCause.WRITES_DELAYED.advice())
+                    .formatted(Scope.describe(write.key()), scope.grants.quotaBytes()))
             .orElse(null));
   }
 

@@ -254,15 +254,14 @@ final class LeafStore implements Timed {
 
   private void changeMarks() {
     List<Value> fields = new ArrayList<>(List.of(Value.of(offsetMillis)));
-    marks.forEach(
-        (each, millis) ->
-            fields.add(
-                Value.list(
-                    Value.of(each.node()),
-                    Value.of(each.creation()),
-                    Value.of(each.round()),
-                    Value.of(millis.longValue()),
-                    Value.of(beganMillis))));
+    marks.forEach((each, millis) ->
+        fields.add(
+            Value.list(
+                Value.of(each.node()),
+                Value.of(each.creation()),
+                Value.of(each.round()),
+                Value.of(millis.longValue()),
+                Value.of(beganMillis))));
     change(Notes.item(Notes.MARKS.key(), 0, fields));
   }
 

@@ -182,12 +182,11 @@ final class LeafWrites {
     List<OverlayKey> keys = new ArrayList<>();
     parts
         .store()
-        .forEachKey(
-            key -> {
-              if (!Notes.isOfLeaf(key) && !scope.mayRead(key)) {
-                keys.add(key);
-              }
-            });
+        .forEachKey(key -> {
+          if (!Notes.isOfLeaf(key) && !scope.mayRead(key)) {
+            keys.add(key);
+          }
+        });
     return keys;
   }
 

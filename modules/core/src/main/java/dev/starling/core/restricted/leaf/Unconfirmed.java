@@ -50,12 +50,11 @@ record Unconfirmed(
   /** Returns the writes that a store has notes of. */
   static List<Unconfirmed> allIn(CausalStore<OverlayKey, Value.Dictionary> store) {
     List<Unconfirmed> all = new ArrayList<>();
-    store.forEach(
-        write -> {
-          if (Notes.UNCONFIRMED.includes(write.key())) {
-            all.add(of(write));
-          }
-        });
+    store.forEach(write -> {
+      if (Notes.UNCONFIRMED.includes(write.key())) {
+        all.add(of(write));
+      }
+    });
     return all;
   }
 

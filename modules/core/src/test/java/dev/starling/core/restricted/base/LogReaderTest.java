@@ -199,11 +199,10 @@ class LogReaderTest {
               });
         }
       }
-      since.forEach(
-          (id, began) -> {
-            int kind = id.startsWith("own") ? 0 : 1;
-            longest[kind] = Math.max(longest[kind], now - began);
-          });
+      since.forEach((id, began) -> {
+        int kind = id.startsWith("own") ? 0 : 1;
+        longest[kind] = Math.max(longest[kind], now - began);
+      });
     }
     readers.subList(1, readers.size()).forEach(LogReader::close);
     turn(reader);

@@ -174,16 +174,14 @@ public final class TlsHandlers {
    * Reports the nodes whose certificates are revoked, on the same thread and so after a refresh.
    */
   public void findRevoked(Map<String, Channel> connections, Consumer<String> revoked) {
-    thread.execute(
-        () -> {
-          connections.forEach(
-              (node, channel) -> {
-                SslHandler tls = channel.pipeline().get(SslHandler.class);
-                if (tls != null && identity.isRevoked(tls.engine().getSession())) {
-                  revoked.accept(node);
-                }
-              });
-        });
+    thread.execute(() -> {
+      connections.forEach((node, channel) -> {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        if (tls != null && identity.isRevoked(tls.engine().getSession())) {
+          revoked.accept(node);
+        }
+      });
+    });
   }
 
   /** The timeout of the whole handshake limits that of TLS. */

@@ -56,12 +56,11 @@ final class AddressBook {
     Success last = worked.get(destination);
     try {
       return resolve(destination)
-          .thenApply(
-              all -> {
-                List<InetSocketAddress> turns = new ArrayList<>(all);
-                Collections.rotate(turns, last == null ? 0 : -1 - all.indexOf(last.address()));
-                return turns.stream().limit(MAX_ADDRESSES).toList();
-              });
+          .thenApply(all -> {
+            List<InetSocketAddress> turns = new ArrayList<>(all);
+            Collections.rotate(turns, last == null ? 0 : -1 - all.indexOf(last.address()));
+            return turns.stream().limit(MAX_ADDRESSES).toList();
+          });
     } catch (Throwable e) {
       return CompletableFuture.failedStage(e);
     }

@@ -40,18 +40,17 @@ final class AddressCheck implements Runnable {
     }
     resolver
         .resolve(connection.peer().node())
-        .whenComplete(
-            (found, error) -> {
-              if (error == null) {
-                connection.handleNameLeadsTo(found);
-              }
-              boolean isUnknownThere =
-                  error instanceof ConnectException failed
-                      && (failed.failure() == ConnectFailure.NOT_IN_EPMD
-                          || failed.failure() == ConnectFailure.EPMD_UNREACHABLE);
-              if (!isProven && (error == null || isUnknownThere)) {
-                connection.setAtItsAddress(error == null);
-              }
-            });
+        .whenComplete((found, error) -> {
+          if (error == null) {
+            connection.handleNameLeadsTo(found);
+          }
+          boolean isUnknownThere =
+              error instanceof ConnectException failed
+                  && (failed.failure() == ConnectFailure.NOT_IN_EPMD
+                      || failed.failure() == ConnectFailure.EPMD_UNREACHABLE);
+          if (!isProven && (error == null || isUnknownThere)) {
+            connection.setAtItsAddress(error == null);
+          }
+        });
   }
 }

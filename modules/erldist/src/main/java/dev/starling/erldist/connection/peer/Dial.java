@@ -341,16 +341,15 @@ final class Dial implements HandshakeHandler.Listener {
             .connect(address);
     Channel opened = connecting.channel();
     channel = opened;
-    connecting.addListener(
-        done -> {
-          if (channel != opened) {
-            Sockets.close(opened);
-          } else if (done.isSuccess()) {
-            connected(opened, (System.nanoTime() - startNanos) / 1_000_000);
-          } else {
-            connectFailed(address, done.cause());
-          }
-        });
+    connecting.addListener(done -> {
+      if (channel != opened) {
+        Sockets.close(opened);
+      } else if (done.isSuccess()) {
+        connected(opened, (System.nanoTime() - startNanos) / 1_000_000);
+      } else {
+        connectFailed(address, done.cause());
+      }
+    });
   }
 
   private void connected(Channel opened, long openingMillis) {

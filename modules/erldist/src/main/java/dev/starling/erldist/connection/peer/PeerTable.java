@@ -256,11 +256,10 @@ public final class PeerTable implements TcpConnection.Table {
     if (settings.resumeWithin().isZero()) {
       return Resumption.off();
     }
-    return Resumption.of(
-        peer -> {
-          TcpConnection old = connections.get(peer.node());
-          return old == null ? null : old.ledgerFor(peer, isEncrypted(channel));
-        });
+    return Resumption.of(peer -> {
+      TcpConnection old = connections.get(peer.node());
+      return old == null ? null : old.ledgerFor(peer, isEncrypted(channel));
+    });
   }
 
   static boolean isEncrypted(Channel channel) {

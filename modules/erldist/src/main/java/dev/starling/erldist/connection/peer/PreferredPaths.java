@@ -75,14 +75,13 @@ final class PreferredPaths {
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, PROBE_MILLIS)
             .handler(new ChannelInboundHandlerAdapter())
             .connect(target);
-    opening.addListener(
-        done -> {
-          long tookNanos = System.nanoTime() - startNanos;
-          if (done.isSuccess()) {
-            Sockets.close(opening.channel());
-          }
-          result.accept(done.isSuccess() ? tookNanos : FAILED);
-        });
+    opening.addListener(done -> {
+      long tookNanos = System.nanoTime() - startNanos;
+      if (done.isSuccess()) {
+        Sockets.close(opening.channel());
+      }
+      result.accept(done.isSuccess() ? tookNanos : FAILED);
+    });
   }
 
   /** Has one timer, probe or dial under way while it runs. */
@@ -171,15 +170,14 @@ final class PreferredPaths {
     private void move() {
       table
           .move(connection, address)
-          .whenComplete(
-              (moved, error) -> {
-                if (isBetter(address)) {
-                  trial.handleNotResumed();
-                } else {
-                  trial.handleReturned();
-                }
-                pause();
-              });
+          .whenComplete((moved, error) -> {
+            if (isBetter(address)) {
+              trial.handleNotResumed();
+            } else {
+              trial.handleReturned();
+            }
+            pause();
+          });
     }
   }
 }

@@ -107,18 +107,16 @@ class SocketTransportTest {
               .channel();
       CompletableFuture<Void> blocked = new CompletableFuture<>();
       CompletableFuture<Void> connected = new CompletableFuture<>();
-      group.execute(
-          () -> {
-            blocked.complete(null);
-            connected.join();
-          });
+      group.execute(() -> {
+        blocked.complete(null);
+        connected.join();
+      });
       blocked.get(10, TimeUnit.SECONDS);
       for (int i = 0; i < tasks; i++) {
-        group.execute(
-            () -> {
-              workFor(1);
-              done.incrementAndGet();
-            });
+        group.execute(() -> {
+          workFor(1);
+          done.incrementAndGet();
+        });
       }
       try {
         client.connect(server.localAddress());
@@ -195,12 +193,11 @@ class SocketTransportTest {
         RawPeer peer = RawPeer.connect(node, PEER)) {
       node.handler.awaitEvent("connected " + PEER);
       Connection connection = node.handler.connected.get(0);
-      node.onLoop(
-          () -> {
-            assertTrue(connection.send(FROM_ANN, large));
-            assertTrue(connection.send(FROM_ANN, Atom.of("behind")));
-            assertTrue(connection.isWritable(), "large messages do not count");
-          });
+      node.onLoop(() -> {
+        assertTrue(connection.send(FROM_ANN, large));
+        assertTrue(connection.send(FROM_ANN, Atom.of("behind")));
+        assertTrue(connection.isWritable(), "large messages do not count");
+      });
       awaitStandstill(node, connection);
       node.onLoop(() -> assertTrue(connection.send(FROM_BOB, Atom.of("overtakes"))));
 
@@ -221,11 +218,10 @@ class SocketTransportTest {
     try (TestNode a = TestNode.startOn(transport, US);
         TestNode b = TestNode.startOn(transport, PEER)) {
       Connection connection = a.connect(b);
-      a.onLoop(
-          () -> {
-            connection.send(FROM_ANN, BinaryTerm.wrap(content));
-            connection.send(FROM_ANN, Atom.OK);
-          });
+      a.onLoop(() -> {
+        connection.send(FROM_ANN, BinaryTerm.wrap(content));
+        connection.send(FROM_ANN, Atom.OK);
+      });
       Await.until("both arrive", () -> b.handler.messages.size() == 2);
       List<Term> payloads = b.handler.messages.stream().map(m -> (Term) m.payload()).toList();
       assertEquals(List.of(BinaryTerm.wrap(content), Atom.OK), payloads);

@@ -194,11 +194,10 @@ class AcceptorTest {
   }
 
   private HandshakeScript start(HandshakeStatus status) {
-    return start(
-        peer -> {
-          askedAbout.add(peer);
-          return status;
-        });
+    return start(peer -> {
+      askedAbout.add(peer);
+      return status;
+    });
   }
 
   private static HandshakeScript start(Acceptor.Policy policy) {

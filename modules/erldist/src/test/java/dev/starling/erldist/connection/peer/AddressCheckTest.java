@@ -36,12 +36,9 @@ class AddressCheckTest {
         RawPeer unused = RawPeer.connect(node, peer)) {
       node.handler.awaitEvents("connected " + peer);
       AtomicBoolean found = new AtomicBoolean(!leadsToIt);
-      node.onLoop(
-          () ->
-              found.set(
-                  ((PacedConnection) node.endpoint.connection(peer))
-                      .isAtItsAddress()
-                      .getAsBoolean()));
+      node.onLoop(() ->
+          found.set(
+              ((PacedConnection) node.endpoint.connection(peer)).isAtItsAddress().getAsBoolean()));
       assertEquals(leadsToIt, found.get());
     }
   }

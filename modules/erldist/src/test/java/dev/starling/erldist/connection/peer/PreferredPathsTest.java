@@ -66,9 +66,8 @@ class PreferredPathsTest {
   }
 
   private void preferWifi() {
-    drone.onLoop(
-        () ->
-            connection.preferInOrder(List.of(address(wifi), address(radio)), Duration.ofMillis(5)));
+    drone.onLoop(() ->
+        connection.preferInOrder(List.of(address(wifi), address(radio)), Duration.ofMillis(5)));
   }
 
   private void sendUntilOn(FaultyPath path) {
@@ -77,12 +76,11 @@ class PreferredPathsTest {
         "the connection is there",
         () -> {
           send();
-          drone.onLoop(
-              () -> {
-                if (!connection.isInterrupted()) {
-                  port.set(((InetSocketAddress) connection.channel().remoteAddress()).getPort());
-                }
-              });
+          drone.onLoop(() -> {
+            if (!connection.isInterrupted()) {
+              port.set(((InetSocketAddress) connection.channel().remoteAddress()).getPort());
+            }
+          });
           return port.get() == path.port();
         });
     for (TestNode to : List.of(drone, base)) {

@@ -111,11 +111,10 @@ class ReadTurnsTest {
   /** The base reads nothing until the peers have done their work, and have flushed. */
   private void whileBaseIsBlocked(Runnable ofPeers) {
     handler.messages.clear();
-    base.onLoop(
-        () -> {
-          Await.result(CompletableFuture.runAsync(ofPeers, leafLoop));
-          leafLoop.schedule(() -> {}, 20, TimeUnit.MILLISECONDS).syncUninterruptibly();
-        });
+    base.onLoop(() -> {
+      Await.result(CompletableFuture.runAsync(ofPeers, leafLoop));
+      leafLoop.schedule(() -> {}, 20, TimeUnit.MILLISECONDS).syncUninterruptibly();
+    });
   }
 
   @Test
@@ -127,11 +126,10 @@ class ReadTurnsTest {
           from -> base.eventLoop.execute(() -> beforeTask.complete(handler.messages.size()));
       handler.waits.clear();
 
-      whileBaseIsBlocked(
-          () -> {
-            leaves.forEach(leaf -> send(leaf, Atom.of("leaf")));
-            send(partner, Atom.of("partner"));
-          });
+      whileBaseIsBlocked(() -> {
+        leaves.forEach(leaf -> send(leaf, Atom.of("leaf")));
+        send(partner, Atom.of("partner"));
+      });
 
       Await.until("all have arrived", () -> handler.messages.size() == LEAVES + 1);
       List<Term> order = handler.messages.stream().map(RecordingHandler.Message::payload).toList();
@@ -146,10 +144,9 @@ class ReadTurnsTest {
     CompletableFuture<Long> heardNow = new CompletableFuture<>();
     handler.onMessage =
         from ->
-            base.eventLoop.execute(
-                () ->
-                    heardNow.complete(
-                        handler.connected.stream().filter(it -> it.silentNanos() == 0).count()));
+            base.eventLoop.execute(() ->
+                heardNow.complete(
+                    handler.connected.stream().filter(it -> it.silentNanos() == 0).count()));
 
     whileBaseIsBlocked(() -> leaves.forEach(leaf -> send(leaf, Atom.of("leaf"))));
 
@@ -158,11 +155,10 @@ class ReadTurnsTest {
 
   @Test
   void theLastMessageOfEachLeafArrivesBeforeItsEnd() {
-    whileBaseIsBlocked(
-        () -> {
-          leaves.forEach(leaf -> send(leaf, Atom.of("last")));
-          leaves.forEach(Connection::close);
-        });
+    whileBaseIsBlocked(() -> {
+      leaves.forEach(leaf -> send(leaf, Atom.of("last")));
+      leaves.forEach(Connection::close);
+    });
 
     Await.until("all have ended", () -> handler.events.size() == 2 * LEAVES);
     assertEquals(LEAVES, handler.messages.size());
@@ -197,13 +193,12 @@ class ReadTurnsTest {
   void moreBytesThanMayWaitArriveWholeAndInOrder() {
     int count = 8;
     int size = 4 * ReadTurns.MAX_BYTES / LEAVES / count;
-    whileBaseIsBlocked(
-        () -> {
-          for (int i = 0; i < count; i++) {
-            BinaryTerm payload = filled(size, i);
-            leaves.forEach(leaf -> send(leaf, payload));
-          }
-        });
+    whileBaseIsBlocked(() -> {
+      for (int i = 0; i < count; i++) {
+        BinaryTerm payload = filled(size, i);
+        leaves.forEach(leaf -> send(leaf, payload));
+      }
+    });
 
     Await.until("all have arrived", () -> handler.messages.size() == count * LEAVES);
     for (Connection leaf : handler.connected) {

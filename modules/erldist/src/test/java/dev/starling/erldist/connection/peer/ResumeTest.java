@@ -286,15 +286,13 @@ class ResumeTest {
             node(B, USUAL));
     AtomicInteger lost = new AtomicInteger();
     AtomicInteger asked = new AtomicInteger();
-    linked.a.onLoop(
-        () -> {
-          ((TcpConnection) linked.connection)
-              .leaveRetriesToOwner(lost::incrementAndGet, asked::incrementAndGet);
-        });
-    linked.b.onLoop(
-        () -> {
-          ((TcpConnection) linked.b.handler.connected.get(0)).leaveDialsToPeer();
-        });
+    linked.a.onLoop(() -> {
+      ((TcpConnection) linked.connection)
+          .leaveRetriesToOwner(lost::incrementAndGet, asked::incrementAndGet);
+    });
+    linked.b.onLoop(() -> {
+      ((TcpConnection) linked.b.handler.connected.get(0)).leaveDialsToPeer();
+    });
     linked.resetForGood();
     Await.until("the first attempt fails", () -> asked.get() == 1);
     linked.there.setDown(false);

@@ -173,11 +173,10 @@ class TlsCrowdTest {
   private void rush(TestNode base) throws IOException {
     Semaphore held = new Semaphore(0);
     Semaphore released = new Semaphore(0);
-    base.eventLoop.execute(
-        () -> {
-          held.release();
-          released.acquireUninterruptibly();
-        });
+    base.eventLoop.execute(() -> {
+      held.release();
+      released.acquireUninterruptibly();
+    });
     held.acquireUninterruptibly();
     try {
       for (int i = 0; i < 40; i++) {

@@ -63,11 +63,10 @@ final class EntityTag {
     SortedMap<byte[], Value> sorted = new TreeMap<>(Arrays::compareUnsigned);
     map.entries().forEach((key, element) -> sorted.put(encode(key), element));
     writeHead('m', sorted.size(), out);
-    sorted.forEach(
-        (key, element) -> {
-          out.writeBytes(key);
-          write(element, out);
-        });
+    sorted.forEach((key, element) -> {
+      out.writeBytes(key);
+      write(element, out);
+    });
   }
 
   private static void writeElements(char type, List<Value> elements, ByteArrayOutputStream out) {

@@ -57,11 +57,10 @@ record LeasedWrite(Endpoint write, Function<String, @Nullable Lease> leases) imp
       throw ended();
     }
     // A conditional write waits for its key, and the lease can end meanwhile.
-    exchange.explainErrors(
-        e ->
-            exchange.isConditional() && e.status() == HttpStatus.FORBIDDEN && !lease.isCurrent()
-                ? ended()
-                : e);
+    exchange.explainErrors(e ->
+        exchange.isConditional() && e.status() == HttpStatus.FORBIDDEN && !lease.isCurrent()
+            ? ended()
+            : e);
     LeaseScope scope = LeaseScope.enter(lease);
     try {
       write.handle(exchange);

@@ -132,13 +132,12 @@ final class LocksEndpoint {
     Duration ttl = Duration.ofMillis(query.number("ttlMs", MAX_MILLIS, DEFAULT_TTL_MILLIS));
     Duration minimum = Duration.ofMillis(query.number("atLeastMs", 0, MAX_MILLIS, 0));
     NamedLock lock =
-        WriteRequests.checked(
-            () ->
-                node.swarm()
-                    .lock(segment(exchange, 0))
-                    .ownedBy(query.text("owner"))
-                    .atLeast(minimum)
-                    .atMost(longer(ttl, minimum)));
+        WriteRequests.checked(() ->
+            node.swarm()
+                .lock(segment(exchange, 0))
+                .ownedBy(query.text("owner"))
+                .atLeast(minimum)
+                .atMost(longer(ttl, minimum)));
     boolean alone = query.choice("data", Data.SHARED) == Data.NONE;
     CompletableFuture<Lease> granted = (alone ? lock.withoutSharedData() : lock).acquireAsync(wait);
     exchange.answerAfter(granted, () -> hold(exchange, await(granted), ttl, minimum));

@@ -90,11 +90,10 @@ record OverlayEndpoint(NodeHandle node) implements Endpoint {
 
   private static void writeById(JsonGenerator out, SortedMap<String, Value.Dictionary> values) {
     out.writeStartObject();
-    values.forEach(
-        (id, value) -> {
-          out.writeName(id);
-          JsonValueWriter.write(value, out);
-        });
+    values.forEach((id, value) -> {
+      out.writeName(id);
+      JsonValueWriter.write(value, out);
+    });
     out.writeEndObject();
   }
 }

@@ -120,9 +120,8 @@ final class PartialRestore implements BackupReader.Content, SavedValues {
 
   private List<Match> matches() {
     List<Match> matches = new ArrayList<>();
-    matched.forEach(
-        (place, entries) ->
-            matches.add(new Match(JsonNames.of(place.kind()), place.collection(), entries)));
+    matched.forEach((place, entries) ->
+        matches.add(new Match(JsonNames.of(place.kind()), place.collection(), entries)));
     return matches;
   }
 

@@ -73,11 +73,10 @@ record PublishEndpoint(NodeHandle node) implements Endpoint {
     Receipt receipt = await(WriteRequests.checked(() -> topic.publish(value, priority, wait)));
     receipt
         .outcomes()
-        .forEach(
-            (to, outcome) ->
-                outcomes.add(
-                    new Outcome(
-                        to, JsonNames.of(outcome.kind()), JsonNames.ofNullable(outcome.reason()))));
+        .forEach((to, outcome) ->
+            outcomes.add(
+                new Outcome(
+                    to, JsonNames.of(outcome.kind()), JsonNames.ofNullable(outcome.reason()))));
     Map<String, Object> answer = new LinkedHashMap<>();
     answer.put("outcomes", outcomes);
     if (!receipt.absent().isEmpty()) {

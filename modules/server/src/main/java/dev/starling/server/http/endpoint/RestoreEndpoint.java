@@ -195,11 +195,10 @@ final class RestoreEndpoint implements Endpoint {
     Object result;
     try {
       result =
-          restore.apply(
-              (done, total) -> {
-                begun[0] = true;
-                report(exchange, new Progress(done, total));
-              });
+          restore.apply((done, total) -> {
+            begun[0] = true;
+            report(exchange, new Progress(done, total));
+          });
     } catch (OverlayException | SwarmException e) {
       if (!begun[0]) {
         throw WriteRequests.refusal(e);

@@ -126,11 +126,10 @@ record SendEndpoint(NodeHandle node) implements Endpoint {
 
   private static Priority priority(String word) {
     return TypedValues.constant(Priority.class, word)
-        .orElseThrow(
-            () ->
-                new ApiError(
-                    HttpStatus.UNPROCESSABLE_CONTENT,
-                    "\"%s\" is not a priority; accepted: %s.".formatted(word, priorities())));
+        .orElseThrow(() ->
+            new ApiError(
+                HttpStatus.UNPROCESSABLE_CONTENT,
+                "\"%s\" is not a priority; accepted: %s.".formatted(word, priorities())));
   }
 
   private static String priorities() {

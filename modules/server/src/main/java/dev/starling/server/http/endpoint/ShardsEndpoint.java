@@ -44,11 +44,10 @@ record ShardsEndpoint(String path, NodeHandle node) implements Endpoint {
         groups.stream()
             .filter(each -> each.name().equals(segments.get(0)))
             .findAny()
-            .orElseThrow(
-                () ->
-                    new ApiError(
-                        HttpStatus.NOT_FOUND,
-                        "No node takes part in a group of shards with this name."));
+            .orElseThrow(() ->
+                new ApiError(
+                    HttpStatus.NOT_FOUND,
+                    "No node takes part in a group of shards with this name."));
     if (segments.size() == 1) {
       exchange.json(json(group));
     } else {

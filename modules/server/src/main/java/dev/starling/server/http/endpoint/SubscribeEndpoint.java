@@ -63,11 +63,10 @@ record SubscribeEndpoint(NodeHandle node, EventsEndpoint streams) implements End
       var unused =
           exchange
               .cancelledIfClientLeaves(ended)
-              .whenComplete(
-                  (none, why) -> {
-                    subscription.close();
-                    tasks.add(() -> {});
-                  });
+              .whenComplete((none, why) -> {
+                subscription.close();
+                tasks.add(() -> {});
+              });
       WriteRequests.await(subscription.announced());
       exchange.contentType(produces()).header("Cache-Control", "no-store");
       write(exchange, beginning(exchange), ended);

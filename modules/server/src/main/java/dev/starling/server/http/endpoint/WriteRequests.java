@@ -172,11 +172,10 @@ final class WriteRequests {
    */
   static void check(Runnable check) {
     var unused =
-        checked(
-            () -> {
-              check.run();
-              return true;
-            });
+        checked(() -> {
+          check.run();
+          return true;
+        });
   }
 
   /**

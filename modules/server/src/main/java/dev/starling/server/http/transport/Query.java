@@ -23,13 +23,12 @@ public record Query(Exchange exchange) {
       return null;
     }
     return TypedValues.constant(type, text)
-        .orElseThrow(
-            () ->
-                unusable(
-                    name,
-                    Stream.of(type.getEnumConstants())
-                        .map(JsonNames::of)
-                        .collect(Collectors.joining(", ", "one of ", ""))));
+        .orElseThrow(() ->
+            unusable(
+                name,
+                Stream.of(type.getEnumConstants())
+                    .map(JsonNames::of)
+                    .collect(Collectors.joining(", ", "one of ", ""))));
   }
 
   /** Returns an integer from 1 to {@code max}; {@code absent} without the parameter. */

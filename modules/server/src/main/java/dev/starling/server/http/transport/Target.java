@@ -75,12 +75,11 @@ public record Target(
     StringBuilder ascii = new StringBuilder();
     (isUtf8 ? text : sent)
         .codePoints()
-        .forEach(
-            c ->
-                ascii.append(
-                    c > ' ' && c < 0x7f
-                        ? Character.toString(c)
-                        : PathId.encode(Character.toString(c))));
+        .forEach(c ->
+            ascii.append(
+                c > ' ' && c < 0x7f
+                    ? Character.toString(c)
+                    : PathId.encode(Character.toString(c))));
     return ascii.toString();
   }
 

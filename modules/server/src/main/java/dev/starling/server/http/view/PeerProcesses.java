@@ -117,19 +117,18 @@ public final class PeerProcesses {
   private void ask(String node, long incarnation) {
     swarm
         .call(node, MODULE, FUNCTION, List.of(), TIMEOUT)
-        .whenComplete(
-            (value, failure) -> {
-              ProcessInfo info = value == null ? null : read(value);
-              boolean isLeafLink =
-                  swarm.monitor().isLeaf(node) || swarm.monitor().isLeaf(swarm.self().name());
-              long wait = isLeafLink ? LEAF_NANOS : info == null ? RETRY_NANOS : REFRESH_NANOS;
-              answers.computeIfPresent(
-                  node,
-                  (name, asked) ->
-                      asked.incarnation() == incarnation
-                          ? new Answer(info, incarnation, System.nanoTime() + wait)
-                          : asked);
-            });
+        .whenComplete((value, failure) -> {
+          ProcessInfo info = value == null ? null : read(value);
+          boolean isLeafLink =
+              swarm.monitor().isLeaf(node) || swarm.monitor().isLeaf(swarm.self().name());
+          long wait = isLeafLink ? LEAF_NANOS : info == null ? RETRY_NANOS : REFRESH_NANOS;
+          answers.computeIfPresent(
+              node,
+              (name, asked) ->
+                  asked.incarnation() == incarnation
+                      ? new Answer(info, incarnation, System.nanoTime() + wait)
+                      : asked);
+        });
   }
 
   private static @Nullable ProcessInfo read(Value value) {

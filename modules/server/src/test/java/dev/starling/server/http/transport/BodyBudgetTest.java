@@ -34,11 +34,10 @@ final class BodyBudgetTest {
     BodyBudget.Share first = budget.newShare();
     first.growTo(2 * MEBIBYTE);
     FutureTask<Boolean> second =
-        new FutureTask<>(
-            () -> {
-              budget.newShare().growTo(2 * MEBIBYTE);
-              return true;
-            });
+        new FutureTask<>(() -> {
+          budget.newShare().growTo(2 * MEBIBYTE);
+          return true;
+        });
     Thread thread = new Thread(second);
     thread.start();
     while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {

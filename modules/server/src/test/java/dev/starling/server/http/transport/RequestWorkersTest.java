@@ -19,15 +19,14 @@ class RequestWorkersTest {
     CountDownLatch end = new CountDownLatch(1);
     AtomicInteger runs = new AtomicInteger();
     for (int i = 0; i < 300; i++) {
-      workers.runIfFree(
-          () -> {
-            runs.incrementAndGet();
-            try {
-              end.await();
-            } catch (InterruptedException e) {
-              Thread.currentThread().interrupt();
-            }
-          });
+      workers.runIfFree(() -> {
+        runs.incrementAndGet();
+        try {
+          end.await();
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+        }
+      });
     }
     end.countDown();
     workers.close();

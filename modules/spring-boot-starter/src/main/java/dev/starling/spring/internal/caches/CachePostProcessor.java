@@ -171,17 +171,16 @@ public final class CachePostProcessor
   @Override
   public void afterSingletonsInstantiated() {
     Map<String, CacheManager> managers = context.getBeansOfType(CacheManager.class, false, true);
-    managers.forEach(
-        (name, manager) -> {
-          if (!isWrapped(manager) && !(manager instanceof ScopedObject)) {
-            LOG.log(
-                Level.WARNING,
-                "{0} has no effect on the bean {1}, which was created before the starter; if a"
-                    + " post-processor needs it, inject it there with @Lazy",
-                CacheSettings.SWITCH,
-                name);
-          }
-        });
+    managers.forEach((name, manager) -> {
+      if (!isWrapped(manager) && !(manager instanceof ScopedObject)) {
+        LOG.log(
+            Level.WARNING,
+            "{0} has no effect on the bean {1}, which was created before the starter; if a"
+                + " post-processor needs it, inject it there with @Lazy",
+            CacheSettings.SWITCH,
+            name);
+      }
+    });
     if (wrapThoseOfResolvers() == 0 && managers.isEmpty()) {
       LOG.log(
           Level.WARNING,

@@ -135,12 +135,11 @@ final class CacheView implements Cache {
               loaded.set(true);
               return loader.get();
             })
-        .whenComplete(
-            (value, failure) -> {
-              if (loaded.get()) {
-                filled(key, since);
-              }
-            });
+        .whenComplete((value, failure) -> {
+          if (loaded.get()) {
+            filled(key, since);
+          }
+        });
   }
 
   @Override
@@ -183,14 +182,12 @@ final class CacheView implements Cache {
 
   /** A program's own {@code put} after a miss may just as well have changed the source. */
   private static boolean isPutBySpring() {
-    return STACK.walk(
-        frames ->
-            frames
-                .limit(CALLER_FRAMES)
-                .anyMatch(
-                    frame ->
-                        frame.getDeclaringClass() == AbstractCacheInvoker.class
-                            && frame.getMethodName().equals("doPut")));
+    return STACK.walk(frames ->
+        frames
+            .limit(CALLER_FRAMES)
+            .anyMatch(frame ->
+                frame.getDeclaringClass() == AbstractCacheInvoker.class
+                    && frame.getMethodName().equals("doPut")));
   }
 
   /** Returns the time whose state a read that begins at {@code time} sees at least. */
@@ -205,12 +202,11 @@ final class CacheView implements Cache {
       store(key, value, since);
       return;
     }
-    transaction.afterEnd(
-        outcome -> {
-          if (outcome == Outcome.COMMITTED) {
-            store(key, value, since);
-          }
-        });
+    transaction.afterEnd(outcome -> {
+      if (outcome == Outcome.COMMITTED) {
+        store(key, value, since);
+      }
+    });
   }
 
   private void update(Object key, @Nullable Object value, long since) {

@@ -135,16 +135,15 @@ public final class EvictionTopic implements AutoCloseable {
         opened
             .topic()
             .publish(notice)
-            .whenComplete(
-                (receipt, failure) -> {
-                  if (failure != null && !warnedOfLoss.getAndSet(true)) {
-                    LOG.log(
-                        Level.WARNING,
-                        "an eviction from the cache {0} does not reach the other instances: {1}",
-                        notice.cache(),
-                        failure.getMessage());
-                  }
-                });
+            .whenComplete((receipt, failure) -> {
+              if (failure != null && !warnedOfLoss.getAndSet(true)) {
+                LOG.log(
+                    Level.WARNING,
+                    "an eviction from the cache {0} does not reach the other instances: {1}",
+                    notice.cache(),
+                    failure.getMessage());
+              }
+            });
   }
 
   /** Tells the others that they can keep their caches when this instance leaves. */

@@ -29,19 +29,18 @@ public final class ProbeGroups {
   public static Object extend(
       Object groups, Function<String, @Nullable Object> byName, Environment environment) {
     IdentityHashMap<Object, Object> larger = new IdentityHashMap<>();
-    NodeHealth.GROUPS.forEach(
-        (name, more) -> {
-          Object group = byName.apply(name);
-          Set<String> excluded =
-              Binder.get(environment)
-                  .bind(
-                      "management.endpoint.health.group." + name + ".exclude",
-                      Bindable.setOf(String.class))
-                  .orElseGet(Set::of);
-          if (group != null && !excluded.contains("*")) {
-            larger.put(group, withMembers(group, more, excluded));
-          }
-        });
+    NodeHealth.GROUPS.forEach((name, more) -> {
+      Object group = byName.apply(name);
+      Set<String> excluded =
+          Binder.get(environment)
+              .bind(
+                  "management.endpoint.health.group." + name + ".exclude",
+                  Bindable.setOf(String.class))
+              .orElseGet(Set::of);
+      if (group != null && !excluded.contains("*")) {
+        larger.put(group, withMembers(group, more, excluded));
+      }
+    });
     return larger.isEmpty() ? groups : proxy(groups, call -> replace(call.proceed(), larger));
   }
 

@@ -115,14 +115,13 @@ public final class CommanderOnlyPostProcessor
 
   /** Spring does not tell a method who calls it. Other callers expect it to run now or never. */
   private static boolean isCalledByScheduler() {
-    return STACK.walk(
-        frames ->
-            frames
-                .<Class<?>>map(StackWalker.StackFrame::getDeclaringClass)
-                .dropWhile(CommanderOnlyPostProcessor::isPartOfProxy)
-                .findFirst()
-                .filter(ScheduledMethodRunnable.class::equals)
-                .isPresent());
+    return STACK.walk(frames ->
+        frames
+            .<Class<?>>map(StackWalker.StackFrame::getDeclaringClass)
+            .dropWhile(CommanderOnlyPostProcessor::isPartOfProxy)
+            .findFirst()
+            .filter(ScheduledMethodRunnable.class::equals)
+            .isPresent());
   }
 
   private static boolean isPartOfProxy(Class<?> type) {
@@ -179,15 +178,14 @@ public final class CommanderOnlyPostProcessor
   private void checkCalls(Class<?> type, Set<Method> jobs) {
     if (!checked.contains(type)) {
       UnguardedCalls.findFirst(type, jobs)
-          .ifPresent(
-              call -> {
-                throw refusal(
-                    type,
-                    call.to(),
-                    call.from()
-                        + " calls it on this, so it would run on every instance; put @CommanderOnly"
-                        + " on the caller, or move the job to another bean");
-              });
+          .ifPresent(call -> {
+            throw refusal(
+                type,
+                call.to(),
+                call.from()
+                    + " calls it on this, so it would run on every instance; put @CommanderOnly"
+                    + " on the caller, or move the job to another bean");
+          });
       checked.add(type);
     }
   }

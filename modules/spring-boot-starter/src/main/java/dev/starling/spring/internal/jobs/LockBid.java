@@ -77,16 +77,15 @@ final class LockBid {
     var unused =
         swarm
             .locks()
-            .thenAccept(
-                all -> {
-                  holder =
-                      all.stream()
-                          .filter(each -> each.name().equals(name))
-                          .map(HeldLock::node)
-                          .findAny()
-                          .orElse("");
-                  changed.run();
-                });
+            .thenAccept(all -> {
+              holder =
+                  all.stream()
+                      .filter(each -> each.name().equals(name))
+                      .map(HeldLock::node)
+                      .findAny()
+                      .orElse("");
+              changed.run();
+            });
   }
 
   /** Returns whether the first request has no answer yet. */

@@ -116,17 +116,16 @@ final class ScheduledJob implements SchedulingAwareRunnable {
   }
 
   private void attempt(Run run) throws Exception {
-    gate.call(
-        () -> {
-          // A deputy's claim would block the scheduler until the election is over.
-          if (isStopping.getAsBoolean()
-              || (run.due != null && swarm.topology().commander().isEmpty())) {
-            return null;
-          }
-          waiting.compareAndSet(run, null);
-          boolean isClaimed = run.due == null || claim(run, run.due);
-          return isClaimed && CommanderGate.term().isCurrent() ? run.work.call() : null;
-        });
+    gate.call(() -> {
+      // A deputy's claim would block the scheduler until the election is over.
+      if (isStopping.getAsBoolean()
+          || (run.due != null && swarm.topology().commander().isEmpty())) {
+        return null;
+      }
+      waiting.compareAndSet(run, null);
+      boolean isClaimed = run.due == null || claim(run, run.due);
+      return isClaimed && CommanderGate.term().isCurrent() ? run.work.call() : null;
+    });
   }
 
   /** Returns whether no other instance has started this run or will start it. */

@@ -52,12 +52,11 @@ final class TwinJobs {
     var unused =
         swarm
             .locks()
-            .thenAccept(
-                locks ->
-                    locks.stream()
-                        .filter(this::isOfUnknownJob)
-                        .findAny()
-                        .ifPresent(lock -> warn(running, lock.node() + " runs a job")));
+            .thenAccept(locks ->
+                locks.stream()
+                    .filter(this::isOfUnknownJob)
+                    .findAny()
+                    .ifPresent(lock -> warn(running, lock.node() + " runs a job")));
   }
 
   private boolean isKnown(int hash) {

@@ -108,11 +108,9 @@ public final class KeyExpression {
   boolean isSameAs(KeyExpression caller, ThisFlow.Found call) {
     return expression.getExpressionString().equals(caller.expression.getExpressionString())
         && parameters.entrySet().stream()
-            .allMatch(
-                each ->
-                    call.passes(
-                        Objects.requireNonNull(caller.parameters.get(each.getKey())),
-                        each.getValue()));
+            .allMatch(each ->
+                call.passes(
+                    Objects.requireNonNull(caller.parameters.get(each.getKey())), each.getValue()));
   }
 
   /** Returns the name of the lock for a call; see {@link KeyNames#ofLock}. */

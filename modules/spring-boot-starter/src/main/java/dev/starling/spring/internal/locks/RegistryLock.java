@@ -115,12 +115,11 @@ public class RegistryLock implements Lock {
     Subscription watch =
         swarm
             .topology()
-            .watchCommander(
-                commander -> {
-                  if (commander.isEmpty()) {
-                    interrupter.interrupt();
-                  }
-                });
+            .watchCommander(commander -> {
+              if (commander.isEmpty()) {
+                interrupter.interrupt();
+              }
+            });
     try {
       return named.asLock().tryLock(0, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {

@@ -86,11 +86,8 @@ public record SchedulerCheck(ConfigurableListableBeanFactory beans)
     return AnnotatedElementUtils.findMergedRepeatableAnnotations(
             method, Scheduled.class, Schedules.class)
         .stream()
-        .anyMatch(
-            each ->
-                each.scheduler().isEmpty()
-                    && (!onlyDelays
-                        || each.fixedDelay() >= 0
-                        || !each.fixedDelayString().isEmpty()));
+        .anyMatch(each ->
+            each.scheduler().isEmpty()
+                && (!onlyDelays || each.fixedDelay() >= 0 || !each.fixedDelayString().isEmpty()));
   }
 }

@@ -248,10 +248,9 @@ public final class SwarmLockPostProcessor extends AbstractBeanFactoryAwareAdvisi
   private static Duration duration(String text) {
     return TypedValues.duration(text.matches("\\d+") ? text + "ms" : text)
         .filter(time -> !time.isNegative() && time.compareTo(LONGEST_WAIT) <= 0)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "waitFor is '%s'; accepted: 0s to 366d, such as 5s".formatted(text)));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "waitFor is '%s'; accepted: 0s to 366d, such as 5s".formatted(text)));
   }
 
   private static IllegalStateException refusal(

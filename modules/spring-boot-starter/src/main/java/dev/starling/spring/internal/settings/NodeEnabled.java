@@ -41,10 +41,9 @@ public final class NodeEnabled implements Condition {
     return value.isEmpty()
         ? ifEmpty
         : TypedValues.flag(value)
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        name + ": '" + value + "' is not usable; accepted: true or false"));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    name + ": '" + value + "' is not usable; accepted: true or false"));
   }
 
   /** Whether the {@code SoloNode} is a bean. */

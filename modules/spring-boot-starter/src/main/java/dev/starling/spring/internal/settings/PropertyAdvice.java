@@ -58,11 +58,10 @@ public final class PropertyAdvice implements UnaryOperator<String> {
       reworded = reworded.replace(phrase.getKey(), phrase.getValue());
     }
     return FLAG.matcher(reworded)
-        .replaceAll(
-            flag -> {
-              String name = property(flag.group(1));
-              return name.isEmpty() ? "$0" : name + (flag.group(2) == null ? "" : "=");
-            });
+        .replaceAll(flag -> {
+          String name = property(flag.group(1));
+          return name.isEmpty() ? "$0" : name + (flag.group(2) == null ? "" : "=");
+        });
   }
 
   /** Returns the property for an option of the command line; empty if there is none. */

@@ -15,9 +15,8 @@ public final class StartingThread {
             SpringApplication.class.getName() + ".run",
             AbstractApplicationContext.class.getName() + ".refresh");
     return StackWalker.getInstance()
-        .walk(
-            all ->
-                all.anyMatch(
-                    each -> starters.contains(each.getClassName() + "." + each.getMethodName())));
+        .walk(all ->
+            all.anyMatch(
+                each -> starters.contains(each.getClassName() + "." + each.getMethodName())));
   }
 }

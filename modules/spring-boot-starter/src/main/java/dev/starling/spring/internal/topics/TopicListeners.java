@@ -115,12 +115,11 @@ public final class TopicListeners extends MethodLifecycle<TopicListener> {
     Receiver receiver =
         new Receiver(
             topic, method, forGaps.contains(method) ? List.of(method) : forGaps, !seesGaps, calls);
-    return node.subscribe(
-        swarm -> {
-          subscribed = swarm;
-          StandingListener<TopicEvent<?>> listener = receiver::receive;
-          return swarm.topic(topic, codec(method)).listen(listener);
-        });
+    return node.subscribe(swarm -> {
+      subscribed = swarm;
+      StandingListener<TopicEvent<?>> listener = receiver::receive;
+      return swarm.topic(topic, codec(method)).listen(listener);
+    });
   }
 
   private static boolean takes(BeanMethod<TopicListener> method, Class<?> type) {

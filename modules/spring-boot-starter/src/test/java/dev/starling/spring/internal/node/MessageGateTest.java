@@ -33,11 +33,10 @@ class MessageGateTest {
       gate.postProcessBeforeInitialization(swarm, "swarm");
       swarm.outbox().send(SELF, Value.of(7), Duration.ofDays(1)).toCompletableFuture().join();
       swarm.comms().onMessage(message -> {});
-      gate.beginRunners(
-          (delay, task) -> {
-            seconds.add(delay.toSeconds());
-            timers.add(task);
-          });
+      gate.beginRunners((delay, task) -> {
+        seconds.add(delay.toSeconds());
+        timers.add(task);
+      });
       assertEquals(List.of(5L), seconds);
 
       swarm.comms().onMessage(message -> {});

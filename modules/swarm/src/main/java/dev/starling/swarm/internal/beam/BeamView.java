@@ -147,10 +147,9 @@ public final class BeamView implements Beam {
 
   private <T> CompletionStage<T> result(String what, CompletionStage<T> stage) {
     return OffloadedFuture.of(
-        stage.exceptionally(
-            error -> {
-              throw BeamErrors.failure(what, error);
-            }),
+        stage.exceptionally(error -> {
+          throw BeamErrors.failure(what, error);
+        }),
         executor);
   }
 
@@ -226,11 +225,10 @@ public final class BeamView implements Beam {
     Receiver receiver = receivers.open(group, handler, missed);
     LocalProcess process = node.spawn(receiver);
     groups.join(name, process);
-    return receivers.subscriptions.add(
-        () -> {
-          groups.leave(name, process);
-          end(process, receiver);
-        });
+    return receivers.subscriptions.add(() -> {
+      groups.leave(name, process);
+      end(process, receiver);
+    });
   }
 
   private static void end(LocalProcess process, Receiver receiver) {

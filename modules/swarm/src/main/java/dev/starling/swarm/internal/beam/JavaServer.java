@@ -48,12 +48,11 @@ final class JavaServer implements GenServer {
   BeamServer.Running start(ErlNode node) {
     LocalProcess process = node.spawn(this);
     Subscription open =
-        receivers.subscriptions.add(
-            () -> {
-              receiver.close();
-              process.unregister(name);
-              process.exit(Atom.of("normal"));
-            });
+        receivers.subscriptions.add(() -> {
+          receiver.close();
+          process.unregister(name);
+          process.exit(Atom.of("normal"));
+        });
     BeamServer.Running running =
         new BeamServer.Running() {
           @Override
@@ -104,11 +103,10 @@ final class JavaServer implements GenServer {
             server
                 .handleCall(OpaqueTerms.fromPid(from.pid()), value)
                 .thenAccept(reply -> from.reply(ValueCodec.toMessage(reply)))
-                .exceptionally(
-                    error -> {
-                      failed.accept(error);
-                      return null;
-                    }),
+                .exceptionally(error -> {
+                  failed.accept(error);
+                  return null;
+                }),
         failed);
   }
 
@@ -131,11 +129,10 @@ final class JavaServer implements GenServer {
   @Override
   public void terminated(LocalProcess self, Term reason) {
     Receivers.logIfKilled("the server " + name, reason);
-    receiver.afterwards(
-        () -> {
-          run(reason, server::terminated, this::log);
-          receiver.close();
-        });
+    receiver.afterwards(() -> {
+      run(reason, server::terminated, this::log);
+      receiver.close();
+    });
   }
 
   private void enqueue(Term message, Consumer<Value> handler, Consumer<Throwable> failed) {

@@ -274,11 +274,10 @@ public final class LockRequests implements ProcessHandler {
     }
     return lease
         .extendAsync(Duration.ZERO, maximum)
-        .<Term>thenApply(
-            extended ->
-                extended
-                    ? TupleTerm.of(Atom.OK, IntegerTerm.of(lease.remaining().toMillis()))
-                    : TupleTerm.of(ERROR, BinaryTerm.utf8("the lease has ended")))
+        .<Term>thenApply(extended ->
+            extended
+                ? TupleTerm.of(Atom.OK, IntegerTerm.of(lease.remaining().toMillis()))
+                : TupleTerm.of(ERROR, BinaryTerm.utf8("the lease has ended")))
         .exceptionally(LockRequests::error);
   }
 

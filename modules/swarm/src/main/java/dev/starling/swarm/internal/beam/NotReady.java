@@ -79,11 +79,10 @@ public final class NotReady {
       // Reads, and the release of a lock, still work.
       return CompletableFuture.completedFuture(args)
           .thenCompose(same -> handle(name, handler, same))
-          .exceptionallyCompose(
-              failure ->
-                  failure.getCause() instanceof SwarmException
-                      ? CompletableFuture.completedFuture(LEAVING)
-                      : CompletableFuture.failedFuture(failure));
+          .exceptionallyCompose(failure ->
+              failure.getCause() instanceof SwarmException
+                  ? CompletableFuture.completedFuture(LEAVING)
+                  : CompletableFuture.failedFuture(failure));
     };
   }
 

@@ -113,10 +113,9 @@ final class PhoenixPresence implements Presence {
     return OffloadedFuture.of(
         rpc(module, "list", BinaryTerm.utf8(topic))
             .thenApply(all -> Presences.byKey(Presences.parse(ValueCodec.fromMessage(all))))
-            .exceptionally(
-                error -> {
-                  throw BeamErrors.failure(module + " on " + source, error);
-                }),
+            .exceptionally(error -> {
+              throw BeamErrors.failure(module + " on " + source, error);
+            }),
         executor);
   }
 
@@ -169,15 +168,14 @@ final class PhoenixPresence implements Presence {
               TupleTerm.of(Atom.of("topic"), BinaryTerm.utf8(topic)));
       var unused =
           rpc("Elixir.Code", "eval_string", BinaryTerm.utf8(RELAY), variables)
-              .whenComplete(
-                  (result, error) -> {
-                    if (result instanceof TupleTerm pair && pair.get(0) instanceof Pid relay) {
-                      self.monitor(relay);
-                      self.send(relay, Atom.of("start"));
-                    } else {
-                      retry(self, error);
-                    }
-                  });
+              .whenComplete((result, error) -> {
+                if (result instanceof TupleTerm pair && pair.get(0) instanceof Pid relay) {
+                  self.monitor(relay);
+                  self.send(relay, Atom.of("start"));
+                } else {
+                  retry(self, error);
+                }
+              });
     }
 
     @Override

@@ -58,14 +58,13 @@ final class Presences {
     List<Entry> entries = new ArrayList<>();
     grouped
         .asMap(Value.class)
-        .forEach(
-            (key, all) -> {
-              for (Value meta : all.get("metas").asList(Value.class)) {
-                // The callback fetch/2 of the application can remove the reference.
-                String ref = RecordForm.of(meta.find("phx_ref").orElse(meta));
-                entries.add(new Entry(key, ref, meta));
-              }
-            });
+        .forEach((key, all) -> {
+          for (Value meta : all.get("metas").asList(Value.class)) {
+            // The callback fetch/2 of the application can remove the reference.
+            String ref = RecordForm.of(meta.find("phx_ref").orElse(meta));
+            entries.add(new Entry(key, ref, meta));
+          }
+        });
     return entries;
   }
 

@@ -91,11 +91,10 @@ public record RequestArguments(
     boolean isText =
         term instanceof BinaryTerm || (term instanceof ListTerm list && list.isBytes());
     return TypedValues.duration(isText ? Terms.text(term) : "")
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "expected milliseconds as an integer, or text such as \"5s\", got "
-                        + Terms.toErlang(term, 100)));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "expected milliseconds as an integer, or text such as \"5s\", got "
+                    + Terms.toErlang(term, 100)));
   }
 
   /** Returns the constant of an enum that is written as an atom or text, in any case. */

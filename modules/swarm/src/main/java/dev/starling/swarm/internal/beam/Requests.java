@@ -168,10 +168,9 @@ public final class Requests {
 
   /** Lets other nodes call each request as a function of {@code module}. */
   public void registerFunctions(ErlNode node, String module) {
-    entries.forEach(
-        (signature, entry) ->
-            node.registerAsyncFunction(
-                module, signature.name, signature.arity, call -> handle(entry, call, 0)));
+    entries.forEach((signature, entry) ->
+        node.registerAsyncFunction(
+            module, signature.name, signature.arity, call -> handle(entry, call, 0)));
   }
 
   /**
@@ -180,13 +179,12 @@ public final class Requests {
    */
   public void registerClientFunctions(ErlNode node, String module) {
     registerFunctions(node, module);
-    entries.forEach(
-        (signature, entry) -> {
-          if (!entries.containsKey(new Signature(signature.name, signature.arity + 1))) {
-            node.registerAsyncFunction(
-                module, signature.name, signature.arity + 1, call -> handle(entry, call, 1));
-          }
-        });
+    entries.forEach((signature, entry) -> {
+      if (!entries.containsKey(new Signature(signature.name, signature.arity + 1))) {
+        node.registerAsyncFunction(
+            module, signature.name, signature.arity + 1, call -> handle(entry, call, 1));
+      }
+    });
   }
 
   private CompletionStage<Term> handle(Entry entry, RemoteCall call, int ignored) {

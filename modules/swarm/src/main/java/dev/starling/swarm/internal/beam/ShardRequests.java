@@ -101,15 +101,14 @@ public final class ShardRequests implements ProcessHandler {
   private static Term groups(List<ShardGroup> groups) {
     return new ListTerm(
         groups.stream()
-            .<Term>map(
-                group ->
-                    MapTerm.of(
-                        Atom.of("name"),
-                        BinaryTerm.utf8(group.name()),
-                        Atom.of("count"),
-                        IntegerTerm.of(group.count()),
-                        Atom.of("participants"),
-                        MapRequests.toTerm(group.participants(), Atom::of, ShardRequests::numbers)))
+            .<Term>map(group ->
+                MapTerm.of(
+                    Atom.of("name"),
+                    BinaryTerm.utf8(group.name()),
+                    Atom.of("count"),
+                    IntegerTerm.of(group.count()),
+                    Atom.of("participants"),
+                    MapRequests.toTerm(group.participants(), Atom::of, ShardRequests::numbers)))
             .toList());
   }
 
@@ -143,11 +142,10 @@ public final class ShardRequests implements ProcessHandler {
       throw args.wrong(1, participant.count + " for as long as this process takes part");
     }
     CompletableFuture<Term> answer = new CompletableFuture<>();
-    loop.input(
-        (core, now) -> {
-          Term term = participant.renew(core, now, running);
-          loop.afterInput(() -> answer.complete(term));
-        });
+    loop.input((core, now) -> {
+      Term term = participant.renew(core, now, running);
+      loop.afterInput(() -> answer.complete(term));
+    });
     return answer;
   }
 
@@ -251,33 +249,30 @@ public final class ShardRequests implements ProcessHandler {
       boolean differs = !next.owned().equals(ownership.owned());
       followLeases(next);
       ownership = next;
-      loop.afterInput(
-          () -> {
-            if (differs && equals(participants.get(key))) {
-              Term event = TupleTerm.of(Atom.of("shards"), BinaryTerm.utf8(key.name));
-              process.send(key.pid, StarlingRequests.event(event));
-            }
-            loop.input(this::leaveIfSilent);
-          });
+      loop.afterInput(() -> {
+        if (differs && equals(participants.get(key))) {
+          Term event = TupleTerm.of(Atom.of("shards"), BinaryTerm.utf8(key.name));
+          process.send(key.pid, StarlingRequests.event(event));
+        }
+        loop.input(this::leaveIfSilent);
+      });
     }
 
     private void followLeases(Ownership next) {
       Map<Integer, Token> before = running(ownership);
       Map<Integer, Token> after = running(next);
-      before.forEach(
-          (shard, token) -> {
-            if (!token.equals(after.get(shard))) {
-              guarded.end(GuardedRequests.Id.ofShard(key.pid, key.name, shard, token));
-            }
-          });
+      before.forEach((shard, token) -> {
+        if (!token.equals(after.get(shard))) {
+          guarded.end(GuardedRequests.Id.ofShard(key.pid, key.name, shard, token));
+        }
+      });
       after.entrySet().removeAll(before.entrySet());
-      after.forEach(
-          (shard, token) -> {
-            WriteGuard writeGuard = next.writeGuards().get(shard);
-            guarded.begin(
-                GuardedRequests.Id.ofShard(key.pid, key.name, shard, token),
-                writeGuard == null ? null : new Guard(loop.shared(), writeGuard));
-          });
+      after.forEach((shard, token) -> {
+        WriteGuard writeGuard = next.writeGuards().get(shard);
+        guarded.begin(
+            GuardedRequests.Id.ofShard(key.pid, key.name, shard, token),
+            writeGuard == null ? null : new Guard(loop.shared(), writeGuard));
+      });
       if (!after.isEmpty()) {
         loop.afterInput(loop.shared()::dropSucceeded);
       }

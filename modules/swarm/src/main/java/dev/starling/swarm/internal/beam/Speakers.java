@@ -4,8 +4,8 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.Value;
 import dev.starling.core.problem.ProblemCause;
-import java.util.concurrent.CompletableFuture;
 import dev.starling.swarm.Dispatch;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,18 +35,17 @@ public final class Speakers {
     CompletableFuture<SendOutcome> completion = new CompletableFuture<>();
     swarm
         .loop()
-        .input(
-            (core, now) -> {
-              SendOutcome first =
-                  core.comms()
-                      .receiveFrom(
-                          now,
-                          caller,
-                          body,
-                          priority,
-                          last -> swarm.loop().afterInput(() -> completion.complete(last)));
-              swarm.loop().afterInput(() -> outcome.complete(first));
-            });
+        .input((core, now) -> {
+          SendOutcome first =
+              core.comms()
+                  .receiveFrom(
+                      now,
+                      caller,
+                      body,
+                      priority,
+                      last -> swarm.loop().afterInput(() -> completion.complete(last)));
+          swarm.loop().afterInput(() -> outcome.complete(first));
+        });
     return new Dispatch(outcome, completion);
   }
 

@@ -1,6 +1,5 @@
 package dev.starling.swarm.internal.beam;
 
-import dev.starling.swarm.Dispatch;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.OverlaySnapshot;
@@ -18,6 +17,7 @@ import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.Terms;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.Comms;
+import dev.starling.swarm.Dispatch;
 import dev.starling.swarm.Overlay;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.TopicSubscription;
@@ -116,12 +116,11 @@ public final class StarlingRequests {
 
   private static Term all(OverlaySnapshot snapshot, OverlayKind kind) {
     Map<Term, Term> entries = new TreeMap<>(Terms.KEY_ORDER);
-    snapshot.forEach(
-        (key, value) -> {
-          if (key.kind() == kind) {
-            entries.put(BinaryTerm.utf8(key.id()), ValueCodec.toTerm(value));
-          }
-        });
+    snapshot.forEach((key, value) -> {
+      if (key.kind() == kind) {
+        entries.put(BinaryTerm.utf8(key.id()), ValueCodec.toTerm(value));
+      }
+    });
     return new MapTerm(entries);
   }
 
@@ -302,13 +301,12 @@ public final class StarlingRequests {
                 listener);
     swarm
         .loop()
-        .input(
-            (core, now) -> {
-              for (SwarmEvent.MessageReceived message : core.comms().unhandled()) {
-                swarm.events().emitTo(events, message);
-                backlog.add(message.number());
-              }
-            });
+        .input((core, now) -> {
+          for (SwarmEvent.MessageReceived message : core.comms().unhandled()) {
+            swarm.events().emitTo(events, message);
+            backlog.add(message.number());
+          }
+        });
     Subscription handler = ((ClientInbox.Source) swarm.comms()).confirmForSubscriber();
     return () -> {
       handler.close();

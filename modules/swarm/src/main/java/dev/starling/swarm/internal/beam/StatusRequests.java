@@ -61,11 +61,10 @@ public final class StatusRequests {
 
   private CompletionStage<Term> ask(BiFunction<SwarmCore, Now, Term> question) {
     CompletableFuture<Term> answer = new CompletableFuture<>();
-    loop.input(
-        (core, now) -> {
-          Term term = question.apply(core, now);
-          loop.afterInput(() -> answer.complete(term));
-        });
+    loop.input((core, now) -> {
+      Term term = question.apply(core, now);
+      loop.afterInput(() -> answer.complete(term));
+    });
     return answer;
   }
 

@@ -58,13 +58,12 @@ public final class Subscribers implements ProcessHandler {
       throw new IllegalStateException("this node has " + MAX + " subscribers, the maximum");
     }
     Subscription subscription =
-        source.apply(
-            event -> {
-              Term message = format.apply(event);
-              if (message != null) {
-                sender.send(pid, message);
-              }
-            });
+        source.apply(event -> {
+          Term message = format.apply(event);
+          if (message != null) {
+            sender.send(pid, message);
+          }
+        });
     Reference monitor = sender.monitor(pid);
     byKey.put(key, new Subscriber(monitor, subscription));
     byMonitor.put(monitor, key);

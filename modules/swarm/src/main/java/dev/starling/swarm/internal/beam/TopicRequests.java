@@ -87,17 +87,15 @@ record TopicRequests(LocalSwarm swarm, Executor reads) {
     return swarm
         .topics()
         .topic(name, VALUES)
-        .listen(
-            event -> {
-              if (event instanceof TopicEvent.Message<Value> message) {
-                Term value = ValueCodec.toTerm(message.value());
-                Term content = TupleTerm.of(TOPIC, given, Atom.of(message.from()), value);
-                events.accept(withVia ? Via.wrap(message.via(), content) : content);
-              } else if (event instanceof TopicEvent.Missed<Value> missed) {
-                Term count =
-                    missed.count() == 0 ? Atom.of("unknown") : IntegerTerm.of(missed.count());
-                events.accept(TupleTerm.of(Atom.of("missed"), TupleTerm.of(TOPIC, given), count));
-              }
-            });
+        .listen(event -> {
+          if (event instanceof TopicEvent.Message<Value> message) {
+            Term value = ValueCodec.toTerm(message.value());
+            Term content = TupleTerm.of(TOPIC, given, Atom.of(message.from()), value);
+            events.accept(withVia ? Via.wrap(message.via(), content) : content);
+          } else if (event instanceof TopicEvent.Missed<Value> missed) {
+            Term count = missed.count() == 0 ? Atom.of("unknown") : IntegerTerm.of(missed.count());
+            events.accept(TupleTerm.of(Atom.of("missed"), TupleTerm.of(TOPIC, given), count));
+          }
+        });
   }
 }

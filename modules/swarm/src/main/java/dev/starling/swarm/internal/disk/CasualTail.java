@@ -102,13 +102,12 @@ final class CasualTail {
   private void mark(long from) throws JournalException {
     markedOffset = files.logBytes();
     List<Term> writers = new ArrayList<>();
-    counters.forEach(
-        (writer, counter) ->
-            writers.add(
-                TupleTerm.of(
-                    BinaryTerm.utf8(writer.node()),
-                    IntegerTerm.of(writer.incarnation()),
-                    IntegerTerm.of(counter))));
+    counters.forEach((writer, counter) ->
+        writers.add(
+            TupleTerm.of(
+                BinaryTerm.utf8(writer.node()),
+                IntegerTerm.of(writer.incarnation()),
+                IntegerTerm.of(counter))));
     Term mark = TupleTerm.of(CASUAL, VERSION, IntegerTerm.of(from), new ListTerm(writers));
     files.append(records.bytes(TupleTerm.of(VoteRecords.ALIVE, mark)));
   }

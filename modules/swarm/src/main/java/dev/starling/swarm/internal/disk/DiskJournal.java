@@ -413,13 +413,12 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
       LOG.log(Level.INFO, "the data directory is writable again; writes are accepted");
     }
     boolean ask = checkpointDue;
-    notifyCore(
-        (core, now) -> {
-          core.storage().handleStored(now, number);
-          if (ask) {
-            core.storage().handleCheckpointDue();
-          }
-        });
+    notifyCore((core, now) -> {
+      core.storage().handleStored(now, number);
+      if (ask) {
+        core.storage().handleCheckpointDue();
+      }
+    });
   }
 
   /** Returns true earlier if disk space is low, while a snapshot still fits beside the log. */
@@ -464,13 +463,12 @@ public final class DiskJournal implements StateJournal, AutoCloseable {
           "the data directory is not writable: {0}; writes on this node are rejected until it is",
           why);
     }
-    notifyCore(
-        (core, now) -> {
-          synchronized (lock) {
-            broken = false;
-          }
-          core.storage().handleFailed(now, why);
-        });
+    notifyCore((core, now) -> {
+      synchronized (lock) {
+        broken = false;
+      }
+      core.storage().handleFailed(now, why);
+    });
   }
 
   private void notifyCore(BiConsumer<SwarmCore, Now> input) {

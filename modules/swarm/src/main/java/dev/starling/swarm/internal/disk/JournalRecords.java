@@ -229,26 +229,24 @@ public final class JournalRecords {
     Map<Replica, Long> counters = new HashMap<>();
     vector
         .toMap()
-        .forEach(
-            (replica, counter) -> {
-              counters.put(replica, counter);
-              if (counters.size() == MAX_REPLICAS_PER_RECORD) {
-                parts.add(VersionVector.of(counters));
-                counters.clear();
-              }
-            });
+        .forEach((replica, counter) -> {
+          counters.put(replica, counter);
+          if (counters.size() == MAX_REPLICAS_PER_RECORD) {
+            parts.add(VersionVector.of(counters));
+            counters.clear();
+          }
+        });
     parts.add(VersionVector.of(counters));
     Map<String, Long> retired = new HashMap<>();
     vector
         .retired()
-        .forEach(
-            (node, incarnation) -> {
-              retired.put(node, incarnation);
-              if (retired.size() == MAX_REPLICAS_PER_RECORD) {
-                parts.add(VersionVector.of(Map.of(), retired));
-                retired.clear();
-              }
-            });
+        .forEach((node, incarnation) -> {
+          retired.put(node, incarnation);
+          if (retired.size() == MAX_REPLICAS_PER_RECORD) {
+            parts.add(VersionVector.of(Map.of(), retired));
+            retired.clear();
+          }
+        });
     parts.add(VersionVector.of(Map.of(), retired));
     return parts;
   }

@@ -116,10 +116,9 @@ public final class MoveRecords {
   public static Optional<UnsentMessage> message(byte[] record) {
     try {
       return Optional.ofNullable(content(OutboxCodec.toTerm(record), UNSENT, 5))
-          .map(
-              it ->
-                  new UnsentMessage(
-                      text(it.get(2)), text(it.get(3)), ValueCodec.fromExactTerm(it.get(4))));
+          .map(it ->
+              new UnsentMessage(
+                  text(it.get(2)), text(it.get(3)), ValueCodec.fromExactTerm(it.get(4))));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }

@@ -109,10 +109,8 @@ final class SetAsideNotice {
     String end = lostEnd;
     if (end != null) {
       lostEnd = null;
-      inputs.accept(
-          (core, now) ->
-              core.problems()
-                  .occurred(now, ProblemCause.DISK_SET_ASIDE, "the end of the log", 1, end));
+      inputs.accept((core, now) ->
+          core.problems().occurred(now, ProblemCause.DISK_SET_ASIDE, "the end of the log", 1, end));
     }
     List<String> texts = new ArrayList<>();
     if (!untraced.isEmpty()) {
@@ -160,10 +158,8 @@ final class SetAsideNotice {
     }
     reported = text;
     if (!text.isEmpty()) {
-      inputs.accept(
-          (core, now) ->
-              core.problems()
-                  .report(now.epochMillis(), ProblemCause.DISK_SET_ASIDE, SUBJECT, text));
+      inputs.accept((core, now) ->
+          core.problems().report(now.epochMillis(), ProblemCause.DISK_SET_ASIDE, SUBJECT, text));
     } else {
       inputs.accept((core, now) -> core.problems().solved(ProblemCause.DISK_SET_ASIDE, SUBJECT));
     }

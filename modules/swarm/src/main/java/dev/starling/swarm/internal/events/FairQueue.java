@@ -331,12 +331,11 @@ public final class FairQueue<T extends FairQueue.Item> {
 
   /** Adds the senders that flood this queue to a set. */
   public void addFlooders(long nowNanos, Set<String> flooders) {
-    lines.forEach(
-        (from, line) -> {
-          if (line.ownMessages >= FLOOD_MESSAGES && waitsLong(line, nowNanos)) {
-            flooders.add(from);
-          }
-        });
+    lines.forEach((from, line) -> {
+      if (line.ownMessages >= FLOOD_MESSAGES && waitsLong(line, nowNanos)) {
+        flooders.add(from);
+      }
+    });
   }
 
   public int messages() {

@@ -75,11 +75,10 @@ public final class ProblemLog {
 
   private static boolean contains(List<Problem> problems, Problem wanted) {
     return problems.stream()
-        .anyMatch(
-            problem ->
-                problem.kind() == wanted.kind()
-                    && problem.code().equals(wanted.code())
-                    && problem.about().equals(wanted.about()));
+        .anyMatch(problem ->
+            problem.kind() == wanted.kind()
+                && problem.code().equals(wanted.code())
+                && problem.about().equals(wanted.about()));
   }
 
   private void write(Problem problem, Level level, String format) {

@@ -53,10 +53,9 @@ public abstract class SerialRunner<T> {
     return thread == null
         && System.nanoTime() - sinceNanos > START_NANOS
         && Stream.of(Thread.currentThread().getStackTrace())
-            .anyMatch(
-                frame ->
-                    frame.getClassName().equals(SerialRunner.class.getName())
-                        && frame.getMethodName().equals("run"));
+            .anyMatch(frame ->
+                frame.getClassName().equals(SerialRunner.class.getName())
+                    && frame.getMethodName().equals("run"));
   }
 
   private synchronized boolean holds(BooleanSupplier condition) {

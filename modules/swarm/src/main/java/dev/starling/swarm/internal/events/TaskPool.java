@@ -60,11 +60,10 @@ final class TaskPool implements Executor {
       if (!loop.inEventLoop() || loop.isShuttingDown()) {
         wakeIfNeeded();
       } else if (wakeScheduled.compareAndSet(false, true)) {
-        loop.execute(
-            () -> {
-              wakeScheduled.set(false);
-              wakeIfNeeded();
-            });
+        loop.execute(() -> {
+          wakeScheduled.set(false);
+          wakeIfNeeded();
+        });
       }
     };
   }

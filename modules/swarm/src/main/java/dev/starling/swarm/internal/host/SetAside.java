@@ -41,12 +41,11 @@ public record SetAside(
     try {
       JournalRecords records = new JournalRecords();
       return dev.starling.journal.SetAsideFile.in(DirectoryStorage.at(dataDirectory)).stream()
-          .map(
-              each ->
-                  new SetAside(
-                      each.files(),
-                      each.isComplete(),
-                      records.values(each.records(), each.isComplete())))
+          .map(each ->
+              new SetAside(
+                  each.files(),
+                  each.isComplete(),
+                  records.values(each.records(), each.isComplete())))
           .toList();
     } catch (JournalException e) {
       throw new SwarmException("cannot read the data directory: " + e.getMessage(), e);

@@ -198,20 +198,18 @@ public final class Labels {
   }
 
   private void update(LabelKind kind, String name, @Nullable String value) {
-    snapshot.updateAndGet(
-        current -> {
-          LabelRecord own = current.own().with(kind, name, value);
-          return own.equals(current.own()) ? current : new LabelSnapshot(own, current.others());
-        });
+    snapshot.updateAndGet(current -> {
+      LabelRecord own = current.own().with(kind, name, value);
+      return own.equals(current.own()) ? current : new LabelSnapshot(own, current.others());
+    });
   }
 
   private void announce() {
     if (announcing.compareAndSet(false, true)) {
-      access.input(
-          (core, now) -> {
-            announcing.set(false);
-            announceNow(core, now);
-          });
+      access.input((core, now) -> {
+        announcing.set(false);
+        announceNow(core, now);
+      });
     }
   }
 
@@ -221,11 +219,10 @@ public final class Labels {
   }
 
   private void handleChanged(LabelSnapshot next) {
-    snapshot.updateAndGet(
-        current ->
-            current.own().version() > next.own().version()
-                ? new LabelSnapshot(current.own(), next.others())
-                : next);
+    snapshot.updateAndGet(current ->
+        current.own().version() > next.own().version()
+            ? new LabelSnapshot(current.own(), next.others())
+            : next);
     listeners.forEach(access::afterInput);
     Grants grants = ownGrants();
     if (grants != null && !grants.words().equals(granted)) {
@@ -236,15 +233,14 @@ public final class Labels {
 
   /** Only a new version carries the effect of new grants to nodes that have no rights file. */
   private void renew() {
-    snapshot.updateAndGet(
-        current -> {
-          LabelRecord own = current.own();
-          return own.labels().isEmpty()
-              ? current
-              : new LabelSnapshot(
-                  new LabelRecord(own.node(), own.creation(), own.version() + 1, own.labels()),
-                  current.others());
-        });
+    snapshot.updateAndGet(current -> {
+      LabelRecord own = current.own();
+      return own.labels().isEmpty()
+          ? current
+          : new LabelSnapshot(
+              new LabelRecord(own.node(), own.creation(), own.version() + 1, own.labels()),
+              current.others());
+    });
     announce();
   }
 }

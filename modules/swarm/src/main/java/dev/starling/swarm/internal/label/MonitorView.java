@@ -76,11 +76,10 @@ public final class MonitorView implements Monitor {
 
   @Override
   public CompletionStage<Void> forget(String node) {
-    return changes.apply(
-        (core, now, outcome) -> {
-          core.sessions().forget(now, node);
-          outcome.accept(null);
-        });
+    return changes.apply((core, now, outcome) -> {
+      core.sessions().forget(now, node);
+      outcome.accept(null);
+    });
   }
 
   @Override

@@ -60,11 +60,10 @@ public final class Tags {
     Runnable signal = events.coalescing(watch::update);
     Subscription changes = labels.listen(signal);
     signal.run();
-    return events.watches.add(
-        () -> {
-          watch.closed = true;
-          changes.close();
-        });
+    return events.watches.add(() -> {
+      watch.closed = true;
+      changes.close();
+    });
   }
 
   /** Compares snapshots, so a slow listener needs no queue and misses no lasting change. */

@@ -116,11 +116,10 @@ public final class Departure {
   /** Lets the protocols pass their last changes to the disks, for a node that is not closed. */
   public void exit() {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    loop.input(
-        (core, now) -> {
-          core.sessions().handleJvmExit(now);
-          loop.afterInput(() -> done.complete(true));
-        });
+    loop.input((core, now) -> {
+      core.sessions().handleJvmExit(now);
+      loop.afterInput(() -> done.complete(true));
+    });
     await(done, LAST_STEP_NANOS);
   }
 

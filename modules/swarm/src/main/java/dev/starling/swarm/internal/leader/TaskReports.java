@@ -52,9 +52,8 @@ final class TaskReports {
       }
     }
     next.problems()
-        .forEach(
-            (key, text) ->
-                core.problems().report(now.epochMillis(), key.cause(), key.subject(), text));
+        .forEach((key, text) ->
+            core.problems().report(now.epochMillis(), key.cause(), key.subject(), text));
     core.topology().handleJobs(now, next.jobs(), next.movable(), next.cannotRun());
     reported = next;
   }

@@ -104,28 +104,23 @@ public final class TopologyView implements Topology, JobBoard {
   @Override
   public CompletionStage<Void> resetVoters() {
     Requester requester = Requester.current();
-    return change(
-        (core, now, outcome) -> {
-          List<String> before =
-              core.topology().voters().seats().stream().map(Voters.Voter::node).toList();
-          core.topology().voterAdmin(now).reset(now);
-          requester.warn(
-              self,
-              "has reset the voters from "
-                  + before
-                  + " to itself alone. "
-                  + VoterAdmin.RESET_LOSES);
-          outcome.accept(null);
-        });
+    return change((core, now, outcome) -> {
+      List<String> before =
+          core.topology().voters().seats().stream().map(Voters.Voter::node).toList();
+      core.topology().voterAdmin(now).reset(now);
+      requester.warn(
+          self,
+          "has reset the voters from " + before + " to itself alone. " + VoterAdmin.RESET_LOSES);
+      outcome.accept(null);
+    });
   }
 
   @Override
   public CompletionStage<Void> promote(String node, Role role) {
-    return change(
-        (core, now, outcome) -> {
-          core.topology().promote(now, node, role);
-          outcome.accept(null);
-        });
+    return change((core, now, outcome) -> {
+      core.topology().promote(now, node, role);
+      outcome.accept(null);
+    });
   }
 
   private CompletionStage<Void> change(CoreChanges.Change change) {
@@ -184,14 +179,13 @@ public final class TopologyView implements Topology, JobBoard {
   }
 
   private void report(ProblemCause cause, String job, @Nullable String text) {
-    loop.input(
-        (core, now) -> {
-          if (text == null) {
-            core.problems().solved(cause, job);
-          } else {
-            core.problems().report(now.epochMillis(), cause, job, text);
-          }
-        });
+    loop.input((core, now) -> {
+      if (text == null) {
+        core.problems().solved(cause, job);
+      } else {
+        core.problems().report(now.epochMillis(), cause, job, text);
+      }
+    });
   }
 
   @Override
@@ -216,10 +210,8 @@ public final class TopologyView implements Topology, JobBoard {
         loop.shared().earlyReads().handleGrant();
       }
       loop.afterInput(loop.shared()::dropSucceeded);
-      loop.afterInput(
-          () ->
-              tasks.handleData(
-                  term, writeGuard == null ? null : new Guard(loop.shared(), writeGuard)));
+      loop.afterInput(() ->
+          tasks.handleData(term, writeGuard == null ? null : new Guard(loop.shared(), writeGuard)));
     }
 
     @Override
@@ -240,12 +232,10 @@ public final class TopologyView implements Topology, JobBoard {
                 listener.accept(latest);
               }
             });
-    loop.input(
-        (core, now) ->
-            events.emitTo(
-                subscription,
-                new SwarmEvent.CommanderChanged(
-                    now.epochMillis(), null, core.topology().commander())));
+    loop.input((core, now) ->
+        events.emitTo(
+            subscription,
+            new SwarmEvent.CommanderChanged(now.epochMillis(), null, core.topology().commander())));
     return subscription;
   }
 

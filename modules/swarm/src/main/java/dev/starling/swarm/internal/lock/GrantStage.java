@@ -97,11 +97,10 @@ final class GrantStage<T extends @Nullable Object> extends ReceivingFuture<T> {
         ended
             .handle((none, failure) -> true)
             .orTimeout(timeout, unit)
-            .exceptionally(
-                late -> {
-                  end.accept(late);
-                  return false;
-                });
+            .exceptionally(late -> {
+              end.accept(late);
+              return false;
+            });
     return this;
   }
 

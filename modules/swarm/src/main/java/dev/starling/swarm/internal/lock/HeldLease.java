@@ -94,16 +94,14 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
 
   CompletableFuture<Lease> acquire(long waitMillis) {
     CompletableFuture<Lease> granted = locks.openInternal();
-    locks.core.input(
-        (core, now) -> {
-          if (granted.isDone() || hasEnded()) {
-            locks.core.afterInput(() -> granted.cancel(false));
-            return;
-          }
-          Claim.Caller caller = locks.caller(granted, answer -> this);
-          claim =
-              core.locks().client(now).acquire(now, terms, waitMillis * 1_000_000, this, caller);
-        });
+    locks.core.input((core, now) -> {
+      if (granted.isDone() || hasEnded()) {
+        locks.core.afterInput(() -> granted.cancel(false));
+        return;
+      }
+      Claim.Caller caller = locks.caller(granted, answer -> this);
+      claim = core.locks().client(now).acquire(now, terms, waitMillis * 1_000_000, this, caller);
+    });
     // Only now, so that a request that the gauge shows is ahead of all later ones.
     locks.waits.begin(this);
     var unused = granted.whenComplete((lease, failure) -> locks.waits.end(this));
@@ -374,11 +372,10 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
       }
     }
     // The reader has seen the end first, and a renewal that arrives now must not undo it.
-    locks.input(
-        (client, now) -> {
-          String why = client.lapse(now, Objects.requireNonNull(claim));
-          locks.core.afterInput(() -> reportLoss(why));
-        });
+    locks.input((client, now) -> {
+      String why = client.lapse(now, Objects.requireNonNull(claim));
+      locks.core.afterInput(() -> reportLoss(why));
+    });
     return Duration.ZERO;
   }
 
@@ -387,14 +384,13 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     Objects.requireNonNull(listener, "listener");
     hasListeners = true;
     var unused =
-        lost.thenAccept(
-            why -> {
-              try {
-                listener.accept(why);
-              } catch (RuntimeException e) {
-                Locks.LOG.log(Level.WARNING, "a listener of a lease has failed", e);
-              }
-            });
+        lost.thenAccept(why -> {
+          try {
+            listener.accept(why);
+          } catch (RuntimeException e) {
+            Locks.LOG.log(Level.WARNING, "a listener of a lease has failed", e);
+          }
+        });
   }
 
   @Override

@@ -70,22 +70,20 @@ final class OwnedShards implements CommanderTasks.Duty {
 
   void join() {
     tasks.add(this);
-    locks.core.input(
-        (core, now) -> {
-          // Another thread may have closed the last task, and its input may have come first.
-          ShardClient client = core.locks().shards(now);
-          claim = left ? null : client.join(now, name, count, next -> handleChanged(client, next));
-        });
+    locks.core.input((core, now) -> {
+      // Another thread may have closed the last task, and its input may have come first.
+      ShardClient client = core.locks().shards(now);
+      claim = left ? null : client.join(now, name, count, next -> handleChanged(client, next));
+    });
   }
 
   void leave() {
-    locks.core.input(
-        (core, now) -> {
-          if (claim != null) {
-            core.locks().shards(now).leave(now, claim);
-          }
-          left = true;
-        });
+    locks.core.input((core, now) -> {
+      if (claim != null) {
+        core.locks().shards(now).leave(now, claim);
+      }
+      left = true;
+    });
   }
 
   /** A new shard counts only after the input, because only then can its task read the data. */
@@ -99,12 +97,11 @@ final class OwnedShards implements CommanderTasks.Duty {
     if (!next.writeGuards().isEmpty()) {
       locks.core.shared().earlyReads().handleGrant();
     }
-    locks.core.afterInput(
-        () -> {
-          locks.core.shared().dropSucceeded();
-          ownership = announced;
-          tasks.changed();
-        });
+    locks.core.afterInput(() -> {
+      locks.core.shared().dropSucceeded();
+      ownership = announced;
+      tasks.changed();
+    });
   }
 
   synchronized Registration add(ShardTask task) {
@@ -155,16 +152,12 @@ final class OwnedShards implements CommanderTasks.Duty {
       }
     }
     if (turned || !declined.isEmpty()) {
-      locks.core.input(
-          (core, now) ->
-              core.locks()
-                  .shards(now)
-                  .decline(now, Objects.requireNonNull(claim), declined, failing));
+      locks.core.input((core, now) ->
+          core.locks().shards(now).decline(now, Objects.requireNonNull(claim), declined, failing));
     }
     if (!stopped.isEmpty()) {
-      locks.core.input(
-          (core, now) ->
-              core.locks().shards(now).stopped(now, Objects.requireNonNull(claim), stopped));
+      locks.core.input((core, now) ->
+          core.locks().shards(now).stopped(now, Objects.requireNonNull(claim), stopped));
     }
     return leftNanos;
   }
@@ -189,16 +182,14 @@ final class OwnedShards implements CommanderTasks.Duty {
                 && slots.values().stream().noneMatch(slot -> slot.works(nowNanos))
             : !owned.isEmpty()
                 && slots.entrySet().stream()
-                    .allMatch(
-                        slot ->
-                            !owned.containsKey(slot.getKey()) || slot.getValue().rests(nowNanos));
-    slots.forEach(
-        (shard, slot) -> {
-          Token token = owned.get(shard);
-          if (token != null && slot.takeUnusable(nowNanos, token, registration.failing)) {
-            declined.put(shard, token);
-          }
-        });
+                    .allMatch(slot ->
+                        !owned.containsKey(slot.getKey()) || slot.getValue().rests(nowNanos));
+    slots.forEach((shard, slot) -> {
+      Token token = owned.get(shard);
+      if (token != null && slot.takeUnusable(nowNanos, token, registration.failing)) {
+        declined.put(shard, token);
+      }
+    });
   }
 
   private @Nullable Guard guard(Ownership latest, int shard) {

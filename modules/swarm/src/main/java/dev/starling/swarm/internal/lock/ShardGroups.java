@@ -170,15 +170,14 @@ public final class ShardGroups {
     private CompletableFuture<ShardGroup> ask() {
       return groups
           .ask(name)
-          .thenApply(
-              found -> {
-                ShardGroup group =
-                    found.isEmpty() ? new ShardGroup(name, count, Map.of()) : found.get(0);
-                if (group.count() != count) {
-                  throw otherCount(name, group.count(), count);
-                }
-                return group;
-              });
+          .thenApply(found -> {
+            ShardGroup group =
+                found.isEmpty() ? new ShardGroup(name, count, Map.of()) : found.get(0);
+            if (group.count() != count) {
+              throw otherCount(name, group.count(), count);
+            }
+            return group;
+          });
     }
 
     @Override

@@ -19,26 +19,24 @@ public record CoreChanges(CoreAccess loop, PendingCalls calls) {
     CompletableFuture<Void> done = calls.open();
     Consumer<@Nullable String> outcome =
         why ->
-            loop.afterInput(
-                () -> {
-                  if (why == null) {
-                    done.complete(null);
-                  } else {
-                    done.completeExceptionally(new IllegalStateException(why));
-                  }
-                });
-    boolean accepted =
-        loop.input(
-            (core, now) -> {
-              if (done.isDone()) {
-                return;
-              }
-              try {
-                change.apply(core, now, outcome);
-              } catch (Throwable e) {
-                done.completeExceptionally(e);
+            loop.afterInput(() -> {
+              if (why == null) {
+                done.complete(null);
+              } else {
+                done.completeExceptionally(new IllegalStateException(why));
               }
             });
+    boolean accepted =
+        loop.input((core, now) -> {
+          if (done.isDone()) {
+            return;
+          }
+          try {
+            change.apply(core, now, outcome);
+          } catch (Throwable e) {
+            done.completeExceptionally(e);
+          }
+        });
     if (!accepted) {
       calls.fail(done);
     }

@@ -503,11 +503,10 @@ public final class CoreLoop implements CoreAccess {
   private void emitInNextTask() {
     if (!emitting) {
       emitting = true;
-      eventLoop.execute(
-          () -> {
-            emitting = false;
-            emitEvents();
-          });
+      eventLoop.execute(() -> {
+        emitting = false;
+        emitEvents();
+      });
     }
   }
 

@@ -95,18 +95,17 @@ public final class DataFaults {
       return;
     }
     synchronized (this) {
-      watched.removeIf(
-          failure -> {
-            Now seen = failure.seen == null ? now : failure.seen;
-            failure.seen = seen;
-            boolean due = now.nanos() - seen.nanos() >= GRACE_NANOS;
-            if (due && !failure.outcome.isRead()) {
-              String text = failure.text + "; the program has not read this result";
-              unread.logFailure(text, failure.why);
-              problems.occurred(now, ProblemCause.STATE_WRITES, "writes", 1, text);
-            }
-            return due || failure.outcome.isRead();
-          });
+      watched.removeIf(failure -> {
+        Now seen = failure.seen == null ? now : failure.seen;
+        failure.seen = seen;
+        boolean due = now.nanos() - seen.nanos() >= GRACE_NANOS;
+        if (due && !failure.outcome.isRead()) {
+          String text = failure.text + "; the program has not read this result";
+          unread.logFailure(text, failure.why);
+          problems.occurred(now, ProblemCause.STATE_WRITES, "writes", 1, text);
+        }
+        return due || failure.outcome.isRead();
+      });
       watching = !watched.isEmpty();
     }
   }
@@ -136,11 +135,10 @@ public final class DataFaults {
             + ProblemCause.STATE_COLLECTION.advice();
     unreadable.logFailure(text, why);
     if (reporting.size() < MAX_REPORTING && reporting.add(collection)) {
-      loop.input(
-          (core, now) -> {
-            reporting.remove(collection);
-            core.problems().occurred(now, ProblemCause.STATE_COLLECTION, collection, 1, text);
-          });
+      loop.input((core, now) -> {
+        reporting.remove(collection);
+        core.problems().occurred(now, ProblemCause.STATE_COLLECTION, collection, 1, text);
+      });
     }
   }
 }

@@ -42,12 +42,11 @@ final class OverlayIndex {
       all.computeIfAbsent(write.key().kind(), kind -> new HashMap<>())
           .put(write.key().id(), write.value());
     }
-    all.forEach(
-        (kind, entries) -> {
-          kinds.put(kind, NameMap.copyOf(entries, value -> value));
-          storedEntries += entries.size();
-          changed = true;
-        });
+    all.forEach((kind, entries) -> {
+      kinds.put(kind, NameMap.copyOf(entries, value -> value));
+      storedEntries += entries.size();
+      changed = true;
+    });
     publish(stored);
   }
 

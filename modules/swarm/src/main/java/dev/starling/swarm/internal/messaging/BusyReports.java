@@ -53,9 +53,8 @@ public final class BusyReports implements NodeListener, BusyListener {
   public void callerTurnedAway() {
     turnedAway.increment();
     if (intervals.take()) {
-      onLoop.accept(
-          (problems, now) ->
-              problems.occurred(now, ProblemCause.BUSY, "handshakes", INTERVALS, TEXT));
+      onLoop.accept((problems, now) ->
+          problems.occurred(now, ProblemCause.BUSY, "handshakes", INTERVALS, TEXT));
     }
   }
 

@@ -110,17 +110,16 @@ public final class ConnectionReports implements NodeListener {
 
   @Override
   public void restarted(String process, String reason) {
-    loop.input(
-        (core, now) ->
-            core.problems()
-                .occurred(
-                    now,
-                    ProblemCause.PROCESS_ERLANG,
-                    process,
-                    RESTARTS_OF_A_PROBLEM,
-                    "this process ends again and again and is restarted, last by "
-                        + reason
-                        + "; "
-                        + ProblemCause.PROCESS_ERLANG.advice()));
+    loop.input((core, now) ->
+        core.problems()
+            .occurred(
+                now,
+                ProblemCause.PROCESS_ERLANG,
+                process,
+                RESTARTS_OF_A_PROBLEM,
+                "this process ends again and again and is restarted, last by "
+                    + reason
+                    + "; "
+                    + ProblemCause.PROCESS_ERLANG.advice()));
   }
 }

@@ -109,17 +109,16 @@ public final class ErlTransport implements Transport {
   public void dial(String to) {
     if (addresses.contains(to)) {
       node.connectAt(to)
-          .whenComplete(
-              (peer, error) -> {
-                if (error == null) {
-                  if (addresses.size() > 1) {
-                    node.eventLoop().execute(() -> preferEarlierAddresses(peer.node()));
-                  }
-                  outcomes.foundAt(to, peer.node());
-                } else {
-                  dialled(to, error);
-                }
-              });
+          .whenComplete((peer, error) -> {
+            if (error == null) {
+              if (addresses.size() > 1) {
+                node.eventLoop().execute(() -> preferEarlierAddresses(peer.node()));
+              }
+              outcomes.foundAt(to, peer.node());
+            } else {
+              dialled(to, error);
+            }
+          });
     } else if (isParted(to)) {
       node.probe(to).whenComplete((connected, error) -> probed(to, error));
     } else {
@@ -274,13 +273,12 @@ public final class ErlTransport implements Transport {
   public void pingBeam(String to, long sequence) {
     long position = checks.position();
     node.ping(to, PING_TIMEOUT)
-        .whenComplete(
-            (rtt, error) -> {
-              if (error == null) {
-                outcomes.beamAnswered(to, sequence);
-                node.eventLoop().execute(() -> checks.end(to, position));
-              }
-            });
+        .whenComplete((rtt, error) -> {
+          if (error == null) {
+            outcomes.beamAnswered(to, sequence);
+            node.eventLoop().execute(() -> checks.end(to, position));
+          }
+        });
   }
 
   private static DialFailure failure(Throwable error) {

@@ -35,30 +35,28 @@ public final class InboxProblems {
                 ? " for a critical message from it, whose outcome is handler_failed. "
                 : " for a stored message from it, which counts as delivered. ")
             + ProblemCause.HANDLER_FAILED.advice();
-    inputs.accept(
-        (core, now) ->
-            core.problems().occurred(now, ProblemCause.HANDLER_FAILED, message.from(), 1, text));
+    inputs.accept((core, now) ->
+        core.problems().occurred(now, ProblemCause.HANDLER_FAILED, message.from(), 1, text));
   }
 
   /** A handler keeps throwing for a stored message. */
   void retrying(MessageReceived message, Throwable thrown) {
     retried.put(message.from(), message.number());
-    inputs.accept(
-        (core, now) -> {
-          LetterId id = core.outbox().idOfReceived(message.number());
-          if (id != null) {
-            // The text of an exception may hold data that the sender must not see.
-            String reason = "a handler throws " + thrown.getClass().getName();
-            core.outbox().handleFailure(now, message.number(), reason);
-            String text =
-                reason
-                    + (" for its stored message " + id)
-                    + ", which is tried again while its later ones wait; "
-                    + ProblemCause.HANDLER_RETRYING.advice();
-            core.problems()
-                .report(now.epochMillis(), ProblemCause.HANDLER_RETRYING, message.from(), text);
-          }
-        });
+    inputs.accept((core, now) -> {
+      LetterId id = core.outbox().idOfReceived(message.number());
+      if (id != null) {
+        // The text of an exception may hold data that the sender must not see.
+        String reason = "a handler throws " + thrown.getClass().getName();
+        core.outbox().handleFailure(now, message.number(), reason);
+        String text =
+            reason
+                + (" for its stored message " + id)
+                + ", which is tried again while its later ones wait; "
+                + ProblemCause.HANDLER_RETRYING.advice();
+        core.problems()
+            .report(now.epochMillis(), ProblemCause.HANDLER_RETRYING, message.from(), text);
+      }
+    });
   }
 
   /** A client keeps reading a stored message. */
@@ -78,10 +76,8 @@ public final class InboxProblems {
   /** Reports why no message is handled; null if they are. Call it on one thread only. */
   void stalled(@Nullable String why) {
     if (why != null) {
-      inputs.accept(
-          (core, now) ->
-              core.problems()
-                  .report(now.epochMillis(), ProblemCause.HANDLER_STALLED, "messages", why));
+      inputs.accept((core, now) ->
+          core.problems().report(now.epochMillis(), ProblemCause.HANDLER_STALLED, "messages", why));
     } else if (stalled) {
       inputs.accept(
           (core, now) -> core.problems().solved(ProblemCause.HANDLER_STALLED, "messages"));
@@ -100,11 +96,9 @@ public final class InboxProblems {
           ("it sends " + what + " faster than the program of this node handles them")
               + ", so they are late or lost; "
               + ProblemCause.SENDER_FLOODS.advice();
-      inputs.accept(
-          (core, now) ->
-              senders.forEach(
-                  from ->
-                      core.problems().occurred(now, ProblemCause.SENDER_FLOODS, from, 1, text)));
+      inputs.accept((core, now) ->
+          senders.forEach(
+              from -> core.problems().occurred(now, ProblemCause.SENDER_FLOODS, from, 1, text)));
     }
   }
 }

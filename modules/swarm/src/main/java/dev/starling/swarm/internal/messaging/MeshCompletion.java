@@ -192,12 +192,11 @@ public final class MeshCompletion {
     for (String other : unknown.subList(0, Math.min(unknown.size(), MAX_INTRODUCTIONS))) {
       connectsByItself(neighbor)
           .thenCombine(connectsByItself(other), Boolean::logicalAnd)
-          .thenAccept(
-              agreed -> {
-                if (agreed) {
-                  var unused = call(neighbor, "net_kernel", "connect_node", Atom.of(other));
-                }
-              });
+          .thenAccept(agreed -> {
+            if (agreed) {
+              var unused = call(neighbor, "net_kernel", "connect_node", Atom.of(other));
+            }
+          });
     }
   }
 

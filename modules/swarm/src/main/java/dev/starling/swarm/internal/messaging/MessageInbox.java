@@ -200,11 +200,10 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
       subscribers++;
     }
     Subscription handler = subscribe(message -> {});
-    return subscriptions.add(
-        () -> {
-          handler.close(); // First, or it would count as a handler of the program for a moment.
-          change(() -> subscribers--);
-        });
+    return subscriptions.add(() -> {
+      handler.close(); // First, or it would count as a handler of the program for a moment.
+      change(() -> subscribers--);
+    });
   }
 
   private synchronized void remove(Consumer<MessageReceived> handler) {
@@ -295,11 +294,10 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     } else if (!wakeScheduled) {
       wake();
       wakeScheduled = true;
-      afterRow.execute(
-          () -> {
-            wakeScheduled = false;
-            wake();
-          });
+      afterRow.execute(() -> {
+        wakeScheduled = false;
+        wake();
+      });
     }
   }
 
@@ -385,11 +383,10 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     }
     long nowNanos = nanoClock.getAsLong();
     List<Waiting> dropped =
-        messages.removeFresh(
-            each ->
-                (each.isCritical() || (held == null && each.message.number() <= lastEarly))
-                    ? nowNanos - each.sinceNanos >= maxWaitNanos
-                    : held == null);
+        messages.removeFresh(each ->
+            (each.isCritical() || (held == null && each.message.number() <= lastEarly))
+                ? nowNanos - each.sinceNanos >= maxWaitNanos
+                : held == null);
     unhandled.add(dropped.size());
     List<Long> expired =
         dropped.stream().filter(Waiting::isCritical).map(old -> old.message.number()).toList();
@@ -411,15 +408,14 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
    * handlers, or ends that.
    */
   public void setStarting(boolean starting) {
-    change(
-        () -> {
-          gate.setStarting(starting, nanoClock.getAsLong());
-          if (starting) {
-            backlog.begin();
-          } else {
-            backlog.end();
-          }
-        });
+    change(() -> {
+      gate.setStarting(starting, nanoClock.getAsLong());
+      if (starting) {
+        backlog.begin();
+      } else {
+        backlog.end();
+      }
+    });
   }
 
   /** All beans exist. Tells of each handler that is added while stored messages still wait. */
@@ -453,12 +449,10 @@ public final class MessageInbox extends SerialRunner<MessageInbox.Run> {
     if (held != null) {
       return held.unfinished(upTo);
     }
-    return unfinishedWhile(
-        () ->
-            (current != null
-                    && (current.waiting().stored != null || isOwed.test(current.waiting())))
-                || hasReplays()
-                || messages.peek(isOwed) != null);
+    return unfinishedWhile(() ->
+        (current != null && (current.waiting().stored != null || isOwed.test(current.waiting())))
+            || hasReplays()
+            || messages.peek(isOwed) != null);
   }
 
   /** Returns the message that handlers have, for as long as they have had it less than a time. */

@@ -44,16 +44,15 @@ public final class UserConnector {
     CompletableFuture<Void> call = calls.open();
     var unused =
         dial(to, true, calls.open(Runnable::run))
-            .whenComplete(
-                (connected, failure) -> {
-                  if (failure != null) {
-                    call.completeExceptionally(failure);
-                  } else if (isUsable(to)) {
-                    call.complete(null);
-                  } else {
-                    completeWhenJoined(to, call);
-                  }
-                });
+            .whenComplete((connected, failure) -> {
+              if (failure != null) {
+                call.completeExceptionally(failure);
+              } else if (isUsable(to)) {
+                call.complete(null);
+              } else {
+                completeWhenJoined(to, call);
+              }
+            });
     return call;
   }
 
@@ -72,29 +71,28 @@ public final class UserConnector {
 
   private CompletableFuture<Void> dial(String to, boolean asBase, CompletableFuture<Void> call) {
     boolean accepted =
-        loop.input(
-            (core, now) -> {
-              if (call.isDone()) {
-                return;
-              }
-              if (!asBase && core.peers().ownGrants() != null) {
-                call.completeExceptionally(new SwarmException(Grants.NO_CALLS));
-                return;
-              }
-              core.view().pin(to);
-              if (!asBase) {
-                core.labels().handleSending(to);
-                transport.flush(to); // A call passes the labels that wait for the end of the turn.
-              }
-              if (isConnected(to)) {
-                call.complete(null);
-              } else {
-                request(core, now, to, call);
-              }
-              if (asBase) {
-                core.connector().keepAsBase(now, to);
-              }
-            });
+        loop.input((core, now) -> {
+          if (call.isDone()) {
+            return;
+          }
+          if (!asBase && core.peers().ownGrants() != null) {
+            call.completeExceptionally(new SwarmException(Grants.NO_CALLS));
+            return;
+          }
+          core.view().pin(to);
+          if (!asBase) {
+            core.labels().handleSending(to);
+            transport.flush(to); // A call passes the labels that wait for the end of the turn.
+          }
+          if (isConnected(to)) {
+            call.complete(null);
+          } else {
+            request(core, now, to, call);
+          }
+          if (asBase) {
+            core.connector().keepAsBase(now, to);
+          }
+        });
     if (!accepted) {
       calls.fail(call);
     }
@@ -160,11 +158,10 @@ public final class UserConnector {
 
   private static String why(SwarmCore core, String other) {
     return core.problems().all().stream()
-        .filter(
-            problem ->
-                (problem.kind() == Problem.Kind.SWARM
-                        || problem.code().equals(ProblemCause.REFUSED.code()))
-                    && problem.about().equals(other))
+        .filter(problem ->
+            (problem.kind() == Problem.Kind.SWARM
+                    || problem.code().equals(ProblemCause.REFUSED.code()))
+                && problem.about().equals(other))
         .map(problem -> ": " + problem.text())
         .findAny()
         .orElse(" has closed the connection again");

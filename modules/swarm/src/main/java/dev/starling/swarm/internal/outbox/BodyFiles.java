@@ -82,12 +82,11 @@ final class BodyFiles implements Closeable {
 
   /** Keeps the files that have more bytes than their records explain. */
   void preserveBeyond(Map<Long, Long> namedBytes) {
-    sizes.forEach(
-        (file, size) -> {
-          if (size > namedBytes.getOrDefault(file, 0L)) {
-            preserve(file);
-          }
-        });
+    sizes.forEach((file, size) -> {
+      if (size > namedBytes.getOrDefault(file, 0L)) {
+        preserve(file);
+      }
+    });
   }
 
   /**

@@ -146,11 +146,9 @@ public final class OutboxDisk implements OutboxStore {
                 + " were unreadable. That is harmless after a power cut;")
             + " otherwise check the disk, and look for lost orders with \"starling recover\""
             + ENDS_SOON;
-    inputs.accept(
-        (core, now) ->
-            core.problems()
-                .occurred(
-                    now, ProblemCause.OUTBOX_DAMAGED, "the end of the outbox's log", 1, text));
+    inputs.accept((core, now) ->
+        core.problems()
+            .occurred(now, ProblemCause.OUTBOX_DAMAGED, "the end of the outbox's log", 1, text));
   }
 
   private void reportDamage(String text) {
@@ -455,20 +453,17 @@ public final class OutboxDisk implements OutboxStore {
     refusals.values().stream()
         .filter(refusal -> refusal.reason() != Reason.TOO_LARGE)
         .findAny()
-        .ifPresent(
-            refusal ->
-                occurred(
-                    ProblemCause.OUTBOX_FULL, "a message was refused: " + refusal.getMessage()));
+        .ifPresent(refusal ->
+            occurred(ProblemCause.OUTBOX_FULL, "a message was refused: " + refusal.getMessage()));
     if (round.additions().isEmpty() && round.syncs().isEmpty()) {
       return;
     }
-    inputs.accept(
-        (core, now) -> {
-          for (Addition each : round.additions()) {
-            each.done().handle(refusals.get(each.letter().id()));
-          }
-          round.syncs().forEach(done -> done.handle(failure));
-        });
+    inputs.accept((core, now) -> {
+      for (Addition each : round.additions()) {
+        each.done().handle(refusals.get(each.letter().id()));
+      }
+      round.syncs().forEach(done -> done.handle(failure));
+    });
   }
 
   private static OutboxException refusal(Reason reason, String failure) {

@@ -45,22 +45,20 @@ final class RaxolEraser {
             TupleTerm.of(Atom.of("Server"), Atom.of(RaxolOverlays.MODULE)));
     List<Term> arguments = List.of(EXPRESSION, bindings);
     node.rpc(beam, "erl_eval", "expr", arguments, TIMEOUT)
-        .thenAccept(
-            result -> {
-              for (Term peer : peers(result)) {
-                if (peer instanceof Atom name && alsoAt.test(name.name())) {
-                  List<Term> call =
-                      List.of(peer, Atom.of("erl_eval"), Atom.of("expr"), new ListTerm(arguments));
-                  var unused = node.rpc(beam, "rpc", "cast", call, TIMEOUT);
-                }
-              }
-            })
-        .exceptionally(
-            failure -> {
-              String cause = Causes.describe(failure);
-              LOG.log(Level.WARNING, "{0} keeps the duplicate {1}: {2}", beam, "" + id, cause);
-              return null;
-            });
+        .thenAccept(result -> {
+          for (Term peer : peers(result)) {
+            if (peer instanceof Atom name && alsoAt.test(name.name())) {
+              List<Term> call =
+                  List.of(peer, Atom.of("erl_eval"), Atom.of("expr"), new ListTerm(arguments));
+              var unused = node.rpc(beam, "rpc", "cast", call, TIMEOUT);
+            }
+          }
+        })
+        .exceptionally(failure -> {
+          String cause = Causes.describe(failure);
+          LOG.log(Level.WARNING, "{0} keeps the duplicate {1}: {2}", beam, "" + id, cause);
+          return null;
+        });
   }
 
   /** Reads the result of {@code erl_eval}: {@code {value, Peers, Bindings}}. */

@@ -252,9 +252,8 @@ final class RaxolFinder {
   private void readAgain(Found first) {
     var unused =
         readState(first.beam)
-            .whenComplete(
-                (second, failure) ->
-                    sync.later(() -> sync.handleSecondRead(first.beam, first.state, second)));
+            .whenComplete((second, failure) ->
+                sync.later(() -> sync.handleSecondRead(first.beam, first.state, second)));
     if (!first.state.peers().contains(Atom.of(swarm.self()))) {
       var unusedTimer =
           node.eventLoop().schedule(() -> confirmPeer(first.beam), CHECK_SECONDS, TimeUnit.SECONDS);

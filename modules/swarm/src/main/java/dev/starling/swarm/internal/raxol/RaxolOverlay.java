@@ -125,10 +125,8 @@ final class RaxolOverlay {
 
   private static Term byId(OverlayKind kind, Map<String, Value.Dictionary> entries) {
     Map<Term, Term> records = new TreeMap<>(Terms.KEY_ORDER);
-    entries.forEach(
-        (id, value) ->
-            records.put(
-                RaxolRecords.id(id, value), RaxolRecords.of(new OverlayKey(kind, id), value)));
+    entries.forEach((id, value) ->
+        records.put(RaxolRecords.id(id, value), RaxolRecords.of(new OverlayKey(kind, id), value)));
     return new MapTerm(records);
   }
 

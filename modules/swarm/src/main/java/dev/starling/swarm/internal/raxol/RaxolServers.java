@@ -29,11 +29,10 @@ public final class RaxolServers {
             "Topology", RaxolTopology.requests(swarm),
             "TacticalOverlay", new RaxolOverlay(swarm, subscribers, reads).requests(sync),
             "CommsManager", RaxolComms.requests(swarm))
-        .forEach(
-            (name, requests) -> {
-              node.spawn(MODULE + name, new Server(requests)).permanent();
-              requests.registerClientFunctions(node, MODULE + name);
-            });
+        .forEach((name, requests) -> {
+          node.spawn(MODULE + name, new Server(requests)).permanent();
+          requests.registerClientFunctions(node, MODULE + name);
+        });
     sync.start();
     node.registerFunction(MODULE + "Discovery", "available?", 0, call -> Atom.TRUE);
   }

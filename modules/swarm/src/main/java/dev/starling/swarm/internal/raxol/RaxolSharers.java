@@ -111,12 +111,11 @@ final class RaxolSharers {
   CompletableFuture<Boolean> confirmRights() {
     return withMembers(this::neighbors)
         .thenCompose(neighbors -> all(neighbors.stream().map(this::refuses).toList()))
-        .thenApply(
-            answers -> {
-              boolean wasRefused = isRefused;
-              isRefused = answers.contains(true);
-              return isRefused == wasRefused;
-            });
+        .thenApply(answers -> {
+          boolean wasRefused = isRefused;
+          isRefused = answers.contains(true);
+          return isRefused == wasRefused;
+        });
   }
 
   private List<NodeHealth> neighbors(Membership members, Now now) {
@@ -179,12 +178,11 @@ final class RaxolSharers {
       return CompletableFuture.completedFuture(other.status() != NodeStatus.DOWN);
     }
     return call(beam, other.name, STARLING, Atom.of("commander"))
-        .thenApply(
-            answer ->
-                answer instanceof MapTerm theirs
-                    && theirs.get("node") instanceof Atom name
-                    && swarm.topology().commander().stream()
-                        .anyMatch(ours -> ours.node().equals(name.name())));
+        .thenApply(answer ->
+            answer instanceof MapTerm theirs
+                && theirs.get("node") instanceof Atom name
+                && swarm.topology().commander().stream()
+                    .anyMatch(ours -> ours.node().equals(name.name())));
   }
 
   private CompletableFuture<Boolean> goesFirst(String beam, Watcher other) {
@@ -217,12 +215,10 @@ final class RaxolSharers {
     CompletableFuture<T> result = new CompletableFuture<>();
     swarm
         .loop()
-        .input(
-            (core, now) -> {
-              var unused =
-                  result.completeAsync(
-                      () -> query.apply(core.monitor().members(), now), Runnable::run);
-            });
+        .input((core, now) -> {
+          var unused =
+              result.completeAsync(() -> query.apply(core.monitor().members(), now), Runnable::run);
+        });
     return result;
   }
 

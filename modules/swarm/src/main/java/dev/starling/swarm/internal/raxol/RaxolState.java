@@ -148,17 +148,15 @@ record RaxolState(MapTerm state) {
     List<MapTerm> elements = new ArrayList<>();
     map(waypointSet(), "entries")
         .entries()
-        .forEach(
-            (element, dots) -> {
-              boolean isPresent =
-                  dots instanceof MapTerm set
-                      && set.get("map") instanceof MapTerm content
-                      && content.entries().keySet().stream()
-                          .anyMatch(dot -> removed.get(dot) == null);
-              if (isPresent && element instanceof MapTerm waypoint) {
-                elements.add(waypoint);
-              }
-            });
+        .forEach((element, dots) -> {
+          boolean isPresent =
+              dots instanceof MapTerm set
+                  && set.get("map") instanceof MapTerm content
+                  && content.entries().keySet().stream().anyMatch(dot -> removed.get(dot) == null);
+          if (isPresent && element instanceof MapTerm waypoint) {
+            elements.add(waypoint);
+          }
+        });
     return elements;
   }
 
@@ -174,25 +172,23 @@ record RaxolState(MapTerm state) {
     Map<OverlayKey, Long> receipts = new HashMap<>();
     map(waypointSet(), "clock")
         .entries()
-        .forEach(
-            (owner, count) -> {
-              if (owner instanceof TupleTerm pair
-                  && pair.arity() == 2
-                  && pair.get(0).equals(RECEIPT)
-                  && count instanceof IntegerTerm stamp
-                  && stamp.isLong()) {
-                receipts.put(key(OverlayKind.WAYPOINT, pair.get(1)), stamp.small());
-              }
-            });
+        .forEach((owner, count) -> {
+          if (owner instanceof TupleTerm pair
+              && pair.arity() == 2
+              && pair.get(0).equals(RECEIPT)
+              && count instanceof IntegerTerm stamp
+              && stamp.isLong()) {
+            receipts.put(key(OverlayKind.WAYPOINT, pair.get(1)), stamp.small());
+          }
+        });
     return receipts;
   }
 
   /** Adds {@link #receipts} to an {@linkplain #emptied empty} state. */
   MapTerm withReceipts(Map<OverlayKey, Long> receipts) {
     Map<Term, Term> clock = new TreeMap<>(Terms.KEY_ORDER);
-    receipts.forEach(
-        (key, stamp) ->
-            clock.put(TupleTerm.of(RECEIPT, BinaryTerm.utf8(key.id())), IntegerTerm.of(stamp)));
+    receipts.forEach((key, stamp) ->
+        clock.put(TupleTerm.of(RECEIPT, BinaryTerm.utf8(key.id())), IntegerTerm.of(stamp)));
     return with(state, "waypoints", with(waypointSet(), "clock", new MapTerm(clock)));
   }
 

@@ -206,19 +206,18 @@ final class RaxolSync implements ProcessHandler {
   private void fill(String beam, RaxolState theirs) {
     exportRemovals();
     Mirroring.read(swarm.overlay()::snapshot)
-        .forEach(
-            (key, stored) -> {
-              if (key.kind() == OverlayKind.WAYPOINT) {
-                export(key);
-                return;
-              }
-              Value.Dictionary value = writer.current(key);
-              if (value != null && registers.differs(key, value)) {
-                registers.replace(key, value, writer.writtenMillis(key));
-                writer.forgetRefusalIfStored(key);
-                overlays.forwardUpdates(beam, registers.updates(key));
-              }
-            });
+        .forEach((key, stored) -> {
+          if (key.kind() == OverlayKind.WAYPOINT) {
+            export(key);
+            return;
+          }
+          Value.Dictionary value = writer.current(key);
+          if (value != null && registers.differs(key, value)) {
+            registers.replace(key, value, writer.writtenMillis(key));
+            writer.forgetRefusalIfStored(key);
+            overlays.forwardUpdates(beam, registers.updates(key));
+          }
+        });
     waypoints.fill(beam);
     overlays.update(
         beam,

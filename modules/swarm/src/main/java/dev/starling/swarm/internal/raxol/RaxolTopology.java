@@ -38,10 +38,9 @@ final class RaxolTopology {
             args ->
                 new ListTerm(
                     swarm.topology().nodes().stream()
-                        .<Term>map(
-                            node ->
-                                TupleTerm.of(
-                                    Atom.of(node.node()), RequestArguments.lowerCase(node.role())))
+                        .<Term>map(node ->
+                            TupleTerm.of(
+                                Atom.of(node.node()), RequestArguments.lowerCase(node.role())))
                         .toList()))
         .query("node_count", 0, args -> IntegerTerm.of(swarm.topology().nodeCount()))
         .command(

@@ -72,17 +72,16 @@ final class RaxolWaypoints {
       }
       state
           .receipts()
-          .forEach(
-              (key, stamp) -> {
-                Value.Dictionary ours = writer.current(key);
-                List<MapTerm> left = theirs.getOrDefault(key, List.of());
-                if (ours != null
-                    && stamp.equals(writer.stamp(key))
-                    && (left.isEmpty()
-                        || !left.stream().allMatch(one -> RaxolRecords.isSame(key, one, ours)))) {
-                  gone.put(key, ours);
-                }
-              });
+          .forEach((key, stamp) -> {
+            Value.Dictionary ours = writer.current(key);
+            List<MapTerm> left = theirs.getOrDefault(key, List.of());
+            if (ours != null
+                && stamp.equals(writer.stamp(key))
+                && (left.isEmpty()
+                    || !left.stream().allMatch(one -> RaxolRecords.isSame(key, one, ours)))) {
+              gone.put(key, ours);
+            }
+          });
     }
     for (OverlayKey key : gone.keySet()) {
       writer.removeWaypoint(key);

@@ -125,17 +125,16 @@ final class RaxolWriter {
     pending.put(key, write);
     refusals.remove(key);
     var unused =
-        write.written.whenComplete(
-            (done, refused) -> {
-              if (refused != null) {
-                // Must come first, or another thread could mistake the refusal for a removal.
-                noteRefusal(key, stored(key), refused);
-              }
-              boolean wasLast = pending.remove(key, write);
-              if (wasLast && refused == null && !Objects.equals(write.value, stored(key))) {
-                overwritten.accept(key);
-              }
-            });
+        write.written.whenComplete((done, refused) -> {
+          if (refused != null) {
+            // Must come first, or another thread could mistake the refusal for a removal.
+            noteRefusal(key, stored(key), refused);
+          }
+          boolean wasLast = pending.remove(key, write);
+          if (wasLast && refused == null && !Objects.equals(write.value, stored(key))) {
+            overwritten.accept(key);
+          }
+        });
   }
 
   private void noteRefusal(OverlayKey key, Value.@Nullable Dictionary kept, Throwable cause) {

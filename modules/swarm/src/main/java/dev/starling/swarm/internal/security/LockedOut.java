@@ -91,12 +91,11 @@ final class LockedOut {
             core.monitor().members().withoutLeaves(now).stream().map(NodeHealth::node))
         .filter(core.peers()::isConnected)
         .map(certificates.peers::get)
-        .anyMatch(
-            shown ->
-                shown != null
-                    && subject.equals(shown.commonName)
-                    && !isSame(shown, refused)
-                    && now.epochMillis() < shown.end.toEpochMilli());
+        .anyMatch(shown ->
+            shown != null
+                && subject.equals(shown.commonName)
+                && !isSame(shown, refused)
+                && now.epochMillis() < shown.end.toEpochMilli());
   }
 
   private static boolean isSame(Shown shown, X509Certificate certificate) {
@@ -144,12 +143,11 @@ final class LockedOut {
         core.problems().solved(ProblemCause.AUTHORITY_WITHDRAWN, node);
       }
     }
-    refused.forEach(
-        (node, before) -> {
-          if (!Objects.equals(before, certificates.peers.get(node))) {
-            core.problems().solved(ProblemCause.LOCKED_OUT, node);
-          }
-        });
+    refused.forEach((node, before) -> {
+      if (!Objects.equals(before, certificates.peers.get(node))) {
+        core.problems().solved(ProblemCause.LOCKED_OUT, node);
+      }
+    });
     refused.keySet().removeIf(node -> !core.problems().has(ProblemCause.LOCKED_OUT, node));
   }
 }

@@ -234,13 +234,12 @@ final class OverlayWrites {
 
     void failIfTheNodeEnds() {
       var unused =
-          call.whenComplete(
-              (done, why) -> {
-                if (why != null) {
-                  index.drop(drafts);
-                  fail(performed && waitsForOthers() ? unknownSince(why) : why);
-                }
-              });
+          call.whenComplete((done, why) -> {
+            if (why != null) {
+              index.drop(drafts);
+              fail(performed && waitsForOthers() ? unknownSince(why) : why);
+            }
+          });
     }
 
     private void fail(Throwable why) {

@@ -52,12 +52,11 @@ record RawStoreView(OverlayWrites writes, CoreAccess loop) implements RestoredSt
   }
 
   private CompletionStage<Boolean> ask(Question question) {
-    return writes.read(
-        (overlay, now, outcome) -> {
-          var stamped = overlay.stamped();
-          outcome.done();
-          return question.answer(overlay.staged(), stamped.self().node(), stamped.clockMillis(now));
-        });
+    return writes.read((overlay, now, outcome) -> {
+      var stamped = overlay.stamped();
+      outcome.done();
+      return question.answer(overlay.staged(), stamped.self().node(), stamped.clockMillis(now));
+    });
   }
 
   @Override

@@ -75,10 +75,9 @@ public final class RemoteUpdate extends KeyCall {
    */
   public CompletionStage<Boolean> finish(@Nullable Value value) {
     commit(read, value == null ? null : scope.toStored(SharedEntry.of(read), value, ttlMillis));
-    return ended.exceptionally(
-        why -> {
-          throw explain(why);
-        });
+    return ended.exceptionally(why -> {
+      throw explain(why);
+    });
   }
 
   /** Gives the turn back without a write, or ends the wait for it. */

@@ -277,11 +277,10 @@ final class SubscriberQueue<T> extends SerialRunner<SubscriberQueue.Entry> {
   private synchronized Unfinished unfinished(int leastInBatch) {
     long upTo = entries;
     Predicate<Entry> isOwed = entry -> entry.number <= upTo;
-    return unfinishedWhile(
-        () ->
-            (current != null && isOwed.test(current) && current.messages() >= leastInBatch)
-                || critical.peek(isOwed) != null
-                || others.peek(isOwed) != null);
+    return unfinishedWhile(() ->
+        (current != null && isOwed.test(current) && current.messages() >= leastInBatch)
+            || critical.peek(isOwed) != null
+            || others.peek(isOwed) != null);
   }
 
   @Override

@@ -195,14 +195,13 @@ public final class TopicHub implements TopicManager.Subscribers {
 
   /** Tells of each topic which publishers are faster than one of its subscribers. */
   public void findFlooders(BiConsumer<String, Set<String>> found) {
-    queues.forEach(
-        (topic, all) -> {
-          Set<String> flooders = new HashSet<>();
-          all.forEach(queue -> queue.findFlooders(System.nanoTime(), flooders));
-          if (!flooders.isEmpty()) {
-            found.accept(topic, flooders);
-          }
-        });
+    queues.forEach((topic, all) -> {
+      Set<String> flooders = new HashSet<>();
+      all.forEach(queue -> queue.findFlooders(System.nanoTime(), flooders));
+      if (!flooders.isEmpty()) {
+        found.accept(topic, flooders);
+      }
+    });
   }
 
   /** Waits until the published messages have left for the healthy links. */

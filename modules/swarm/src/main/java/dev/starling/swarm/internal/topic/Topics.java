@@ -329,12 +329,11 @@ public final class Topics {
     Map<SubscriberQueue<?>, Unfinished> present = new HashMap<>();
     queues.forEach(queue -> present.put(queue, queue.backlog()));
     return () ->
-        present.forEach(
-            (queue, work) -> {
-              if (!kept.test(queue.topic) && work.remains()) {
-                hub.detach(queue);
-              }
-            });
+        present.forEach((queue, work) -> {
+          if (!kept.test(queue.topic) && work.remains()) {
+            hub.detach(queue);
+          }
+        });
   }
 
   /** Returns the messages that subscribers have in their queues. */
@@ -373,11 +372,10 @@ public final class Topics {
   private void announce(SwarmCore core, Now now, String topic, Opened opened) {
     CompletableFuture<Void> announced = opened.announced();
     if (core.peers().ownGrants() == null && !core.peers().ownRights().contains(Right.SEND)) {
-      loop.afterInput(
-          () -> {
-            opened.close();
-            refuse(topic, "subscribe", announced);
-          });
+      loop.afterInput(() -> {
+        opened.close();
+        refuse(topic, "subscribe", announced);
+      });
       return;
     }
     // The input of the labels themselves may come later, if another thread has changed one.

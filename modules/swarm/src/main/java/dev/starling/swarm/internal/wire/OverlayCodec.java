@@ -199,9 +199,8 @@ final class OverlayCodec {
       List<Delta.Entry<OverlayKey, Value.Dictionary>> entries = new ArrayList<>();
       range
           .known()
-          .forEach(
-              known ->
-                  entries.add(new Delta.Entry<>(known.key(), List.of(known.dot()), List.of())));
+          .forEach(known ->
+              entries.add(new Delta.Entry<>(known.key(), List.of(known.dot()), List.of())));
       range
           .writes()
           .forEach(write -> entries.add(new Delta.Entry<>(write.key(), List.of(), List.of(write))));
@@ -249,9 +248,8 @@ final class OverlayCodec {
     List<Term> retired = new ArrayList<>();
     vector
         .retired()
-        .forEach(
-            (node, through) ->
-                retired.add(TupleTerm.of(BinaryTerm.utf8(node), IntegerTerm.of(through))));
+        .forEach((node, through) ->
+            retired.add(TupleTerm.of(BinaryTerm.utf8(node), IntegerTerm.of(through))));
     out.put("vector", new ListTerm(counters));
     out.put("retired", new ListTerm(retired));
   }

@@ -79,11 +79,10 @@ public final class ValueCodec {
     } else if (value instanceof Value.Dictionary map && map.entries().size() == 1) {
       out.map(1); // Such as each entry of a shared map.
       map.entries()
-          .forEach(
-              (key, element) -> {
-                writeExact(key, out);
-                writeExact(element, out);
-              });
+          .forEach((key, element) -> {
+            writeExact(key, out);
+            writeExact(element, out);
+          });
     } else if (value instanceof Value.Tuple tuple && !mayNeedTag(tuple)) {
       out.tuple(tuple.elements().size());
       for (Value element : tuple.elements()) {

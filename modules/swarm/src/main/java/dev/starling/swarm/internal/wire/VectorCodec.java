@@ -112,11 +112,10 @@ final class VectorCodec {
     patch
         .news()
         .byNode()
-        .forEach(
-            (name, entries) -> {
-              names.add(BinaryTerm.utf8(name));
-              putEntries(numbers, entries);
-            });
+        .forEach((name, entries) -> {
+          names.add(BinaryTerm.utf8(name));
+          putEntries(numbers, entries);
+        });
     return TupleTerm.of(
         FieldWriter.atom(patch.basis()),
         BinaryTerm.of(selection.toByteArray()),

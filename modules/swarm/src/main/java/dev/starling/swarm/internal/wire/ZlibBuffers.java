@@ -11,9 +11,8 @@ record ZlibBuffers(ByteBuffer input, ByteBuffer output) {
   private static final int BYTES = BundleWriter.MAX_BUNDLE_BYTES;
 
   private static final ThreadLocal<ZlibBuffers> OF_THREAD =
-      ThreadLocal.withInitial(
-          () ->
-              new ZlibBuffers(ByteBuffer.allocateDirect(BYTES), ByteBuffer.allocateDirect(BYTES)));
+      ThreadLocal.withInitial(() ->
+          new ZlibBuffers(ByteBuffer.allocateDirect(BYTES), ByteBuffer.allocateDirect(BYTES)));
 
   /** Returns empty buffers, which the next call on this thread uses again. */
   static ZlibBuffers get() {

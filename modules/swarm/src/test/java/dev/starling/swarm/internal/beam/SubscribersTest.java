@@ -45,11 +45,10 @@ class SubscribersTest {
   }
 
   private int add(Pid pid) throws Exception {
-    return onLoop(
-        () -> {
-          subscribers.add("topic", pid, this::source, event -> Atom.of("event"));
-          return subscribers.count();
-        });
+    return onLoop(() -> {
+      subscribers.add("topic", pid, this::source, event -> Atom.of("event"));
+      return subscribers.count();
+    });
   }
 
   private Subscription source(Consumer<SwarmEvent> listener) {
@@ -65,11 +64,10 @@ class SubscribersTest {
       onLoop(() -> List.copyOf(listeners))
           .forEach(listener -> listener.accept(new SwarmEvent.NodeForgotten(1, "b@127.0.0.1")));
       assertEquals(Atom.of("event"), mailbox.receive(Duration.ofSeconds(10)));
-      onLoop(
-          () -> {
-            subscribers.remove("topic", mailbox.process().pid());
-            return null;
-          });
+      onLoop(() -> {
+        subscribers.remove("topic", mailbox.process().pid());
+        return null;
+      });
       assertEquals(0, onLoop(listeners::size));
     }
   }

@@ -64,11 +64,10 @@ class EventHubTest {
     EventHub hub = new EventHub(executor, 10_000_000);
     CountDownLatch stalled = new CountDownLatch(1);
     CountDownLatch release = new CountDownLatch(1);
-    hub.subscribe(
-        event -> {
-          stalled.countDown();
-          await(release);
-        });
+    hub.subscribe(event -> {
+      stalled.countDown();
+      await(release);
+    });
     hub.emit(event(-1));
     assertTrue(stalled.await(10, TimeUnit.SECONDS));
 
@@ -113,17 +112,16 @@ class EventHubTest {
   void deliversFurtherEventsToAListenerThatThrows() {
     EventHub hub = new EventHub(Runnable::run, 10_000_000);
     List<Long> heard = new ArrayList<>();
-    hub.subscribe(
-        event -> {
-          heard.add(event.atMillis());
-          throwUnchecked(
-              switch ((int) event.atMillis()) {
-                case 0 -> new IllegalStateException("on purpose");
-                case 1 -> new StackOverflowError("on purpose");
-                case 2 -> new NoClassDefFoundError("on purpose");
-                default -> new java.io.IOException("on purpose");
-              });
-        });
+    hub.subscribe(event -> {
+      heard.add(event.atMillis());
+      throwUnchecked(
+          switch ((int) event.atMillis()) {
+            case 0 -> new IllegalStateException("on purpose");
+            case 1 -> new StackOverflowError("on purpose");
+            case 2 -> new NoClassDefFoundError("on purpose");
+            default -> new java.io.IOException("on purpose");
+          });
+    });
     for (int i = 0; i < 5; i++) {
       hub.emit(event(i));
     }
@@ -141,13 +139,12 @@ class EventHubTest {
     Queue<Runnable> later = new ArrayDeque<>();
     EventHub hub = new EventHub(later::add, 10_000_000);
     List<SwarmEvent> heard = new ArrayList<>();
-    hub.subscribe(
-        event -> {
-          heard.add(event);
-          if (event instanceof SwarmEvent.EventsMissed) {
-            hub.emit(event(-1));
-          }
-        });
+    hub.subscribe(event -> {
+      heard.add(event);
+      if (event instanceof SwarmEvent.EventsMissed) {
+        hub.emit(event(-1));
+      }
+    });
     int missed = 2_345;
     for (int i = 0; i < EventHub.MAX_WAITING + missed; i++) {
       hub.emit(event(i));

@@ -53,14 +53,13 @@ class ListenerExecutorTest {
     BlockingQueue<Integer> seen = new LinkedBlockingQueue<>();
     int tasks = 1_000;
 
-    loop.execute(
-        () -> {
-          while (submitted.incrementAndGet() < tasks) {
-            batched.execute(() -> seen.add(submitted.get()));
-          }
-          var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
-          batched.execute(() -> seen.add(submitted.get()));
-        });
+    loop.execute(() -> {
+      while (submitted.incrementAndGet() < tasks) {
+        batched.execute(() -> seen.add(submitted.get()));
+      }
+      var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+      batched.execute(() -> seen.add(submitted.get()));
+    });
 
     for (int i = 0; i < tasks; i++) {
       assertEquals(tasks, seen.poll(10, TimeUnit.SECONDS));
@@ -79,13 +78,12 @@ class ListenerExecutorTest {
     for (int i = 0; i < 1_000; i++) {
       executor
           .functions()
-          .execute(
-              () -> {
-                threads.add(Thread.currentThread());
-                blocked.countDown();
-                release.join();
-                ended.countDown();
-              });
+          .execute(() -> {
+            threads.add(Thread.currentThread());
+            blocked.countDown();
+            release.join();
+            ended.countDown();
+          });
     }
     assertTrue(blocked.await(30, TimeUnit.SECONDS));
     executor.listeners().execute(() -> executor.execute(() -> release.complete(null)));
@@ -102,14 +100,13 @@ class ListenerExecutorTest {
     CyclicBarrier all = new CyclicBarrier(tasks + 1);
 
     for (int i = 0; i < tasks; i++) {
-      executor.execute(
-          () -> {
-            try {
-              all.await();
-            } catch (InterruptedException | BrokenBarrierException e) {
-              throw new IllegalStateException(e);
-            }
-          });
+      executor.execute(() -> {
+        try {
+          all.await();
+        } catch (InterruptedException | BrokenBarrierException e) {
+          throw new IllegalStateException(e);
+        }
+      });
     }
 
     all.await(30, TimeUnit.SECONDS);

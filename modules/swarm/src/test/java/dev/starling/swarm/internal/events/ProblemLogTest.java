@@ -16,11 +16,10 @@ class ProblemLogTest {
   void eachReasonWhyAnAddressFailsIsLoggedOnce() throws InterruptedException {
     BlockingQueue<String> lines = new LinkedBlockingQueue<>();
     Logger logger = Logger.getLogger("dev.starling.problems");
-    logger.setFilter(
-        entry -> {
-          String text = new SimpleFormatter().formatMessage(entry);
-          return !text.contains("depot:443") || !lines.add(text);
-        });
+    logger.setFilter(entry -> {
+      String text = new SimpleFormatter().formatMessage(entry);
+      return !text.contains("depot:443") || !lines.add(text);
+    });
     try {
       ProblemLog log = new ProblemLog("a@h", () -> 0);
       List<Problem> before = List.of();
@@ -42,11 +41,10 @@ class ProblemLogTest {
   void aCauseWithoutAnEventIsNotSilencedWithThoseOfItsKind() throws InterruptedException {
     BlockingQueue<String> lines = new LinkedBlockingQueue<>();
     Logger logger = Logger.getLogger("dev.starling.problems");
-    logger.setFilter(
-        entry -> {
-          String text = new SimpleFormatter().formatMessage(entry);
-          return !text.contains("truck@h") || !lines.add(text);
-        });
+    logger.setFilter(entry -> {
+      String text = new SimpleFormatter().formatMessage(entry);
+      return !text.contains("truck@h") || !lines.add(text);
+    });
     try {
       new ProblemLog("a@h", () -> 0)
           .log(

@@ -1,16 +1,16 @@
 package dev.starling.swarm.internal.host;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import dev.starling.core.api.ValueException;
-import java.util.Optional;
-import java.util.HashMap;
-import java.util.Map;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.Value;
+import dev.starling.core.api.ValueException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ConversionsTest {

@@ -69,9 +69,8 @@ class GrantTest {
   /** All methods whose function can follow a grant, also those that a later JDK adds. */
   static Stream<Method> forms() {
     return Arrays.stream(CompletionStage.class.getMethods())
-        .filter(
-            method ->
-                method.getParameterCount() > 0 && !method.getName().startsWith("exceptionally"));
+        .filter(method ->
+            method.getParameterCount() > 0 && !method.getName().startsWith("exceptionally"));
   }
 
   static Stream<UnaryOperator<CompletableFuture<Lease>>> relays() {
@@ -214,10 +213,9 @@ class GrantTest {
     assertOutcome(0, 1);
 
     grant =
-        request(
-            task -> {
-              throw new RejectedExecutionException();
-            });
+        request(task -> {
+          throw new RejectedExecutionException();
+        });
     unused = grant.future.thenAccept(this::use);
     grant.answer(null);
     assertOutcome(0, 1);

@@ -15,13 +15,12 @@ class BacklogTest {
     AtomicInteger open = new AtomicInteger();
     AtomicInteger most = new AtomicInteger();
     CompletableFuture<Void> writer =
-        CompletableFuture.runAsync(
-            () -> {
-              for (int i = 0; i < 1_000; i++) {
-                backlog.enter(i % 100 == 0 ? 20_000 : 500);
-                most.accumulateAndGet(open.incrementAndGet(), Math::max);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (int i = 0; i < 1_000; i++) {
+            backlog.enter(i % 100 == 0 ? 20_000 : 500);
+            most.accumulateAndGet(open.incrementAndGet(), Math::max);
+          }
+        });
     int handled = 0;
     while (handled < 1_000) {
       if (open.get() > 0) {

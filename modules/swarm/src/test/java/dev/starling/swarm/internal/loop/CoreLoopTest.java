@@ -47,20 +47,17 @@ class CoreLoopTest {
   @Tag("slow")
   void continuesAfterAStepThrows() throws Exception {
     CoreLoop loop =
-        loop(
-            event -> {
-              throw new AssertionError("on purpose");
-            });
+        loop(event -> {
+          throw new AssertionError("on purpose");
+        });
     CountDownLatch beats = new CountDownLatch(2);
-    loop.start(
-        () -> {
-          beats.countDown();
-          throw new NoClassDefFoundError("on purpose");
-        });
-    loop.input(
-        (core, now) -> {
-          throw new StackOverflowError("on purpose");
-        });
+    loop.start(() -> {
+      beats.countDown();
+      throw new NoClassDefFoundError("on purpose");
+    });
+    loop.input((core, now) -> {
+      throw new StackOverflowError("on purpose");
+    });
     CountDownLatch after = new CountDownLatch(1);
     loop.input((core, now) -> loop.afterInput(after::countDown));
 
@@ -75,13 +72,12 @@ class CoreLoopTest {
     AtomicReference<CoreLoop> running = new AtomicReference<>();
     BlockingQueue<Boolean> shown = new LinkedBlockingQueue<>();
     CoreLoop loop =
-        loop(
-            event -> {
-              if (event instanceof SwarmEvent.NodeUp up) {
-                shown.add(
-                    running.get().nodes().stream().anyMatch(node -> node.node().equals(up.node())));
-              }
-            });
+        loop(event -> {
+          if (event instanceof SwarmEvent.NodeUp up) {
+            shown.add(
+                running.get().nodes().stream().anyMatch(node -> node.node().equals(up.node())));
+          }
+        });
     running.set(loop);
 
     // Far more turns than the rate of snapshots allows.
@@ -103,28 +99,26 @@ class CoreLoopTest {
     CoreLoop other = loop(event -> {});
     CompletableFuture<CausalStore<OverlayKey, Value.Dictionary>> written =
         new CompletableFuture<>();
-    other.input(
-        (core, now) -> {
-          core.overlay().handleRenamed(Replica.of("b@h", 1));
-          for (int i = 0; i < keys; i++) {
-            core.overlay().put(now, OverlayKind.ENTITY, "e" + i, Value.map(Map.of()));
-          }
-          written.complete(core.overlay().staged());
-        });
+    other.input((core, now) -> {
+      core.overlay().handleRenamed(Replica.of("b@h", 1));
+      for (int i = 0; i < keys; i++) {
+        core.overlay().put(now, OverlayKind.ENTITY, "e" + i, Value.map(Map.of()));
+      }
+      written.complete(core.overlay().staged());
+    });
     CausalStore<OverlayKey, Value.Dictionary> state = written.get(10, TimeUnit.SECONDS);
     List<Integer> groups = new ArrayList<>(List.of(0));
     CountDownLatch all = new CountDownLatch(keys);
     CoreLoop loop =
-        loop(
-            event -> {
-              if (event instanceof SwarmEvent.OverlayChanged) {
-                int last = groups.size() - 1;
-                if (groups.set(last, groups.get(last) + 1) == 0) {
-                  executor.execute(() -> groups.add(0));
-                }
-                all.countDown();
-              }
-            });
+        loop(event -> {
+          if (event instanceof SwarmEvent.OverlayChanged) {
+            int last = groups.size() - 1;
+            if (groups.set(last, groups.get(last) + 1) == 0) {
+              executor.execute(() -> groups.add(0));
+            }
+            all.countDown();
+          }
+        });
 
     loop.input((core, now) -> core.overlay().merge(now, state, WriteCallback.IGNORED));
 
@@ -158,13 +152,12 @@ class CoreLoopTest {
   void dueTimersRunBeforeTheInputsOfTheNextTurn() throws Exception {
     CoreLoop loop = loop(event -> {});
     CompletableFuture<Long> dials = new CompletableFuture<>();
-    loop.input(
-        (core, now) -> {
-          core.connector().handleRequested(now, "b@h");
-          // The inner task is queued behind the end of this turn.
-          executor.execute(
-              () -> executor.execute(() -> dials.complete(core.connector().startedDials())));
-        });
+    loop.input((core, now) -> {
+      core.connector().handleRequested(now, "b@h");
+      // The inner task is queued behind the end of this turn.
+      executor.execute(
+          () -> executor.execute(() -> dials.complete(core.connector().startedDials())));
+    });
 
     assertEquals(1, dials.get(10, TimeUnit.SECONDS));
   }

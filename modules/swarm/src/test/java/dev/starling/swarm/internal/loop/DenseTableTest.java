@@ -47,15 +47,14 @@ class DenseTableTest {
     AtomicInteger written = new AtomicInteger();
     table.set("latest", 0);
     CompletableFuture<Void> writer =
-        CompletableFuture.runAsync(
-            () -> {
-              for (int i = 1; i <= 300_000; i++) {
-                table.set("key-" + i, i);
-                table.set("key-" + (i - 20), null);
-                table.set("latest", i);
-                written.set(i);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (int i = 1; i <= 300_000; i++) {
+            table.set("key-" + i, i);
+            table.set("key-" + (i - 20), null);
+            table.set("latest", i);
+            written.set(i);
+          }
+        });
     do {
       int least = written.get();
       Integer latest = table.get("latest");

@@ -14,11 +14,10 @@ class AcknowledgementsTest {
   private final List<Integer> confirmedDuringCall = new ArrayList<>();
 
   private void handleEachIn(Duration time) {
-    bench.onMessage(
-        number -> {
-          bench.pass(time);
-          confirmedDuringCall.add(bench.confirmed.size());
-        });
+    bench.onMessage(number -> {
+      bench.pass(time);
+      confirmedDuringCall.add(bench.confirmed.size());
+    });
   }
 
   @Test

@@ -15,12 +15,11 @@ class FailingHandlersTest {
 
   private InboxBench bench(boolean redeliverOnFailure) {
     InboxBench bench = new InboxBench(redeliverOnFailure);
-    bench.onMessage(
-        number -> {
-          if (failing.contains(number)) {
-            throw new IllegalStateException("a failure that the test has ordered");
-          }
-        });
+    bench.onMessage(number -> {
+      if (failing.contains(number)) {
+        throw new IllegalStateException("a failure that the test has ordered");
+      }
+    });
     return bench;
   }
 

@@ -80,11 +80,10 @@ final class InboxBench implements MessageInbox.Outcomes {
 
   /** The inbox catches what a handler throws, so assert outside of it. */
   Subscription onMessage(LongConsumer handler) {
-    return inbox.subscribe(
-        message -> {
-          calls.add(message);
-          handler.accept(message.number());
-        });
+    return inbox.subscribe(message -> {
+      calls.add(message);
+      handler.accept(message.number());
+    });
   }
 
   MessageReceived next(Priority priority) {

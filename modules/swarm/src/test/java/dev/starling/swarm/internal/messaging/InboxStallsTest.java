@@ -22,13 +22,12 @@ class InboxStallsTest {
   @Test
   void aSlowHandlerIsAProblemUntilItReturns() {
     List<List<String>> seen = new ArrayList<>();
-    bench.onMessage(
-        number -> {
-          bench.pass(ofSeconds(29));
-          seen.add(bench.problems());
-          bench.pass(ofSeconds(1));
-          seen.add(bench.problems());
-        });
+    bench.onMessage(number -> {
+      bench.pass(ofSeconds(29));
+      seen.add(bench.problems());
+      bench.pass(ofSeconds(1));
+      seen.add(bench.problems());
+    });
     for (int round = 0; round < 2; round++) {
       bench.receive(1, Priority.NORMAL);
       bench.run();

@@ -40,14 +40,13 @@ class InboxStopTest {
   @Test
   void theEndConfirmsWhatWasHandledAndNothingAfterIt() {
     List<Long> confirmedAtEnd = new ArrayList<>();
-    bench.onMessage(
-        number -> {
-          if (number == 2) {
-            inbox.end();
-            confirmedAtEnd.addAll(bench.confirmed);
-            bench.receive(1, Priority.CRITICAL);
-          }
-        });
+    bench.onMessage(number -> {
+      if (number == 2) {
+        inbox.end();
+        confirmedAtEnd.addAll(bench.confirmed);
+        bench.receive(1, Priority.CRITICAL);
+      }
+    });
     bench.receive(3, Priority.CRITICAL);
     assertEquals(List.of(1L, 2L), bench.run());
     assertEquals(List.of(1L), confirmedAtEnd);
@@ -57,14 +56,13 @@ class InboxStopTest {
   @Test
   void aStopAwaitsEachRunningHandlerForAsLongAsItsPatienceLasts() {
     List<Boolean> awaited = new ArrayList<>();
-    bench.onMessage(
-        number -> {
-          Unfinished patient = inbox.running(ofSeconds(5));
-          awaited.add(remains(patient));
-          bench.pass(ofSeconds(5));
-          awaited.add(remains(patient));
-          awaited.add(remains(inbox.unfinished()));
-        });
+    bench.onMessage(number -> {
+      Unfinished patient = inbox.running(ofSeconds(5));
+      awaited.add(remains(patient));
+      bench.pass(ofSeconds(5));
+      awaited.add(remains(patient));
+      awaited.add(remains(inbox.unfinished()));
+    });
     bench.receive(1, Priority.CRITICAL);
     bench.receiveStored();
     bench.run();

@@ -91,11 +91,10 @@ class MessageInboxTest {
         };
     logger.addHandler(recorder);
     try {
-      inbox.subscribe(
-          message -> {
-            nowNanos[0] += TimeUnit.MINUTES.toNanos(1);
-            inbox.expire();
-          });
+      inbox.subscribe(message -> {
+        nowNanos[0] += TimeUnit.MINUTES.toNanos(1);
+        inbox.expire();
+      });
       inbox.add(new MessageReceived(0, 1, "b", Priority.NORMAL, false, Value.of("x"), null, null));
       assertTrue(logged.get(10, TimeUnit.SECONDS).contains("message handler has been busy"));
     } finally {

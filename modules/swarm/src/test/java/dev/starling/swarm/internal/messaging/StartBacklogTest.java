@@ -1,12 +1,12 @@
 package dev.starling.swarm.internal.messaging;
 
-import dev.starling.swarm.internal.events.BufferMemory;
 import static dev.starling.core.api.Priority.CRITICAL;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.starling.core.api.SwarmEvent.MessageReceived;
 import dev.starling.core.api.Value;
+import dev.starling.swarm.internal.events.BufferMemory;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -47,12 +47,11 @@ class StartBacklogTest {
 
   @Test
   void aLateHandlerThatOutlastsTheStartDecidesTheOutcome() {
-    bench.onMessage(
-        number -> {
-          if (number == 1) {
-            throw new IllegalStateException("a failure that the test has ordered");
-          }
-        });
+    bench.onMessage(number -> {
+      if (number == 1) {
+        throw new IllegalStateException("a failure that the test has ordered");
+      }
+    });
     bench.inbox.setStarting(false);
     assertEquals(List.of(), bench.confirmed);
 

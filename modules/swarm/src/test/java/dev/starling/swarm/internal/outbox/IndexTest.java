@@ -46,12 +46,11 @@ class IndexTest {
     index
         .list(true, null)
         .map(row -> row.letter().id().number())
-        .forEach(
-            number -> {
-              read.add(number);
-              end(number);
-              add(5_000 + number);
-            });
+        .forEach(number -> {
+          read.add(number);
+          end(number);
+          add(5_000 + number);
+        });
     assertEquals(range(1, 5_000), read);
   }
 

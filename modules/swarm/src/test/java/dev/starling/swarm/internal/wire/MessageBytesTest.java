@@ -45,10 +45,9 @@ class MessageBytesTest {
   private static void assertReadAlike(byte[] bytes) throws Exception {
     assertEquals(
         outcome(() -> MessageCodec.receive(DECODER.decode(Unpooled.wrappedBuffer(bytes)), 0)),
-        outcome(
-            () ->
-                new MessageReader(DECODER)
-                    .receive(Unpooled.buffer().writeZero(3).writeBytes(bytes).skipBytes(3), 0)));
+        outcome(() ->
+            new MessageReader(DECODER)
+                .receive(Unpooled.buffer().writeZero(3).writeBytes(bytes).skipBytes(3), 0)));
   }
 
   private static Object outcome(Callable<Object> reading) throws Exception {

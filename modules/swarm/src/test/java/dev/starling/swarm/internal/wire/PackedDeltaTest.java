@@ -189,9 +189,8 @@ class PackedDeltaTest {
   private Value.Dictionary randomMap(int depth) {
     Map<Value, Value> entries = new LinkedHashMap<>();
     for (Value key :
-        few(
-            () ->
-                random.nextInt(4) == 0 ? randomValue(depth) : Value.of("k" + random.nextInt(6)))) {
+        few(() ->
+            random.nextInt(4) == 0 ? randomValue(depth) : Value.of("k" + random.nextInt(6)))) {
       entries.put(key, randomValue(depth));
     }
     return new Value.Dictionary(entries);

@@ -185,20 +185,19 @@ class PeerInputTest {
     bad.put("an id is not UTF-8", entry(BinaryTerm.wrap(new byte[] {'a', -1}), good));
     bad.put("1 to 255 bytes of UTF-8, this one has 0", entry(id(""), good));
     bad.put("1 to 255 bytes of UTF-8, this one has 256", entry(id("x".repeat(256)), good));
-    bad.forEach(
-        (why, entry) -> {
-          MessageCodec.Known known =
-              assertInstanceOf(
-                  MessageCodec.Known.class,
-                  receive(changes(entry(id("a"), good), entry, entry(id("b"), good))));
-          assertEquals(1, known.refused());
-          assertTrue(String.valueOf(known.refusal()).contains(why), known.refusal());
-          CausalStore<OverlayKey, Value.Dictionary> store =
-              CausalStore.<OverlayKey, Value.Dictionary>empty()
-                  .apply(((OverlayMessage.Changes) known.message()).delta());
-          assertEquals(2, store.size());
-          assertEquals(3, store.vector().toMap().values().iterator().next());
-        });
+    bad.forEach((why, entry) -> {
+      MessageCodec.Known known =
+          assertInstanceOf(
+              MessageCodec.Known.class,
+              receive(changes(entry(id("a"), good), entry, entry(id("b"), good))));
+      assertEquals(1, known.refused());
+      assertTrue(String.valueOf(known.refusal()).contains(why), known.refusal());
+      CausalStore<OverlayKey, Value.Dictionary> store =
+          CausalStore.<OverlayKey, Value.Dictionary>empty()
+              .apply(((OverlayMessage.Changes) known.message()).delta());
+      assertEquals(2, store.size());
+      assertEquals(3, store.vector().toMap().values().iterator().next());
+    });
   }
 
   private static Term id(String text) {
