@@ -33,13 +33,13 @@
     <dependency>
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
-      <version>2.21.4</version>
+      <version>2.27.0</version>
     </dependency>
     <dependency>
       <!-- Opens TUN devices. -->
       <groupId>net.java.dev.jna</groupId>
       <artifactId>jna</artifactId>
-      <version>5.17.0</version>
+      <version>5.19.1</version>
     </dependency>
   </dependencies>
 </project>

@@ -25,12 +25,12 @@
     <dependency>
       <groupId>io.scalecube</groupId>
       <artifactId>scalecube-cluster</artifactId>
-      <version>2.7.7</version>
+      <version>2.7.10</version>
     </dependency>
     <dependency>
       <groupId>io.scalecube</groupId>
       <artifactId>scalecube-transport-netty</artifactId>
-      <version>2.7.7</version>
+      <version>2.7.10</version>
     </dependency>
   </dependencies>
 </project>

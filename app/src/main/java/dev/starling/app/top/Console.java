@@ -110,8 +110,8 @@ final class Console implements AutoCloseable {
     Size size = terminal.getSize();
     boolean unknown = size.getColumns() <= 0 || size.getRows() <= 0;
     return unknown
-        ? new Size(80, 24)
-        : new Size(Math.min(size.getColumns(), MAX_WIDTH), Math.min(size.getRows(), MAX_HEIGHT));
+        ? Size.of(80, 24)
+        : Size.of(Math.min(size.getColumns(), MAX_WIDTH), Math.min(size.getRows(), MAX_HEIGHT));
   }
 
   boolean hasColors() {
