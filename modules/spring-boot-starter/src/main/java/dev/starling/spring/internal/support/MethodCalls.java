@@ -1,22 +1,31 @@
 package dev.starling.spring.internal.support;
 
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.Instruction;
+import java.lang.classfile.Label;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.attribute.CodeAttribute;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.instruction.BranchInstruction;
+import java.lang.classfile.instruction.ExceptionCatch;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.LookupSwitchInstruction;
+import java.lang.classfile.instruction.ReturnInstruction;
+import java.lang.classfile.instruction.SwitchCase;
+import java.lang.classfile.instruction.TableSwitchInstruction;
+import java.lang.classfile.instruction.ThrowInstruction;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.Handle;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
-import org.objectweb.asm.tree.AbstractInsnNode;
-import org.objectweb.asm.tree.FieldInsnNode;
-import org.objectweb.asm.tree.InvokeDynamicInsnNode;
-import org.objectweb.asm.tree.MethodInsnNode;
-import org.objectweb.asm.tree.MethodNode;
-import org.objectweb.asm.tree.analysis.Analyzer;
-import org.objectweb.asm.tree.analysis.AnalyzerException;
-import org.objectweb.asm.tree.analysis.BasicInterpreter;
-import org.objectweb.asm.tree.analysis.BasicValue;
-import org.objectweb.asm.tree.analysis.Frame;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Lists the calls in the byte code of one method, and where their arguments come from. An origin is
@@ -37,15 +46,15 @@ final class MethodCalls {
 
   private final List<Call> calls = new ArrayList<>();
 
-  MethodCalls(String owner, MethodNode method) throws AnalyzerException {
-    access = method.access;
-    name = method.name;
-    descriptor = method.desc;
-    Frame<BasicValue>[] frames = new Analyzer<>(new Origins()).analyze(owner, method);
-    for (int i = 0; i < frames.length; i++) {
-      if (frames[i] != null) {
-        add(method.instructions.get(i), frames[i]);
-      }
+  MethodCalls(MethodModel method) {
+    access = method.flags().flagsMask();
+    name = method.methodName().stringValue();
+    descriptor = method.methodType().stringValue();
+    if (method.code().orElse(null) instanceof CodeAttribute code) {
+      boolean hasReceiver = (access & ClassFile.ACC_STATIC) == 0;
+      Paths paths = new Paths(code);
+      paths.follow(Origins.atStart(method.methodTypeSymbol(), hasReceiver, code.maxLocals()));
+      paths.before.forEach((at, origins) -> add(paths.instruction(at), origins));
     }
   }
 
@@ -53,96 +62,85 @@ final class MethodCalls {
     return calls;
   }
 
-  private void add(AbstractInsnNode instruction, Frame<BasicValue> frame) {
-    if (instruction instanceof MethodInsnNode call) {
-      int receivers = call.getOpcode() == Opcodes.INVOKESTATIC ? 0 : 1;
-      List<Integer> origins = top(frame, Type.getArgumentTypes(call.desc).length + receivers);
-      calls.add(new Call(call.owner, call.name, call.desc, origins));
-    } else if (instruction instanceof InvokeDynamicInsnNode lambda) {
-      List<Integer> captured = top(frame, Type.getArgumentTypes(lambda.desc).length);
-      for (Object argument : lambda.bsmArgs) {
-        if (argument instanceof Handle body) {
-          calls.add(new Call(body.getOwner(), body.getName(), body.getDesc(), captured));
+  private void add(Instruction instruction, Origins origins) {
+    if (instruction instanceof InvokeInstruction call) {
+      add(call.method(), origins.ofInputs(call.typeSymbol(), call.opcode() != Opcode.INVOKESTATIC));
+    } else if (instruction instanceof InvokeDynamicInstruction lambda) {
+      List<Integer> captured = origins.ofInputs(lambda.typeSymbol(), false);
+      BeanCode.bodiesOf(lambda).forEach(body -> add(body, captured));
+    }
+  }
+
+  private void add(MemberRefEntry method, List<Integer> origins) {
+    String owner = method.owner().asInternalName();
+    calls.add(new Call(owner, method.name().stringValue(), method.type().stringValue(), origins));
+  }
+
+  /** Follows all paths through the code, until the origins before each instruction stay. */
+  private static final class Paths {
+    /** By the offset in the code. It lacks instructions that no path reaches. */
+    final SortedMap<Integer, Origins> before = new TreeMap<>();
+
+    private final CodeAttribute code;
+    private final Map<Integer, Instruction> instructions = new HashMap<>();
+    private final NavigableSet<Integer> changed = new TreeSet<>();
+
+    Paths(CodeAttribute code) {
+      this.code = code;
+      int at = 0;
+      for (CodeElement element : code) {
+        if (element instanceof Instruction instruction) {
+          instructions.put(at, instruction);
+          at += instruction.sizeInBytes();
         }
       }
     }
-  }
 
-  private static List<Integer> top(Frame<BasicValue> frame, int count) {
-    return IntStream.range(frame.getStackSize() - count, frame.getStackSize())
-        .mapToObj(index -> originOf(frame.getStack(index)))
-        .toList();
-  }
-
-  private static int originOf(BasicValue value) {
-    return value instanceof Traced traced ? traced.origin : UNKNOWN;
-  }
-
-  private static final class Traced extends BasicValue {
-    final int origin;
-
-    Traced(BasicValue value, int origin) {
-      super(value.getType());
-      this.origin = origin;
+    Instruction instruction(int at) {
+      return Objects.requireNonNull(instructions.get(at));
     }
 
-    @Override
-    public boolean equals(@Nullable Object other) {
-      return other instanceof BasicValue value && super.equals(value) && originOf(value) == origin;
-    }
-
-    @Override
-    public int hashCode() {
-      return origin;
-    }
-  }
-
-  private static final class Origins extends BasicInterpreter {
-    private int inputs;
-
-    Origins() {
-      super(Opcodes.ASM9);
-    }
-
-    @Override
-    public BasicValue newParameterValue(boolean hasReceiver, int slot, Type type) {
-      return new Traced(newValue(type), inputs++);
-    }
-
-    @Override
-    public @Nullable BasicValue unaryOperation(AbstractInsnNode step, BasicValue value)
-        throws AnalyzerException {
-      BasicValue result = super.unaryOperation(step, value);
-      if (step.getOpcode() == CHECKCAST || step.getOpcode() == I2L) {
-        return new Traced(result, originOf(value));
+    void follow(Origins start) {
+      reach(0, start);
+      while (!changed.isEmpty()) {
+        step(changed.removeFirst());
       }
-      return step.getOpcode() == GETFIELD && isOuter((FieldInsnNode) step)
-          ? new Traced(result, OUTER)
-          : result;
     }
 
-    private static boolean isOuter(FieldInsnNode field) {
-      return field.name.startsWith("this$")
-          || (field.name.equals("receiver") && field.desc.equals("Ljava/lang/Object;"));
+    private void step(int at) {
+      Origins origins = Objects.requireNonNull(before.get(at));
+      for (ExceptionCatch each : code.exceptionHandlers()) {
+        if (code.labelToBci(each.tryStart()) <= at && at < code.labelToBci(each.tryEnd())) {
+          jump(each.handler(), List.of(), origins.caught());
+        }
+      }
+      Instruction instruction = instruction(at);
+      int next = at + instruction.sizeInBytes();
+      Origins after = origins.after(instruction);
+      switch (instruction) {
+        case ReturnInstruction _, ThrowInstruction _ -> {}
+        case TableSwitchInstruction table -> jump(table.defaultTarget(), table.cases(), after);
+        case LookupSwitchInstruction table -> jump(table.defaultTarget(), table.cases(), after);
+        case BranchInstruction branch -> {
+          jump(branch.target(), List.of(), after);
+          if (branch.opcode() != Opcode.GOTO && branch.opcode() != Opcode.GOTO_W) {
+            reach(next, after);
+          }
+        }
+        default -> reach(next, after);
+      }
     }
 
-    @Override
-    public @Nullable BasicValue naryOperation(
-        AbstractInsnNode step, List<? extends BasicValue> values) throws AnalyzerException {
-      BasicValue result = super.naryOperation(step, values);
-      boolean isBoxing =
-          step instanceof MethodInsnNode call
-              && call.owner.startsWith("java/lang/")
-              && values.size() == 1
-              && (call.name.equals("valueOf") || call.name.endsWith("Value"));
-      return isBoxing && result != null ? new Traced(result, originOf(values.get(0))) : result;
+    private void jump(Label target, List<SwitchCase> further, Origins origins) {
+      reach(code.labelToBci(target), origins);
+      further.forEach(each -> reach(code.labelToBci(each.target()), origins));
     }
 
-    @Override
-    public BasicValue merge(BasicValue one, BasicValue other) {
-      return originOf(one) == originOf(other)
-          ? super.merge(new Traced(one, originOf(one)), other)
-          : super.merge(new Traced(one, UNKNOWN), new Traced(other, UNKNOWN));
+    private void reach(int at, Origins origins) {
+      Origins known = before.putIfAbsent(at, origins.copy());
+      if (known == null || known.merge(origins)) {
+        changed.add(at);
+      }
     }
   }
 }

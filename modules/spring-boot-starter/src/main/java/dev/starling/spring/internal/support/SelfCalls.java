@@ -1,5 +1,22 @@
 package dev.starling.spring.internal.support;
 
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.MethodModel;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.attribute.InnerClassInfo;
+import java.lang.classfile.attribute.InnerClassesAttribute;
+import java.lang.classfile.constantpool.ClassEntry;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.Utf8Entry;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.classfile.instruction.NewObjectInstruction;
+import java.lang.classfile.instruction.NewReferenceArrayInstruction;
+import java.lang.classfile.instruction.TypeCheckInstruction;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -8,11 +25,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.Handle;
-import org.objectweb.asm.MethodVisitor;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
 
 /**
  * Finds calls on {@code this}, which pass no proxy, in the byte code of a bean.
@@ -33,7 +45,7 @@ public final class SelfCalls {
   public record Call(String from, @Nullable String descriptor, Method to) {
     public boolean isFrom(Method method) {
       return from.equals(method.getName())
-          && (descriptor == null || descriptor.equals(Type.getMethodDescriptor(method)));
+          && (descriptor == null || descriptor.equals(BeanCode.descriptorOf(method)));
     }
   }
 
@@ -63,41 +75,27 @@ public final class SelfCalls {
 
   private void read(String name) {
     if (visited.add(name)) {
-      BeanCode.read(bean, name, new InClass(name));
+      BeanCode.read(bean, name, type -> search(name, type));
     }
   }
 
-  private final class InClass extends ClassVisitor {
-    private final String name;
-
-    InClass(String name) {
-      super(Opcodes.ASM9);
-      this.name = name;
-    }
-
-    @Override
-    public void visitInnerClass(
-        String inner, @Nullable String outer, @Nullable String simple, int access) {
-      if (inner.startsWith(name + "$") && (access & Opcodes.ACC_STATIC) == 0) {
-        read(inner);
+  private void search(String name, ClassModel type) {
+    for (InnerClassesAttribute table : type.findAttributes(Attributes.innerClasses())) {
+      for (InnerClassInfo each : table.classes()) {
+        String inner = each.innerClass().asInternalName();
+        if (inner.startsWith(name + "$") && (each.flagsMask() & ClassFile.ACC_STATIC) == 0) {
+          read(inner);
+        }
       }
     }
-
-    @Override
-    public @Nullable MethodVisitor visitMethod(
-        int access,
-        String method,
-        String descriptor,
-        @Nullable String signature,
-        String @Nullable [] exceptions) {
-      if ((access & (Opcodes.ACC_BRIDGE | Opcodes.ACC_STATIC)) != 0) {
-        return null;
+    for (MethodModel method : type.methods()) {
+      if ((method.flags().flagsMask() & (ClassFile.ACC_BRIDGE | ClassFile.ACC_STATIC)) == 0) {
+        new InMethod(method).report();
       }
-      return new InMethod(method, descriptor);
     }
   }
 
-  private final class InMethod extends MethodVisitor {
+  private final class InMethod {
     private final String name;
     private final String descriptor;
 
@@ -107,55 +105,54 @@ public final class SelfCalls {
     /** For each method that it calls, the type of the receiver. */
     private final List<Map.Entry<Method, String>> calls = new ArrayList<>();
 
-    InMethod(String name, String descriptor) {
-      super(Opcodes.ASM9);
-      this.name = name;
-      this.descriptor = descriptor;
+    InMethod(MethodModel method) {
+      this.name = method.methodName().stringValue();
+      this.descriptor = method.methodType().stringValue();
       sources.append(descriptor, 0, descriptor.indexOf(')'));
+      method.code().ifPresent(code -> code.forEach(this::note));
     }
 
-    @Override
-    public void visitFieldInsn(int opcode, String owner, String field, String type) {
-      if (!field.startsWith("this$")) {
-        sources.append(type);
-      }
-    }
-
-    @Override
-    public void visitTypeInsn(int opcode, String type) {
-      sources.append('L').append(type).append(';');
-    }
-
-    @Override
-    public void visitMethodInsn(
-        int opcode, String owner, String method, String type, boolean isInterface) {
-      sources.append(type, type.indexOf(')'), type.length());
-      if (opcode == Opcodes.INVOKEVIRTUAL || opcode == Opcodes.INVOKEINTERFACE) {
-        add(owner, method + type);
-      }
-    }
-
-    @Override
-    public void visitInvokeDynamicInsn(
-        String method, String type, Handle bootstrap, Object... arguments) {
-      sources.append(type, type.indexOf(')'), type.length());
-      boolean isBound = !type.startsWith("()");
-      for (Object argument : arguments) {
-        if (isBound && argument instanceof Handle handle) {
-          add(handle.getOwner(), handle.getName() + handle.getDesc());
+    private void note(CodeElement element) {
+      switch (element) {
+        case FieldInstruction field when !field.name().stringValue().startsWith("this$") ->
+            sources.append(field.type().stringValue());
+        case NewObjectInstruction object -> addSource(object.className());
+        case NewReferenceArrayInstruction array -> addSource(array.componentType());
+        case TypeCheckInstruction cast -> addSource(cast.type());
+        case InvokeInstruction call -> {
+          addResult(call.type());
+          if (call.opcode() == Opcode.INVOKEVIRTUAL || call.opcode() == Opcode.INVOKEINTERFACE) {
+            addCall(call.method());
+          }
         }
+        case InvokeDynamicInstruction lambda -> {
+          addResult(lambda.type());
+          boolean isBound = lambda.typeSymbol().parameterCount() > 0;
+          if (isBound) {
+            BeanCode.bodiesOf(lambda).forEach(this::addCall);
+          }
+        }
+        default -> {}
       }
     }
 
-    private void add(String receiver, String method) {
-      Method target = wanted.get(method);
+    private void addSource(ClassEntry type) {
+      sources.append('L').append(type.asInternalName()).append(';');
+    }
+
+    private void addResult(Utf8Entry method) {
+      sources.append(method, method.stringValue().indexOf(')'), method.length());
+    }
+
+    private void addCall(MemberRefEntry method) {
+      String receiver = method.owner().asInternalName();
+      Method target = wanted.get(method.name().stringValue() + method.type().stringValue());
       if (target != null && types.containsKey(receiver)) {
         calls.add(Map.entry(target, receiver));
       }
     }
 
-    @Override
-    public void visitEnd() {
+    void report() {
       String[] parts = name.split("\\$", -1);
       boolean isLambda = parts.length == 3 && parts[0].equals("lambda");
       for (Map.Entry<Method, String> call : calls) {

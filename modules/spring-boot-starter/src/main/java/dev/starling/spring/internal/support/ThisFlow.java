@@ -1,6 +1,7 @@
 package dev.starling.spring.internal.support;
 
-import java.lang.System.Logger.Level;
+import java.lang.classfile.ClassFile;
+import java.lang.constant.MethodTypeDesc;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,11 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.objectweb.asm.Opcodes;
-import org.objectweb.asm.Type;
-import org.objectweb.asm.tree.ClassNode;
-import org.objectweb.asm.tree.MethodNode;
-import org.objectweb.asm.tree.analysis.AnalyzerException;
 
 /**
  * Follows {@code this} from each method of a bean to the calls of its annotated methods: through
@@ -24,7 +20,7 @@ import org.objectweb.asm.tree.analysis.AnalyzerException;
 public final class ThisFlow {
   private static final int THIS = 0;
   private static final int MAX_STEPS = 1_024;
-  private static final int HELPER = Opcodes.ACC_STATIC | Opcodes.ACC_SYNTHETIC;
+  private static final int HELPER = ClassFile.ACC_STATIC | ClassFile.ACC_SYNTHETIC;
 
   /**
    * A call on {@code this}.
@@ -66,8 +62,8 @@ public final class ThisFlow {
     ThisFlow flow = new ThisFlow(bean, methods);
     for (String type : flow.types) {
       for (MethodCalls root : flow.methodsOf(type)) {
-        if ((root.access & (HELPER | Opcodes.ACC_BRIDGE)) == 0) {
-          int count = Type.getArgumentTypes(root.descriptor).length;
+        if ((root.access & (HELPER | ClassFile.ACC_BRIDGE)) == 0) {
+          int count = MethodTypeDesc.ofDescriptor(root.descriptor).parameterCount();
           List<Integer> inputs = IntStream.rangeClosed(THIS, count).boxed().toList();
           flow.follow(root, new Step(root, inputs, MethodCalls.UNKNOWN), new HashSet<>());
         }
@@ -111,15 +107,8 @@ public final class ThisFlow {
 
   private List<MethodCalls> read(String name) {
     List<MethodCalls> methods = new ArrayList<>();
-    ClassNode type = new ClassNode();
-    BeanCode.read(bean, name, type);
-    for (MethodNode method : type.methods) {
-      try {
-        methods.add(new MethodCalls(name, method));
-      } catch (AnalyzerException e) {
-        BeanCode.LOG.log(Level.DEBUG, "cannot follow this in " + name + "." + method.name, e);
-      }
-    }
+    BeanCode.read(
+        bean, name, type -> type.methods().forEach(each -> methods.add(new MethodCalls(each))));
     return methods;
   }
 }
