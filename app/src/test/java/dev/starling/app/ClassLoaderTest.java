@@ -67,10 +67,7 @@ class ClassLoaderTest {
       ThrowingAction run =
           application ->
               application.getMethod("run", Path.class, int.class).invoke(null, folder, epmdPort);
-      WeakReference<ClassLoader> first = deploy(run);
-      // JDK 17 holds the last record class whose equals or hashCode it has linked.
-      var unused = deploy(run);
-      awaitUnloaded("the application", first);
+      awaitUnloaded("the application", deploy(run));
       assertNull(System.getProperty("io.netty.jfr.enabled"));
     }
 

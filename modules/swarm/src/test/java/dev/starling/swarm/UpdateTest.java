@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.LockException;
@@ -131,10 +130,8 @@ class UpdateTest {
 
   @Test
   void virtualThreadsDrawEachNumberOnce() throws Exception {
-    assumeTrue(Runtime.version().feature() >= 21, "virtual threads need JDK 21");
     start(builder("a"));
-    ExecutorService virtual =
-        (ExecutorService) Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
+    ExecutorService virtual = Executors.newVirtualThreadPerTaskExecutor();
     assertEachNumberIsDrawnOnce(virtual, 2_000, 1);
     virtual.shutdown();
   }

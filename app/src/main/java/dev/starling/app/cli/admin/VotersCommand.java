@@ -13,7 +13,6 @@ import dev.starling.core.topology.VoterAdmin;
 import java.io.Console;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -89,8 +88,8 @@ public final class VotersCommand extends AppCommand {
     public Integer call() throws NotReachableException, ApiException {
       err().println("warning: " + WARNING);
       err().flush();
-      Console terminal = confirmed ? null : terminal();
-      if (terminal != null) {
+      Console terminal = confirmed ? null : System.console();
+      if (terminal != null && terminal.isTerminal()) {
         print(this, send(client, "GET", PATH, ""));
         String answer = terminal.readLine("Have the missing voters ended? Type yes to reset: ");
         if (answer == null || !answer.strip().equalsIgnoreCase("yes")) {
@@ -101,19 +100,6 @@ public final class VotersCommand extends AppCommand {
       out().println("the voters were reset; \"starling voters\" shows how the seats are filled");
       printSeats(this, voters);
       return ExitCode.DONE;
-    }
-
-    /** Java 22 to 24 have a console also if the input is a file or a pipe. */
-    @SuppressWarnings("SystemConsoleNull")
-    private static @Nullable Console terminal() {
-      Console console = System.console();
-      try {
-        return console == null || (Boolean) Console.class.getMethod("isTerminal").invoke(console)
-            ? console
-            : null;
-      } catch (ReflectiveOperationException e) {
-        return console;
-      }
     }
   }
 

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -198,14 +197,6 @@ public final class PemFile {
   }
 
   IOException unusableKey(GeneralSecurityException cause) {
-    if (cause instanceof NoSuchAlgorithmException) {
-      return new IOException(
-          file
-              + " cannot be used, because this Java runtime lacks an algorithm ("
-              + cause.getMessage()
-              + "). If jlink has made the runtime, add the module jdk.crypto.ec to --add-modules",
-          cause);
-    }
     return new IOException(
         file
             + " holds a key that is damaged or of another type; accepted: RSA, Ed25519, Ed448, and"

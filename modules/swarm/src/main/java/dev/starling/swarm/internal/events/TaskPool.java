@@ -36,7 +36,6 @@ final class TaskPool implements Executor {
   TaskPool(int maxThreads, ThreadFactory factory, Executor spare) {
     this.spare = spare;
     this.permits = new Semaphore(maxThreads);
-    // Not a LinkedTransferQueue: on JDK 17, a thread that waits for one can spin for ever.
     this.threads =
         new ThreadPoolExecutor(
             0, Integer.MAX_VALUE, 60, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
