@@ -1,16 +1,12 @@
 version: 2
 updates:
   - package-ecosystem: maven
-    directories: ["/", "/examples/invoices"]
+    directories: ["/", "/examples/bookings", "/examples/invoices", "/examples/orders", "/tests/spring"]
     schedule:
       interval: weekly
     groups:
       libraries:
         update-types: [minor, patch]
-    ignore:
-      # Later releases do not run on JDK 17.
-      - dependency-name: com.google.errorprone:error_prone_core
-        versions: ["[2.43,)"]
   - package-ecosystem: npm
     directory: /lint
     schedule:

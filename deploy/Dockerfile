@@ -1,5 +1,5 @@
 # Builds an image of Starling from this clone: docker build -f deploy/Dockerfile -t starling .
-FROM maven:3-eclipse-temurin-17 AS build
+FROM maven:3.10-eclipse-temurin-25 AS build
 WORKDIR /src
 COPY . .
 # Git reads the commit only if these folders exist.

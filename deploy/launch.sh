@@ -55,7 +55,7 @@ launch() {
     *) flags=(-XX:MaxDirectMemorySize=256m -XX:+ExitOnOutOfMemoryError -XX:+UseSerialGC -XX:TieredStopAtLevel=1) ;;
   esac
   # The JIT compilers allocate blocks of 32 kB. With this setting, glibc returns freed blocks to the system; otherwise a
-  # node grows by 10 to 15 MB over time. -XX:TrimNativeHeapInterval helps as much, but early updates of JDK 17 lack it.
+  # node grows by 10 to 15 MB over time.
   [ "${1:-}" != node ] || export MALLOC_MMAP_THRESHOLD_=${MALLOC_MMAP_THRESHOLD_:-30000}
   # A line of the JVM on standard output would become part of a backup, or of what a script reads.
   if [ "${1:-}" != node ]; then

@@ -12,10 +12,8 @@ Builds an archive for Linux with its own Java runtime and, on Debian, a Debian p
 The runtime comes from the JDK in JAVA_HOME, or else from the one on the PATH.
   --archive   builds only the archive"
 
-# The modules that the program and its libraries require, and two that they look up at run time: elliptic curves for TLS,
-# and random generators, which later JDKs have in java.base.
-modules='java.logging|java.management|java.naming|java.net.http|java.xml|jdk.management|jdk.unsupported'
-modules+='|jdk.crypto.ec|jdk.random'
+# The modules that the program and its libraries require.
+modules=java.logging,java.management,java.naming,java.net.http,java.xml,jdk.management,jdk.unsupported
 maintainer='The maintainers of Starling <maintainers@starling.example>'
 
 debian=true
@@ -48,10 +46,8 @@ copy_native_provider() {
 }
 
 write_tree() {
-  local available
-  available=$("$java" --list-modules | cut -d @ -f 1 | grep -xE "$modules" | paste -sd ,)
   mkdir -p "$tree"/{app,bin,share/man/man1,share/bash-completion/completions}
-  "${java%java}jlink" --add-modules "$available" --no-header-files --no-man-pages --output "$tree/runtime"
+  "${java%java}jlink" --add-modules "$modules" --no-header-files --no-man-pages --output "$tree/runtime"
   cp -r "$root"/app/target/{starling-app.jar,lib} "$root"/deploy/{launch.sh,prepare.sh,node.jvmopts,handshakes.jvmopts} \
     "$root/scripts/class-archive.sh" "$tree/app/"
   install -m 755 "$root/deploy/starling.sh" "$tree/bin/starling"

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by ./starling and ./test: finds or installs a JDK (17 or later) and Maven.
+# Sourced by ./starling and ./test: finds JDK 25 and Maven 3.10, or later ones, and installs Debian's packages.
 
 say() { printf '%s\n' "$*" >&2; }
 
@@ -40,7 +40,7 @@ has_compiler() { command -v "${JAVA_HOME:+$JAVA_HOME/bin/}javac" >/dev/null 2>&1
 need_java() {
   local major
   major=$(java_major)
-  if [ "${major:-0}" -ge 17 ] && has_compiler; then
+  if [ "${major:-0}" -ge 25 ] && has_compiler; then
     return 0
   fi
   if [ -z "$major" ]; then
@@ -50,35 +50,33 @@ need_java() {
     [[ $OSTYPE == darwin* ]] || return 1
   fi
   if [ -n "${JAVA_HOME:-}" ]; then
-    say "JAVA_HOME=$JAVA_HOME is not a JDK of version 17 or later"
-    return 1
+    say "JAVA_HOME=$JAVA_HOME is not a JDK of version 25 or later"
+  else
+    say "missing: a JDK of version 25 or later. Put it on the PATH, or set JAVA_HOME"
   fi
-  if on_debian; then
-    install_packages openjdk-17-jdk-headless
-    return
-  fi
-  say "missing: a JDK of version 17 or later. Put it on the PATH, or set JAVA_HOME"
   if on_windows; then
-    say "To install one:  winget install EclipseAdoptium.Temurin.21.JDK"
+    say "To install one:  winget install EclipseAdoptium.Temurin.25.JDK"
   elif [[ $OSTYPE == darwin* ]]; then
-    say "To install one:  brew install --cask temurin@21"
+    say "To install one:  brew install --cask temurin@25"
+  else
+    say "To install one, see https://adoptium.net/installation/linux. Debian has openjdk-25-jdk-headless from Debian 13 on"
   fi
   return 1
 }
 
-# Makes the command mvn work. The wrapper needs unzip, because it knows only the checksum of Maven's ZIP file.
+has_maven() {
+  [[ $(mvn -v 2>/dev/null </dev/null) =~ Apache\ Maven\ ([0-9]+)\.([0-9]+) ]] && ((BASH_REMATCH[1] * 100 + BASH_REMATCH[2] >= 310))
+}
+
+# Makes the command mvn work, with the wrapper in place of a Maven that is missing or too old. The wrapper needs unzip, because
+# it knows only the checksum of Maven's ZIP file.
 need_maven() {
   # The serial collector builds fastest. It cannot stand in .mvn/jvm.config, because Java does not start if the user names another.
   [[ "${MAVEN_OPTS:-} ${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${_JAVA_OPTIONS:-} $(cat ~/.mavenrc /etc/mavenrc 2>/dev/null)" == *Use*GC* ]] ||
     export MAVEN_OPTS="-XX:+UseSerialGC ${MAVEN_OPTS:-}"
-  if command -v mvn >/dev/null 2>&1; then
-    return 0
-  elif can_install; then
-    install_packages maven
-  else
-    command -v unzip >/dev/null 2>&1 || install_packages unzip || return 1
-    PATH=$(cd "${BASH_SOURCE[0]%/*}/maven" && pwd):$PATH
-  fi
+  ! has_maven || return 0
+  command -v unzip >/dev/null 2>&1 || install_packages unzip || return 1
+  PATH=$(cd "${BASH_SOURCE[0]%/*}/maven" && pwd):$PATH
 }
 
 # filtered_mvn LOG FILTER OPTION...: runs Maven, and passes its output through a filter that keeps the lines with ERROR.

@@ -35,8 +35,11 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: "17"
+          java-version: "25"
           cache: maven
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26"
       - if: matrix.part == 'install' || matrix.part == 'platforms'
         uses: mamba-org/setup-micromamba@v2
         with:

@@ -10,10 +10,6 @@ permissions:
 
 jobs:
   test:
-    strategy:
-      fail-fast: false
-      matrix:
-        java: ["17", "21", "25"]
     runs-on: ubuntu-latest
     timeout-minutes: 75
     container:
@@ -27,8 +23,11 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: "25"
           cache: maven
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26"
       # scripts/site.sh installs MkDocs with it.
       - uses: mamba-org/setup-micromamba@v2
         with:
@@ -58,7 +57,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: "21"
+          java-version: "25"
           cache: maven
       - id: beam
         uses: mamba-org/setup-micromamba@v2
@@ -90,7 +89,7 @@ jobs:
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
-          java-version: "17"
+          java-version: "25"
           cache: maven
       - run: ./starling demo --for 20s
       - run: examples/fleet/run

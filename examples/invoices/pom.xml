@@ -14,6 +14,7 @@
   <version>1</version>
 
   <properties>
+    <java.version>25</java.version>
     <starling.version>0.1.0-SNAPSHOT</starling.version>
   </properties>
 
@@ -61,7 +62,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <!-- Netty uses native code for epoll. JDK 24 and later warn without this entry. -->
+              <!-- Netty uses native code for epoll. The JVM warns without this entry. -->
               <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
             </manifestEntries>
           </archive>

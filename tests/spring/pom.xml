@@ -15,8 +15,9 @@
   <version>1</version>
 
   <properties>
+    <java.version>25</java.version>
     <starling.version>0.1.0-SNAPSHOT</starling.version>
-    <spring-cloud-context.version>5.0.0</spring-cloud-context.version>
+    <spring-cloud-context.version>5.1.1</spring-cloud-context.version>
   </properties>
 
   <dependencies>

@@ -59,10 +59,9 @@ class PortableScriptsTest {
   private static final String JAVA =
       """
       case $* in
-        -version) echo 'openjdk version "17.0.1"' >&2 ;;
-        -XX:AOTMode=off*) exit 1 ;;
+        -version) echo 'openjdk version "25.0.1"' >&2 ;;
         *WarmUp) echo "warm-up${STARLING_DATA_DIR:-}" >>"$LOG"; [ -z "${BROKEN:-}" ] ;;
-        *-Xshare:dump*) for each; do case $each in *SharedArchiveFile=*) echo x >"${each#*=}" ;; esac; done ;;
+        *AOTMode=create*) for each; do case $each in *AOTCache=*) echo x >"${each#*=}" ;; esac; done ;;
         *) printf '[%s]' "$@"; echo ;;
       esac
       """;
@@ -98,7 +97,7 @@ class PortableScriptsTest {
     program(bin.resolve("bash"), "exec " + bash + " \"$@\"");
     program(bin.resolve("java"), JAVA);
     program(bin.resolve("javac"), "");
-    program(bin.resolve("mvn"), MAVEN);
+    maven("3.10.0", MAVEN);
     for (String script : SCRIPTS) {
       copy(script, clone.resolve(script));
     }
@@ -155,10 +154,37 @@ class PortableScriptsTest {
   }
 
   @Test
+  void buildsWithTheWrapperIfMavenIsTooOld() throws IOException {
+    Files.move(folder.resolve("bin/mvn"), clone.resolve("mvnw"));
+    program(folder.resolve("bin/unzip"), "");
+    maven("3.9.16", "exit 1");
+
+    String output = run("'a clone/starling'");
+
+    assertEquals(List.of("build", "warm-up"), log(), output);
+  }
+
+  @Test
+  void anOlderJdkIsRefusedAlsoIfItHasAnArchiveOfAnEarlierBuild() throws IOException {
+    program(folder.resolve("bin/cksum"), "echo 1"); // Both JDKs get the same archive.
+    run("'a clone/starling'");
+    program(folder.resolve("bin/java"), JAVA.replace("25.0.1", "24.0.2"));
+    Path jar = clone.resolve("app/target/starling-app.jar");
+
+    for (Path changed : List.of(clone.resolve("app/pom.xml"), jar)) {
+      Files.setLastModifiedTime(changed, FileTime.from(Instant.now().plus(Duration.ofDays(1))));
+      String output = run("'a clone/starling'; echo exit $?");
+
+      assertTrue(output.contains("version 25 or later") && output.endsWith("exit 1\n"), output);
+      assertEquals(List.of("build", "warm-up"), log(), output);
+    }
+  }
+
+  @Test
   void aFailedBuildShowsACauseThatMavenDoesNotMarkAsAnError() throws IOException {
     for (String cause :
         List.of("Too small maximum heap", "[WARNING] A.java:[1,1] found raw type")) {
-      program(folder.resolve("bin/mvn"), "echo '[INFO] Scanning'; echo '" + cause + "'; exit 137");
+      maven("3.10.0", "echo '[INFO] Scanning'; echo '" + cause + "'; exit 137");
       for (String script : List.of("'a clone/starling'", "'a clone/test' --quick")) {
         String output = run(script + "; echo exit $?");
 
@@ -171,7 +197,7 @@ class PortableScriptsTest {
 
   @Test
   void aLaterBuildKeepsTheLogOfOneThatFailed() throws IOException {
-    program(folder.resolve("bin/mvn"), "[ -e \"$LOG\" ] || { : >\"$LOG\"; echo cause; exit 1; }");
+    maven("3.10.0", "[ -e \"$LOG\" ] || { : >\"$LOG\"; echo cause; exit 1; }");
 
     String output = run("'a clone/test'; true");
 
@@ -193,8 +219,8 @@ class PortableScriptsTest {
     Path java = Path.of(System.getProperty("java.home"), "bin", "java");
     copy(".mvn/jvm.config", clone.resolve(".mvn/jvm.config"));
     // Maven's launcher passes the options in this order.
-    program(
-        folder.resolve("bin/mvn"),
+    maven(
+        "3.10.0",
         java + " $(cat \"$CLONE/.mvn/jvm.config\") $MAVEN_OPTS -Xlog:gc -version; exit 1");
 
     Map.of(
@@ -213,7 +239,7 @@ class PortableScriptsTest {
     Files.delete(folder.resolve("bin/javac"));
     program(folder.resolve("bin/cygpath"), "echo \"$2\"");
 
-    Map.of("darwin24", "brew install", "msys", "winget install", "linux-musl", "JAVA_HOME")
+    Map.of("darwin24", "brew install", "msys", "winget install", "linux-musl", "adoptium.net")
         .forEach((system, advice) -> {
           String output = run("OSTYPE=" + system + " 'a clone/starling'; echo exit $?");
           assertTrue(output.contains(advice) && output.endsWith("exit 1\n"), output);
@@ -336,6 +362,11 @@ class PortableScriptsTest {
     String output = Command.run(shell, Duration.ofMinutes(2));
     assertFalse(output.contains("not found") || output.contains("BusyBox"), output);
     return output;
+  }
+
+  private void maven(String version, String commands) throws IOException {
+    String answer = "[ \"$1\" != -v ] || { echo 'Apache Maven " + version + "'; exit; }\n";
+    program(folder.resolve("bin/mvn"), answer + commands);
   }
 
   private List<String> log() throws IOException {

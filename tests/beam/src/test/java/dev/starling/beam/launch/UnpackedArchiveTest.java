@@ -44,12 +44,11 @@ class UnpackedArchiveTest {
   private static final String JAVA =
       """
       case $* in
-        -XX:AOTMode=off*) exit 1 ;;
         *WarmUp)
           echo "warm-up nice=$(awk '{print $19}' /proc/$$/stat)$JAVA_TOOL_OPTIONS" >>"$TEST/log"
           while [ -e "$TEST/hold" ]; do sleep 1; done
           [ ! -e "$TEST/broken" ] || { echo the cause; exit 1; } ;;
-        *-Xshare:dump*) for each; do case $each in *SharedArchiveFile=*) echo x >"${each#*=}" ;; esac; done ;;
+        *AOTMode=create*) for each; do case $each in *AOTCache=*) echo x >"${each#*=}" ;; esac; done ;;
         *' node') echo $$; read -r line; exit 7 ;;
         *) echo "$@" ;;
       esac
