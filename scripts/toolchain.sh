@@ -79,6 +79,12 @@ need_maven() {
   PATH=$(cd "${BASH_SOURCE[0]%/*}/maven" && pwd):$PATH
 }
 
+need_node() {
+  [[ $(node --version 2>/dev/null) =~ ^v([0-9]+) ]] && ((BASH_REMATCH[1] >= 26)) && command -v npm >/dev/null && return
+  say "missing: Node.js 26 or later, with npm. To install it, see https://nodejs.org/en/download"
+  return 1
+}
+
 # filtered_mvn LOG FILTER OPTION...: runs Maven, and passes its output through a filter that keeps the lines with ERROR.
 # The cause of a failure may lack that word, as when Java does not start or a warning counts as an error. So a failure also shows the
 # last of the other messages.
