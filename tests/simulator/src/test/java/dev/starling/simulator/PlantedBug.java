@@ -150,7 +150,7 @@ enum PlantedBug implements LongFunction<@Nullable String> {
   LIVES_AGAIN(
       new Patch(
           "overlay/store/Expiry",
-          "deadline.dueNanos = announcement.dueNanos();",
+          "correct(deadline, announcement.dueNanos());",
           "deadline.dueNanos = now.elapsedNanos() + ttlMillis * 1_000_000;"));
 
   final List<Patch> patches;

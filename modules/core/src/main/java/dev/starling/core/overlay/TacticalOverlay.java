@@ -442,6 +442,7 @@ public final class TacticalOverlay implements Protocol {
     if (mayMakeRoom() && !remove(now, expiry.expendable(now, replica.staged()))) {
       limits.endWishForRoom();
     }
+    replica.emitEnds(now);
   }
 
   private boolean hasOtherWriters() {
@@ -857,7 +858,7 @@ public final class TacticalOverlay implements Protocol {
 
   @Override
   public long untilNextNanos(Now now) {
-    long untilRemoval = mayMakeRoom() ? 0 : expiry.untilNextNanos(now);
+    long untilRemoval = mayMakeRoom() || expiry.hasEndChanges() ? 0 : expiry.untilNextNanos(now);
     long until = Math.min(synchronizer.untilNextNanos(now), untilRemoval);
     return Math.min(until, Math.min(acks.untilNextNanos(now), counters.untilNextNanos(now)));
   }

@@ -228,6 +228,52 @@ class ExpiryClocksTest {
     assertEquals(ENTRIES, map("a").size());
   }
 
+  /** Restarts the only node that is left, and returns what its subscriber then gets. */
+  private List<String> changesAfterRestart(Duration step) {
+    start(it -> {}, "a", "b");
+    map("a").put("k", "first", TTL).toCompletableFuture().join();
+    swarm.kill("b");
+    restart("a", step);
+    List<String> changes = new ArrayList<>();
+    map("a").subscribe(change -> changes.add(change.before() + " to " + change.after()));
+    return changes;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"240, 60", "3600, 10"})
+  void aSubscriberOnALoneNodeHearsOfAnExpiryOnceAndOnTime(int stepSeconds, int seconds) {
+    List<String> changes = changesAfterRestart(ofSeconds(stepSeconds));
+    swarm.advance(ofSeconds(seconds));
+    assertEquals(List.of("first to null"), changes);
+    assertEquals(1, stored("a"));
+
+    swarm.advance(TTL);
+    assertEquals(List.of("first to null"), changes);
+    assertEquals(0, stored("a"));
+  }
+
+  @Test
+  void aSubscriberHearsOfAnEntryAgainWhenTheClockIsCorrected() {
+    List<String> changes = changesAfterRestart(ofHours(1));
+    swarm.advance(ofSeconds(10));
+    swarm.stepClock("a", ofHours(-1));
+    swarm.advance(ofSeconds(2));
+    assertEquals(List.of("first to null", "null to first"), changes);
+
+    swarm.advance(TTL);
+    assertEquals(List.of("first to null", "null to first", "first to null"), changes);
+  }
+
+  @Test
+  void aWriteOverAHiddenEntryIsAnAdditionForSubscribers() {
+    List<String> changes = changesAfterRestart(ofHours(1));
+    swarm.advance(ofSeconds(10));
+    map("a").put("k", "second").toCompletableFuture().join();
+    swarm.advance(TTL);
+    assertEquals(List.of("first to null", "null to second"), changes);
+    assertEquals(Optional.of("second"), map("a").get("k"));
+  }
+
   /** Each start writes over half of the store, and no process runs for a time to live. */
   @Test
   void expiredEntriesMakeRoomForWritesIfTheTimeIsNeverConfirmed() {

@@ -7,6 +7,8 @@ import dev.starling.core.port.Now;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.Write;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the events for changed entries of the store, except those of counters. */
@@ -17,9 +19,26 @@ final class ChangeEvents {
   /** Whether a write of the very same object is no change. */
   boolean quiet;
 
-  /** Returns the event for a key that may have changed; null if its visible value is the same. */
-  @SuppressWarnings("ReferenceEquality") // An equal value of another writer is a change.
+  /** The keys whose expiry has been reported ahead of their removal. */
+  private final Set<OverlayKey> reportedEnds = new HashSet<>();
+
+  /**
+   * Returns the event for a key that may have changed; null if its visible value is the same.
+   *
+   * @param ended whether the present write has expired, and so counts as removed
+   */
   @Nullable SwarmEvent of(
+      Now now,
+      OverlayKey key,
+      @Nullable Write<OverlayKey, Value.Dictionary> old,
+      @Nullable Write<OverlayKey, Value.Dictionary> present,
+      boolean ended) {
+    boolean hadEnded = ended ? !reportedEnds.add(key) : reportedEnds.remove(key);
+    return between(now, key, hadEnded ? null : old, ended ? null : present);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // An equal value of another writer is a change.
+  private @Nullable SwarmEvent between(
       Now now,
       OverlayKey key,
       @Nullable Write<OverlayKey, Value.Dictionary> old,
