@@ -14,6 +14,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.port.StateJournal;
 import dev.starling.core.topology.Contacts;
 import dev.starling.core.topology.TopologyManager;
+import dev.starling.crdt.VersionVector;
 
 /**
  * The third step of a node's assembly: routes to other nodes, the election, and the locks that rest
@@ -37,6 +38,7 @@ final class CoordinationLayer {
     this.later = later;
     CoreConfig config = start.config();
     String self = config.node();
+    boolean startsEmpty = data.overlay.staged().vector().equals(VersionVector.EMPTY);
     this.comms =
         new CommsManager(
             self,
@@ -62,7 +64,7 @@ final class CoordinationLayer {
             new Contacts(
                 network.discovery,
                 () -> network.connector.isContacting() || network.peers.isAnyoneJoining(),
-                network.connector::isBeingAdmitted,
+                () -> network.connector.isBeingAdmitted(startsEmpty),
                 network.connector::isAnyoneSilent,
                 later::isViewIncomplete,
                 network.connector::refusals,

@@ -658,8 +658,10 @@ public final class Connector implements PeerListener, Timed {
    * Returns whether a node that discovery has named runs, and is slow to admit this one. That lasts
    * across the pauses between two attempts. A stalled handshake may also be with a process that
    * hangs for good, so those count only until this node and its members outnumber them.
+   *
+   * @param isEmpty false if this node has started with shared data; it then ignores stalled ones
    */
-  public boolean isBeingAdmitted() {
+  public boolean isBeingAdmitted(boolean isEmpty) {
     if (!peers.joinsMesh()) {
       return false;
     }
@@ -672,7 +674,7 @@ public final class Connector implements PeerListener, Timed {
         stalled += each.attempts.failure() == DialFailure.STALLED ? 1 : 0;
       }
     }
-    return stalled > candidates.connected().filter(Candidate::isListed).count();
+    return isEmpty && stalled > candidates.connected().filter(Candidate::isListed).count();
   }
 
   /** Returns whether the first dial of a candidate is due or has no result yet. */

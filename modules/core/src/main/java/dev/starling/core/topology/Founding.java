@@ -3,6 +3,7 @@ package dev.starling.core.topology;
 import dev.starling.core.api.Commander;
 import dev.starling.core.message.Profile.Beginning;
 import dev.starling.core.port.LastReady;
+import dev.starling.core.port.Now;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,12 +17,18 @@ final class Founding {
   private static final String NO_SWARM =
       "this node has found no swarm, and may not found one (join-only); ";
 
+  /** One {@code downAfter} for the observer, one for the link to it, and one to spare. */
+  private static final int STALE_TIMEOUTS = 3;
+
   private final Electorate electorate;
   private final String swarm;
   private final @Nullable LastReady last;
 
   /** Whether this node has been allowed to command in a swarm that has had a commander. */
   private boolean joined;
+
+  /** Since when it has followed a commander without a break; null if it follows none. */
+  private @Nullable Long followsNanos;
 
   /**
    * Starts with what the data directory remembers.
@@ -40,14 +47,25 @@ final class Founding {
 
   /**
    * Notes whether this node has joined. A new one must meet the commander, or a member that could
-   * take over: an observer or a leaf also tells of a commander that runs behind a partition.
+   * take over: an observer or a leaf also tells of a commander that runs behind a partition. An
+   * observer stops that when it finds the commander down, so a word that lasts is enough, too.
    */
-  void update() {
+  void update(Now now) {
     if (!joined && electorate.highest() != null) {
+      long staleNanos = STALE_TIMEOUTS * electorate.health.downAfter().toNanos();
       joined =
           isAllowed()
+              || (followsNanos != null && now.nanos() - followsNanos > staleNanos)
               || own() == Beginning.RETURNED
               || electorate.peers.live().stream().anyMatch(this::isAtCommander);
+    }
+  }
+
+  void setFollowing(Now now, boolean follows) {
+    if (!follows) {
+      followsNanos = null;
+    } else if (followsNanos == null) {
+      followsNanos = now.nanos();
     }
   }
 

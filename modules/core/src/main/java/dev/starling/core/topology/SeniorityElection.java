@@ -10,6 +10,7 @@ import dev.starling.core.config.HealthConfig;
 import dev.starling.core.message.VoteMemory;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.port.Now;
+import dev.starling.core.port.PeerView;
 import dev.starling.core.port.ProtocolEffects;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class SeniorityElection implements Election {
   private final Electorate electorate;
   private final Founding founding;
+  private final PeerView sessions;
   private final PeerStates peers;
   private final ProtocolEffects effects;
   private final long claimNanos;
@@ -46,10 +48,12 @@ final class SeniorityElection implements Election {
   /** Other commanders for which an event was emitted. */
   private final Set<String> rivals = new TreeSet<>();
 
-  SeniorityElection(Electorate electorate, Founding founding, ProtocolEffects effects) {
+  SeniorityElection(
+      Electorate electorate, Founding founding, PeerView sessions, ProtocolEffects effects) {
     HealthConfig health = electorate.health;
     this.electorate = electorate;
     this.founding = founding;
+    this.sessions = sessions;
     this.peers = electorate.peers;
     this.effects = effects;
     this.claimNanos = electorate.config.claimTimeout().toNanos();
@@ -190,7 +194,7 @@ final class SeniorityElection implements Election {
     if (reconnected) {
       unheard.remove(peer.node);
     }
-    founding.update(); // The commander may give way to this node before its next decision.
+    founding.update(now); // The commander may give way to this node before its next decision.
   }
 
   private boolean awaitsAnswers(Now now) {
@@ -206,9 +210,12 @@ final class SeniorityElection implements Election {
 
   @Override
   public LeaderView advance(Now now) {
-    founding.update();
+    founding.update(now);
     LeaderView view = choose(now);
-    founding.update();
+    // A leaf has timeouts of its own, which may be much longer.
+    founding.setFollowing(
+        now, view.commanding() != null && view.path().stream().noneMatch(sessions::isLeaf));
+    founding.update(now);
     electorate.notes.setBeginning(founding.announced(view.commanding() != null));
     return view;
   }

@@ -205,6 +205,19 @@ class FoundingTest {
   }
 
   @Test
+  void aJoinOnlyNodeThatHasLongFollowedTheCommanderThroughAnObserverTakesOver() {
+    Consumer<SwarmBuilder> one = it -> it.quorum(Quorum.ONE);
+    cut("a", "d");
+    start(one, "a");
+    start(one.andThen(OBSERVER), "c");
+    start(one.andThen(it -> it.joinOnly(true)), "d");
+    swarm.advance(ofMinutes(2));
+    assertTrue(hasCommander("d"));
+    swarm.leave("a");
+    assertTrue(swarm.advanceUntil(() -> leads("d"), ofSeconds(5)));
+  }
+
+  @Test
   void aJoinOnlyNodeThatWaitsDoesNotHoldUpAYoungerOneThatMayLead() {
     Consumer<SwarmBuilder> one = it -> it.quorum(Quorum.ONE);
     start(one, "a");

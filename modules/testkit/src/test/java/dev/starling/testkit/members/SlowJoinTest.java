@@ -11,6 +11,7 @@ import dev.starling.core.api.Quorum;
 import dev.starling.swarm.SharedMap;
 import dev.starling.testkit.VirtualSwarm;
 import dev.starling.testkit.world.World;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,18 @@ class SlowJoinTest {
     swarm.stop("old");
     world.start("new");
     assertTrue(swarm.advanceUntil(this::isReady, ofSeconds(68)));
+  }
+
+  @Test
+  void aNodeThatHasStoredDataDoesNotWaitThatLongForOneThatHangs() {
+    swarm.configure("new", it -> it.dataDirectory(Path.of("data")));
+    swarm.start("new");
+    swarm.advance(ofSeconds(5));
+    swarm.kill("new");
+    swarm.stop("old");
+    world.start("new");
+    assertTrue(swarm.advanceUntil(this::isReady, ofSeconds(18)));
+    assertEquals(Optional.of(80), limits("new").get("speed"));
   }
 
   @Test
