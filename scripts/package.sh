@@ -13,7 +13,7 @@ The runtime comes from the JDK in JAVA_HOME, or else from the one on the PATH.
   --archive   builds only the archive"
 
 # The modules that the program and its libraries require.
-modules=java.logging,java.management,java.naming,java.net.http,java.xml,jdk.management,jdk.unsupported
+modules=java.logging,java.management,java.naming,java.net.http,java.xml,jdk.management,jdk.net,jdk.unsupported
 maintainer='The maintainers of Starling <maintainers@starling.example>'
 
 debian=true
