@@ -24,6 +24,7 @@ import org.springframework.util.unit.DataSize;
  * @param formerSwarm Earlier name of the swarm, whose stored data the node may bring along.
  * @param rightsFile File that says what each node may do. Default: all may do everything.
  * @param quorumSize Votes that a leader needs among a fixed set of machines, instead of voters.
+ *     Above 1, locks, shards and atomic calls are refused.
  * @param role Initial role: auto, observer or relay. Default: auto.
  * @param hidden Whether to hide this node from nodes() on Erlang nodes. Default: false.
  * @param mesh Which nodes connect to each other. Default: auto.

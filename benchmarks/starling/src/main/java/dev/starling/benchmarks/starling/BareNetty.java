@@ -6,8 +6,6 @@ import dev.starling.benchmarks.workload.Messenger;
 import dev.starling.benchmarks.workload.Role;
 import dev.starling.benchmarks.workload.Settings;
 import dev.starling.erldist.connection.contract.SocketTransport;
-import io.netty.bootstrap.Bootstrap;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -54,9 +52,7 @@ final class BareNetty implements Messenger {
           }
         };
     if (settings.role() == Role.RECEIVER) {
-      new ServerBootstrap()
-          .group(loop)
-          .channel(transport.serverSocket())
+      SocketTransport.server(loop.next())
           .childHandler(initializer)
           .bind(InetAddress.getLoopbackAddress(), settings.port())
           .sync();
@@ -82,9 +78,7 @@ final class BareNetty implements Messenger {
 
   @Override
   public void connect() throws InterruptedException {
-    new Bootstrap()
-        .group(loop)
-        .channel(transport.socket())
+    SocketTransport.client(loop.next())
         .handler(requireNonNull(initializer))
         .connect(InetAddress.getLoopbackAddress(), peerPort)
         .sync();

@@ -35,8 +35,8 @@ public final class StrategyOptions {
   }
 
   /**
-   * As {@link #list}, for values without blanks. Also accepts {@code a b}, {@code [a, b]} and
-   * quotes.
+   * Returns comma-separated values without blanks; none if the option is absent. Also accepts
+   * {@code a b}, {@code [a, b]} and quotes.
    */
   public List<String> words(String option) {
     return TypedValues.list(options.getOrDefault(option, ""));

@@ -55,7 +55,7 @@ public final class LocalProcess {
     return core.send(pid, to, message);
   }
 
-  /** Same as {@link ErlNode#send(Reference, Term)}, with this process as the sender. */
+  /** Same as {@link #send(Pid, Term)}, to the process that created {@code alias}. */
   public boolean send(Reference alias, Term message) {
     return core.send(pid, alias, message);
   }
