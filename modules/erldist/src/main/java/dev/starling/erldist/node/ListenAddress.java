@@ -41,7 +41,8 @@ public final class ListenAddress {
         "no network interface has the address "
             + name.host()
             + "; start the node when its network is up. If other nodes reach it by that address"
-            + " through NAT, set listen (--listen 0.0.0.0)");
+            + " through NAT, set listen (--listen) to 0.0.0.0. A leaf that must start without its"
+            + " network can listen on 127.0.0.1");
   }
 
   /**
