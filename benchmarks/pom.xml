@@ -30,7 +30,6 @@
   </modules>
 
   <properties>
-    <compiler.checks>${errorprone.checks}</compiler.checks>
     <jmh.version>1.37</jmh.version>
     <!-- From the Debian package erlang-jinterface. The release on Maven Central cannot connect to OTP 25. -->
     <jinterface.jar>/usr/share/java/OtpErlang.jar</jinterface.jar>

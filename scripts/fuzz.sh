@@ -27,7 +27,7 @@ done
 
 need_java && need_maven || exit 1
 cd "$root"
-mvn -B -q -Plint -pl tests/fuzz -am test-compile
+mvn -B -q -Pclasspaths -pl tests/fuzz -am test-compile
 cd tests/fuzz
 
 # Without stack traces, Jazzer would take different findings for the same.

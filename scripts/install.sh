@@ -134,7 +134,7 @@ install() {
   set_version "$version"
   say "building $version; this takes a few minutes"
   # The sources let an IDE show the Javadoc. Their plugin is named here, so that earlier releases get them, too. The phase before it copies the license.
-  mvn -B -q -P-errorprone -pl "$unpublished" -DskipTests -Dspotless.check.skip \
+  mvn -B -q -pl "$unpublished" -DskipTests -Dspotless.check.skip \
     generate-resources org.apache.maven.plugins:maven-source-plugin:3.4.0:jar-no-fork "${goal[@]}" >&2 ||
     fail "Maven could not put $version into $place; see above"
   say "$version is in $place. In Gradle, depend on it with implementation(\"dev.starling:starling:$version\"), and in Maven with:"

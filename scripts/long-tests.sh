@@ -2,9 +2,28 @@
 # shellcheck disable=SC2034,SC2154 # ./test has the variables.
 # Sourced by ./test: the parts of ./test --long. Together they run each test of the short form, too.
 
+options=(-Dstarling.long=true "-Dtest.timeout=1 h" -Dsurefire.timeout=14400)
+
+# run_tests OPTION...: runs Maven and adds the numbers of its reports, which the next run replaces.
+run_tests() {
+  find . -path '*/target/surefire-reports/*.xml' -exec rm -f {} +
+  # A failed test does not keep the modules that depend on it from being tested.
+  maven -fae verify -Dmaven.test.failure.ignore=true "${options[@]}" "$@" || status=1
+  count_reports . -path '*/target/surefire-reports/*'
+}
+
+# run_only MODULES CLASSES OPTION...: builds the modules and what they need, and runs only these classes.
+run_only() { run_tests -pl "$1" -am "-Dtest=$2" -Dsurefire.failIfNoSpecifiedTests=false -Dspotless.check.skip=true "${@:3}"; }
+
+# run_module FOLDER OPTION...: the tests of a module are those in its own package.
+run_module() {
+  local package=${1##*/}
+  run_only "$1" "dev/starling/${package%%-*}/**/*Test" "${@:2}"
+}
+
 part_lint() {
   need_linters
-  mvn -B -q -Plint spotless:check test-compile && lint/run --built tests "${lint[@]+"${lint[@]}"}" || status=1
+  mvn -B -q -Pclasspaths spotless:check test-compile && lint/run --built sources tests "${lint[@]+"${lint[@]}"}" || status=1
 }
 
 part_modules() {
@@ -64,15 +83,13 @@ part_upgrades() {
   fi
 }
 
-part_browser() { if need_browser; then run_module tests/browser "${browser[@]}"; fi; }
+part_browser() { if need_browser; then run_module tests/browser -Dbrowser.skip=false "-Dstarling.chromium=$chromium"; fi; }
 
-part_model() {
-  docs/internals/protocols/model/check.sh --long
-  model_ended $?
-}
+part_model() { ! need_spin || docs/internals/protocols/model/check.sh --long || status=1; }
 
 part_benchmarks() {
   run_only benchmarks/runner,benchmarks/workload,benchmarks/links,benchmarks/counter 'dev/starling/benchmarks/**/*Test' -Pbenchmarks
+  mvn -B -q -Pbenchmarks,classpaths test-compile && lint/run --built sources || status=1
   if [ "$beam" = true ]; then
     ./benchmarks/run --quick || status=1
   else
@@ -161,6 +178,7 @@ part_platforms() {
 run_parts() {
   local part start failed_before skipped_before verdict verdicts=() any_status
   need_programs
+  [ "$beam" = false ] || options+=(-Dbeam.skip=false)
   any_status=$status
   for part in $1; do
     say "part $part"

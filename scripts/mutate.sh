@@ -12,7 +12,7 @@ usage="usage: scripts/mutate.sh [--built] [--tests PATTERNS] PACKAGE [CLASS...]
   CLASS    only these of its classes; * stands for any text
   --tests  the test classes of the same module to run, such as 'Clock*,SwarmCoreTest'; default: those of the package.
            Tests with the tag slow, long or upgrade never run
-  --built  compiles nothing, and takes the classes of the last run or of 'mvn -Plint test-compile'"
+  --built  compiles nothing, and takes the classes of the last run or of 'mvn -Pclasspaths test-compile'"
 
 refuse() { say "$1"; say "$usage"; exit 2; }
 
@@ -57,7 +57,7 @@ done
   refuse "$package has no tests of its own; name others with --tests"
 
 need_java && need_maven || exit 1
-[ $built = true ] || mvn -B -q -Plint -pl "$module" -am test-compile >&2
+[ $built = true ] || mvn -B -q -Pclasspaths -pl "$module" -am test-compile >&2
 [ -f "$module/target/test.classpath" ] || refuse "$module is not built; leave out --built"
 pit=$root/target/pit.classpath
 if [ ! "$pit" -nt pom.xml ]; then

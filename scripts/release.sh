@@ -61,7 +61,7 @@ build() {
   [ "$released" != none ] || options+=(-Djapicmp.skip)
   say "building $version; this takes a few minutes"
   rm -rf "$out"
-  mvn -B -q -Prelease,-errorprone -pl "$unpublished" "${options[@]}" \
+  mvn -B -q -Prelease -pl "$unpublished" "${options[@]}" \
     verify org.apache.maven.plugins:maven-deploy-plugin:3.1.4:deploy >&2
   # Maven Central writes the metadata itself. Modules share test classes that are not for users.
   find "$staged" \( -name 'maven-metadata.xml*' -o -name '*-tests.jar*' \) -delete

@@ -25,10 +25,10 @@ console=$out/junit-platform-console-standalone-$junit.jar
 
 maven() { mvn -B -q -Dspotless.check.skip=true "$@"; }
 
-# The profile "lint" writes the class paths.
+# The profile "classpaths" writes the class paths.
 build_clone() {
   say "building this clone"
-  maven -f "$root/pom.xml" -pl tests/deployment -am package -DskipTests -Plint -P-errorprone
+  maven -f "$root/pom.xml" -pl tests/deployment -am package -DskipTests -Pclasspaths
   [ -f "$console" ] || maven -f "$root/pom.xml" -N dependency:copy "-DoutputDirectory=$out" \
     "-Dartifact=org.junit.platform:junit-platform-console-standalone:$junit"
 }

@@ -5,13 +5,16 @@ set -euo pipefail
 CDPATH='' cd -P "$(dirname "${BASH_SOURCE[0]}")/.."
 . scripts/toolchain.sh
 
-usage="usage: scripts/site.sh [--pages | --test]
+usage="usage: scripts/site.sh [--pages | --test [--built]]
   --pages  keep the Javadoc of the last build
-  --test   also run the tests of docs/site, and try the site in Chromium"
+  --test   also run the tests of docs/site, and try the site in Chromium
+  --built  use the build of ./test"
 
-case "$#:${1:-}" in
-  0: | 1:--pages | 1:--test) ;;
-  1:--help) printf '%s\n' "$usage"; exit 0 ;;
+built=false
+case "$*" in
+  "" | --pages | --test) ;;
+  "--test --built") built=true ;;
+  --help) printf '%s\n' "$usage"; exit 0 ;;
   *) say "$usage"; exit 2 ;;
 esac
 
@@ -47,12 +50,11 @@ write_javadoc() {
   for folder in modules/*/src/main/java/dev; do cp -R "$folder" "$work/java"; done
   sed -n 's/^ *exports \([a-z0-9.]*\);.*/\1/p' modules/*/src/main/java/module-info.java >"$work/packages"
   # These two depend on all libraries. The phase compiles nothing here, but lets Maven find the other modules.
-  mvn -B -q -pl $starter,$bucket4j -am -Dmaven.main.skip -Dmaven.test.skip test-compile \
-    dependency:build-classpath -DexcludeGroupIds=dev.starling -Dmdep.outputFile=target/site.classpath
+  [ $built = true ] || mvn -B -q -Pclasspaths -pl $starter,$bucket4j -am -Dmaven.main.skip -Dmaven.test.skip test-compile
   "${JAVA_HOME:+$JAVA_HOME/bin/}javadoc" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -quiet -encoding UTF-8 \
     -Xdoclint:all,-missing -Werror -notimestamp -doctitle 'Starling API' -windowtitle 'Starling API' \
     -header '<a href="{@docRoot}/../index.html">Manual</a>' -sourcepath "$work/java" \
-    -classpath "$(<$starter/target/site.classpath):$(<$bucket4j/target/site.classpath)" \
+    -classpath "$(cat $starter/target/test.classpath <(echo :) $bucket4j/target/test.classpath | tr : '\n' | grep -vE '/target/|^$' | paste -sd : -)" \
     -d "$work/unfinished" "@$work/packages" dev.starling.spring
   mv "$work/unfinished" $javadoc
   rm -rf "$work/java"
@@ -61,8 +63,8 @@ write_javadoc() {
 test_in_browser() {
   command -v chromium >/dev/null || install_packages chromium
   say "trying the site in Chromium"
-  mvn -B -q -pl tests/browser -am verify -Dbrowser.skip=false -Dspotless.check.skip=true \
-    -Dtest=SiteTest -Dsurefire.failIfNoSpecifiedTests=false \
+  [ $built = true ] || mvn -B -q -Pclasspaths -pl tests/browser -am package -DskipTests -Dbrowser.skip=false
+  scripts/run-tests.sh tests/browser --select-class=dev.starling.browser.SiteTest \
     "-Dstarling.chromium=$(command -v chromium)" "-Dstarling.site=$PWD/target/site"
 }
 

@@ -13,6 +13,10 @@
   <name>Starling :: server</name>
   <description>The HTTP API, dashboard and metrics of any program that runs a node</description>
 
+  <properties>
+    <test.options>-Djava.util.logging.config.file=src/test/resources/logging.properties</test.options>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
@@ -95,14 +99,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <java.util.logging.config.file>${project.basedir}/src/test/resources/logging.properties</java.util.logging.config.file>
-          </systemPropertyVariables>
-        </configuration>
       </plugin>
     </plugins>
   </build>

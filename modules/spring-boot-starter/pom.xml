@@ -14,7 +14,7 @@
   <description>Makes each instance of a Spring Boot application a node of one swarm</description>
 
   <properties>
-    <compiler.checks>${errorprone.checks}</compiler.checks>
+    <test.options>-Ddev.starling.docs=${starling.docs}</test.options>
   </properties>
 
   <!-- Without the BOM of Spring Boot, which would also change the versions of Netty and JUnit. -->
@@ -119,7 +119,7 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <annotationProcessorPaths combine.children="append">
+          <annotationProcessorPaths>
             <!-- Writes the metadata with which editors complete the properties. -->
             <path>
               <groupId>org.springframework.boot</groupId>
@@ -134,10 +134,6 @@
         <configuration>
           <!-- The starter would refuse the build's own properties, such as starling.long, as unknown. -->
           <promoteUserPropertiesToSystemProperties>false</promoteUserPropertiesToSystemProperties>
-          <systemPropertyVariables>
-            <starling.long combine.self="remove"/>
-            <dev.starling.docs>${starling.docs}</dev.starling.docs>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

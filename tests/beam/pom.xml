@@ -17,6 +17,8 @@
     <!-- More than the cores: these tests mostly wait. -->
     <test.forks>6</test.forks>
     <test.threads>3</test.threads>
+    <!-- The paranoid level would make these tests ten times slower. -->
+    <test.options>-XX:TieredStopAtLevel=1 -Dio.netty.leakDetection.level=simple</test.options>
   </properties>
 
   <dependencies>
@@ -54,12 +56,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <skipTests>${beam.skip}</skipTests>
-          <!-- Short runs gain nothing from the second compiler. -->
-          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
-          <systemPropertyVariables>
-            <!-- The paranoid level records a stack trace for each buffer access, which makes these tests ten times slower. -->
-            <io.netty.leakDetection.level>simple</io.netty.leakDetection.level>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>

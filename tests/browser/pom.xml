@@ -14,9 +14,7 @@
   <description>Tests of the dashboard in a browser</description>
 
   <properties>
-    <starling.chromium>/usr/bin/chromium</starling.chromium>
-    <!-- Folder for the documentation's pictures; empty to take none. -->
-    <starling.screenshots/>
+    <test.options>-XX:TieredStopAtLevel=1</test.options>
   </properties>
 
   <dependencies>
@@ -55,19 +53,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
-          <environmentVariables>
-            <PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>1</PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD>
-          </environmentVariables>
-          <systemPropertyVariables>
-            <starling.chromium>${starling.chromium}</starling.chromium>
-            <starling.screenshots>${starling.screenshots}</starling.screenshots>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
       <plugin>
         <artifactId>maven-install-plugin</artifactId>
         <configuration>

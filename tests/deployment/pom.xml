@@ -13,6 +13,10 @@
   <name>Starling :: deployment-tests</name>
   <description>An orchestrator that deploys a service on real processes, and the checker of its history</description>
 
+  <properties>
+    <test.options>-XX:TieredStopAtLevel=1</test.options>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.starling</groupId>
@@ -33,7 +37,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <skipTests>${beam.skip}</skipTests>
-          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
         </configuration>
       </plugin>
       <plugin>

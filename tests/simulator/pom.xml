@@ -16,8 +16,6 @@
   <properties>
     <test.classes>concurrent</test.classes>
     <test.forks>1</test.forks>
-    <!-- Virtual time does not depend on speed, so these tests use the processor while the others wait. -->
-    <test.niceness>10</test.niceness>
     <test.timeout>20 m</test.timeout>
   </properties>
 

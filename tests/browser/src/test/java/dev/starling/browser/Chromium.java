@@ -32,7 +32,8 @@ final class Chromium implements AutoCloseable {
             .chromium()
             .launch(
                 new BrowserType.LaunchOptions()
-                    .setExecutablePath(Path.of(System.getProperty("starling.chromium")))
+                    .setExecutablePath(
+                        Path.of(System.getProperty("starling.chromium", "/usr/bin/chromium")))
                     // Chromium's sandbox does not run as root.
                     .setArgs(List.of("--no-sandbox")));
   }

@@ -1,0 +1,22 @@
+# Reads the paths of test classes, longest first, each after its seconds. Prints jobs, each after its seconds, that run them.
+# A job is one JVM with classes of one module. It is closed when it has "size" seconds, since each JVM has to warm up.
+# Pages are changed most often, so their tests get jobs of their own, and these count as the longest.
+{
+  module = class = $2
+  sub("/src/test/java/.*", "", module)
+  sub(".*/src/test/java/", "", class)
+  sub(/\.java$/, "", class)
+  gsub("/", ".", class)
+  group = module
+  sub(".*/", "", group)
+  if (pages && class ~ /PageTest$/) group = group "-pages"
+
+  if (!(group in count) || seconds[group "-" count[group]] >= size) count[group]++
+  job = group "-" count[group]
+  seconds[job] += $1
+  modules[job] = module
+  classes[job] = classes[job] " --select-class=" class
+}
+END {
+  for (job in seconds) print seconds[job] + (job ~ /-pages-/ ? 10000 : 0), job, "scripts/run-tests.sh", modules[job], options classes[job]
+}

@@ -1,0 +1,67 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2034,SC2154 # ./test has the variables.
+# Sourced by ./test: runs built tests and other checks from two queues, longest first.
+#
+# Tests in real time mostly wait, so several run at once. Whatever only computes runs beside them with the lowest priority:
+# it takes the processor time that they leave, and does not make them miss their timeouts.
+# A queue is a file in target/tests. Each line is a job: its name, and its command.
+
+computing_modules='^(modules/(crdt|core|testkit)|tests/(simulator|fuzz))/'
+queues=target/tests
+failed_jobs=target/failed-jobs.txt
+processors=$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 2)
+
+empty_queues() {
+  rm -rf $queues
+  mkdir -p $queues
+  : >$queues/computing
+  : >$queues/real-time
+}
+
+# plan_jobs TIMES AWK_OPTION...: reads the paths of test classes, and prints their jobs.
+plan_jobs() {
+  awk 'NR == FNR { seconds[$2] = $1; next }
+    { class = $0; sub(".*/src/test/java/", "", class); sub(/\.java$/, "", class); gsub("/", ".", class)
+      print (class in seconds ? seconds[class] : 0.3), $0 }' "$1" - |
+    sort -rn | awk "${@:2}" -f scripts/plan-jobs.awk | sort -rn | sed 's/^[^ ]* //'
+}
+
+# queue_tests FILES TIMES OPTIONS: the files are those of test classes, and the options those of scripts/run-tests.sh.
+queue_tests() {
+  grep -E "$computing_modules" <<<"$1" | plan_jobs "$2" -v "options=$3" -v size=200 >>$queues/computing
+  grep -vE "$computing_modules|^$" <<<"$1" | plan_jobs "$2" -v "options=$3" -v size=45 -v pages=1 >>$queues/real-time
+}
+
+# run_queue NAME AT_ONCE PREFIX...
+run_queue() { [ ! -s "$queues/$1" ] || "${@:3}" xargs -L 1 -P "$2" scripts/run-job.sh <"$queues/$1"; }
+
+# repetition JOB...: prints the job that repeats what has failed in this one.
+repetition() {
+  local word report=$queues/$1/TEST-junit-jupiter.xml failures=
+  [ ! -f "$report" ] || failures=$(awk -f scripts/failed-tests.awk "$report")
+  for word in "$@"; do
+    [[ -n $failures && $word =~ ^--(select-class|include-methodname)= ]] || printf '%s ' "$word"
+  done
+  printf '%s\n' "$failures" | sed 's/^ //'
+}
+
+run_queues() {
+  local queue job
+  run_queue computing "$processors" nice -n 19 &
+  run_queue real-time $((${STARLING_TESTS_AT_ONCE:-3 * processors})) env
+  wait
+
+  : >$failed_jobs
+  for queue in computing real-time; do
+    while read -ra job; do
+      [ -f "$queues/${job[0]}/passed" ] || echo "$queue $(repetition "${job[@]}" | sed 's/ *$//')" >>$failed_jobs
+    done <$queues/$queue
+  done
+  [ ! -s $failed_jobs ] || status=1
+  count_reports $queues
+}
+
+queue_failed_jobs() {
+  local queue job
+  while read -r queue job; do echo "$job" >>"$queues/$queue"; done <$failed_jobs
+}
