@@ -20,17 +20,13 @@ need_java && need_maven || exit 1
 commit=$(release_commit last)
 out=$root/target/released-programs
 tree=$out/tree
-junit=$(sed -n 's:.*<junit.version>\(.*\)</.*:\1:p' "$root/pom.xml")
-console=$out/junit-platform-console-standalone-$junit.jar
 
 maven() { mvn -B -q -Dspotless.check.skip=true "$@"; }
 
 # The profile "classpaths" writes the class paths.
 build_clone() {
   say "building this clone"
-  maven -f "$root/pom.xml" -pl tests/deployment -am package -DskipTests -Pclasspaths
-  [ -f "$console" ] || maven -f "$root/pom.xml" -N dependency:copy "-DoutputDirectory=$out" \
-    "-Dartifact=org.junit.platform:junit-platform-console-standalone:$junit"
+  maven -f "$root/pom.xml" -pl tests/deployment,modules/bucket4j,modules/spring-boot-starter -am package -DskipTests -Pclasspaths
 }
 
 # The tests find pages, examples, the Mix package and the launcher by relative paths.
@@ -62,9 +58,11 @@ results() {
 # run_classes MODULE CLASSES OPTION...: compiles and runs the tests of the release whose simple names match a pattern.
 run_classes() {
   local tests=$logs/${1##*/}-classes reports=$logs/${1##*/} libraries class_path helpers file files=()
+  # The starter would refuse this property as unknown.
+  [[ $1 == *spring* ]] || local long=-Dstarling.long=true
   libraries=$(tr : '\n' <"$root/$1/target/test.classpath" |
-    sed -e '/\/org\/junit\//d' -e "\|^$root/.*-tests\.jar$|d" | paste -sd : -)
-  class_path=$tests:$tree/$1/src/test/resources:$root/$1/target/classes:$libraries:$console
+    sed "\|^$root/.*-tests\.jar$|d" | paste -sd : -)
+  class_path=$tests:$tree/$1/src/test/resources:$root/$1/target/classes:$libraries
   helpers=$(printf '%s:' "$tree"/{app,modules/*,tests/*}/src/test/java)
   # Only resources name the providers of services.
   while read -r file; do files+=("$file"); done < <(find "$tree/$1/src/test/java" -name '*.java' | grep -E "/($2|[A-Za-z]*Provider)\.java$")
@@ -72,7 +70,7 @@ run_classes() {
     "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -nowarn -proc:none -parameters -cp "$class_path" -sourcepath "${helpers%:}" \
       -d "$tests" "${files[@]}" &&
       (cd "$tree/$1" && isolated "${JAVA_HOME:+$JAVA_HOME/bin/}java" -ea -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
-        -Dstarling.long=true -Dio.netty.machineId=02:00:00:00:00:01 -cp "$class_path" \
+        --enable-native-access=ALL-UNNAMED ${long:+"$long"} -Dio.netty.machineId=02:00:00:00:00:01 -cp "$class_path" \
         org.junit.platform.console.ConsoleLauncher execute --disable-ansi-colors --scan-classpath "$tests" \
         --include-classname ".*\.($2)" --exclude-tag upgrade --reports-dir "$reports" \
         --config junit.jupiter.execution.timeout.default=10m \
@@ -104,6 +102,8 @@ version() { sed -n '/<version>/{s:.*<version>\(.*\)</version>.*:\1:p;q;}' "$1/po
 part_guides() {
   run_classes app DiscoveryPageTest
   run_classes modules/swarm '[A-Za-z]*PageTest'
+  run_classes modules/bucket4j RecipesPageTest
+  run_classes modules/spring-boot-starter '(Adapters|SpringBoot)PageTest'
   run_classes modules/testkit '[A-Za-z]*(Page|Example)Test'
   # The last two assert which values an Elixir program gets.
   run_classes tests/beam '[A-Za-z]*PageTest|ReadmeTest|PubSubBeamTest|ElixirProcessesBeamTest'
