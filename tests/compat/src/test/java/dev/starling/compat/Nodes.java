@@ -19,6 +19,7 @@ import java.util.function.UnaryOperator;
 /** Nodes in this JVM with HTTP servers, and an EPMD port of their own. */
 final class Nodes implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration SEARCH = Duration.ofMillis(100);
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
   private final List<SwarmServer> servers = new ArrayList<>();
@@ -29,13 +30,23 @@ final class Nodes implements AutoCloseable {
   }
 
   SwarmServer start(String name, UnaryOperator<SwarmBuilder> settings) {
-    SwarmBuilder node = Swarm.builder().name(name + "@127.0.0.1").cookie("compat");
+    SwarmBuilder node =
+        Swarm.builder().name(name + "@127.0.0.1").cookie("compat").discoveryGrace(SEARCH);
     SwarmServer server =
         SwarmServer.builder(settings.apply(node.epmdPort(epmdPort))::start)
             .http("127.0.0.1:0")
             .start();
     servers.add(server);
     return server;
+  }
+
+  /** Connects all nodes. A list of hosts would make each start wait for those that follow. */
+  void connectAll() {
+    for (int i = 0; i < servers.size(); i++) {
+      for (SwarmServer earlier : servers.subList(0, i)) {
+        servers.get(i).swarm().connect(earlier.swarm().self().name()).toCompletableFuture().join();
+      }
+    }
   }
 
   /** Returns the body of the response, whatever its status is. */

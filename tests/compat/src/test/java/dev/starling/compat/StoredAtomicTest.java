@@ -3,21 +3,28 @@ package dev.starling.compat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.app.cli.Cli;
 import dev.starling.core.api.Quorum;
+import dev.starling.server.SwarmServer;
 import dev.starling.swarm.Fsync;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.disk.DiskJournal;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Opens version 1 of the hidden entries of atomic calls, and of the reservation of locks. The
@@ -25,42 +32,68 @@ import org.junit.jupiter.api.io.TempDir;
  * "taken", and was killed together with c.
  */
 class StoredAtomicTest {
-  @Test
-  void theReservationOfTheLocksIsRead(@TempDir Path folder) throws IOException {
+  private static final String RELEASED = "786907b1/atomic";
+
+  @TempDir private Path folder;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"atomic-1", RELEASED})
+  void theReservationOfTheLocksIsRead(String build) throws IOException {
     try (DiskJournal journal =
-        DiskJournal.open(StoredBuilds.copy("atomic-1", "b", folder), Fsync.OS, 1)) {
+        DiskJournal.open(StoredBuilds.copy(build, "b", folder), Fsync.OS, 1)) {
       assertTrue(journal.recoveredState().locks().reserved() > 0);
     }
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {"\037t\037", "\037r\037", "\037vtokens\037taken"})
+  void theReleasedFilesHaveTermsReceiptsAndAMarker(String id) throws IOException {
+    StringBuilder content = new StringBuilder();
+    try (Stream<Path> files = Files.list(StoredBuilds.STORED.resolve(RELEASED).resolve("b"))) {
+      for (Path file : files.toList()) {
+        content.append(Files.readString(file, StandardCharsets.ISO_8859_1));
+      }
+    }
+    assertTrue(content.toString().contains(id));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"atomic-1", RELEASED})
   @Tag("full")
-  void aStoredMarkerVoidsTheLateWrite(@TempDir Path folder) throws Exception {
+  void aStoredMarkerVoidsTheLateWrite(String build) throws Exception {
     try (Nodes nodes = new Nodes()) {
       List<SharedMap<String, Integer>> maps = new ArrayList<>();
       for (String name : List.of("a", "b", "c")) {
-        Path directory = StoredBuilds.copy("atomic-1", name, folder);
-        Map<String, String> hosts = Map.of("hosts", "a@127.0.0.1,b@127.0.0.1,c@127.0.0.1");
+        Path directory = StoredBuilds.copy(build, name, folder);
         Swarm swarm =
             nodes
-                .start(
-                    name,
-                    it ->
-                        it.dataDirectory(directory)
-                            .quorum(Quorum.majorityOf(3))
-                            .discovery("epmd", hosts))
+                .start(name, it -> it.dataDirectory(directory).quorum(Quorum.majorityOf(3)))
                 .swarm();
         maps.add(swarm.map("tokens", String.class, Integer.class));
-        if (name.equals("a")) {
-          assertEquals(Map.of("kept", 1, "taken", 2), maps.get(0).entries());
-        }
       }
+      assertEquals(Map.of("kept", 1, "taken", 2), maps.get(0).entries());
+      nodes.connectAll();
 
       assertEquals(3, maps.get(0).update("kept", Duration.ofMinutes(1), old -> old.orElse(0) + 1));
       assertEquals(Optional.empty(), maps.get(0).getLatest("taken"));
       Nodes.await(
           "equal copies",
           () -> maps.stream().allMatch(map -> map.entries().equals(Map.of("kept", 3))));
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aBackupWithAnOpenTermRestoresTheConfirmedValues() throws Exception {
+    try (Nodes nodes = new Nodes()) {
+      SwarmServer node = nodes.start("new", it -> it.quorum(Quorum.ONE));
+      String backup = StoredBuilds.STORED.resolve(RELEASED).resolve("backup").toString();
+      String[] restore = {"restore", backup, "--url", node.url().toString()};
+
+      assertEquals(0, Cli.commandLine(Map.of(), restore).execute(restore));
+      SharedMap<String, Integer> tokens = node.swarm().map("tokens", String.class, Integer.class);
+      assertEquals(Map.of("kept", 2), tokens.entries());
+      assertEquals(Optional.of(2), tokens.take("kept"));
     }
   }
 }

@@ -130,15 +130,13 @@ class StoredDataTest {
       List<Swarm> voters = new ArrayList<>();
       for (String name : List.of("a", "b", "c")) {
         Path directory = copy(build, "voters/" + name);
-        Map<String, String> hosts = Map.of("hosts", "a@127.0.0.1,b@127.0.0.1,c@127.0.0.1");
-        SwarmServer node =
-            nodes.start(
-                name, it -> it.dataDirectory(directory).quorumSize(2).discovery("epmd", hosts));
+        SwarmServer node = nodes.start(name, it -> it.dataDirectory(directory).quorumSize(2));
         voters.add(node.swarm());
         assertEquals(
             Map.of("s1", "expires"),
             node.swarm().map("sessions", String.class, String.class).entries());
       }
+      nodes.connectAll();
       List<Token> tokens = new ArrayList<>();
       Nodes.await(
           "a commander",
