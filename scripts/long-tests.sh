@@ -83,7 +83,7 @@ part_upgrades() {
   fi
 }
 
-part_browser() { if need_browser; then run_module tests/browser -Dbrowser.skip=false "-Dstarling.chromium=$chromium"; fi; }
+part_browser() { if need_browser; then run_module tests/browser -Dbrowser.skip=false; fi; }
 
 part_model() { ! need_spin || docs/internals/protocols/model/check.sh --long || status=1; }
 

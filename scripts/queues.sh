@@ -48,7 +48,7 @@ repetition() {
 run_queues() {
   local queue job
   run_queue computing "$processors" nice -n 19 &
-  run_queue real-time $((${STARLING_TESTS_AT_ONCE:-3 * processors})) env
+  run_queue real-time $((${TESTS_AT_ONCE:-3 * processors})) env
   wait
 
   : >$failed_jobs

@@ -19,6 +19,6 @@ fc-list 2>/dev/null | grep -q 'Inter' || install_packages fonts-inter || true
 cd "$root"
 mvn -q -B -pl tests/browser -am test -Dbrowser.skip=false -Dspotless.check.skip=true \
   -Dtest=ScreenshotsTest -Dsurefire.failIfNoSpecifiedTests=false \
-  "-Dstarling.chromium=$(command -v chromium)" "-Dstarling.screenshots=$folder"
+  "-Dstarling.screenshots=$folder"
 say "pictures in $folder:"
 ls -1 "$folder"/dashboard-*.png

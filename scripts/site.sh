@@ -28,7 +28,7 @@ install_tools() {
     say "micromamba is missing, which installs MkDocs from conda-forge"
     exit 1
   fi
-  command -v npm >/dev/null || install_packages nodejs npm
+  need_node
   say "installing MkDocs and Mermaid into $tools"
   rm -rf "$tools/env"
   micromamba create --yes --quiet --prefix "$tools/env" --override-channels --channel conda-forge --no-pyc \
@@ -64,8 +64,7 @@ test_in_browser() {
   command -v chromium >/dev/null || install_packages chromium
   say "trying the site in Chromium"
   [ $built = true ] || mvn -B -q -Pclasspaths -pl tests/browser -am package -DskipTests -Dbrowser.skip=false
-  scripts/run-tests.sh tests/browser --select-class=dev.starling.browser.SiteTest \
-    "-Dstarling.chromium=$(command -v chromium)" "-Dstarling.site=$PWD/target/site"
+  scripts/run-tests.sh tests/browser --select-class=dev.starling.browser.SiteTest "-Dstarling.site=$PWD/target/site"
 }
 
 mkdir -p "$tools"

@@ -7,10 +7,13 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.Playwright;
 import com.microsoft.playwright.assertions.PlaywrightAssertions;
 import com.microsoft.playwright.options.ColorScheme;
+import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 
 /** Controls the installed Chromium without a window. Not thread-safe. */
 final class Chromium implements AutoCloseable {
@@ -32,10 +35,17 @@ final class Chromium implements AutoCloseable {
             .chromium()
             .launch(
                 new BrowserType.LaunchOptions()
-                    .setExecutablePath(
-                        Path.of(System.getProperty("starling.chromium", "/usr/bin/chromium")))
-                    // Chromium's sandbox does not run as root.
-                    .setArgs(List.of("--no-sandbox")));
+                    .setExecutablePath(onThePath())
+                    // Its sandbox does not run as root, and an emulated GPU only costs time.
+                    .setArgs(List.of("--no-sandbox", "--disable-gpu")));
+  }
+
+  private static Path onThePath() {
+    return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+        .map(folder -> Path.of(folder, "chromium"))
+        .filter(Files::isExecutable)
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException("there is no chromium on the PATH"));
   }
 
   Page open(String url) {
