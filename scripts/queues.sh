@@ -33,7 +33,9 @@ queue_tests() {
 }
 
 # run_queue NAME AT_ONCE PREFIX...
-run_queue() { [ ! -s "$queues/$1" ] || "${@:3}" xargs -L 1 -P "$2" scripts/run-job.sh <"$queues/$1"; }
+run_queue() {
+  [ ! -s "$queues/$1" ] || awk '{ print $1 }' "$queues/$1" | "${@:3}" xargs -n 1 -P "$2" scripts/run-job.sh "$queues/$1"
+}
 
 # repetition JOB...: prints the job that repeats what has failed in this one.
 repetition() {

@@ -1,13 +1,15 @@
 #!/usr/bin/env bash
 # Runs one job of ./test in the root of the project, and prints its result. The folder target/tests/NAME gets its output and
 # JUnit's report, and the file "passed" if it has.
-# usage: scripts/run-job.sh NAME COMMAND...
+# usage: scripts/run-job.sh QUEUE NAME
 set -uo pipefail
+read -ra job < <(grep "^$2 " "$1")
+shift
 export REPORTS=$PWD/target/tests/$1
 mkdir -p "$REPORTS"
 
 TIMEFORMAT='%0R s, %0U + %0S s of processor time'
-{ time "${@:2}" >"$REPORTS/output" 2>&1 </dev/null; } 2>"$REPORTS/time"
+{ time "${job[@]:1}" >"$REPORTS/output" 2>&1 </dev/null; } 2>"$REPORTS/time"
 code=$?
 
 if [ $code -eq 0 ]; then

@@ -40,14 +40,18 @@ class PortableScriptsTest {
           "docs/internals/protocols/model/check.sh",
           "lint/run",
           "scripts/class-archive.sh",
+          "scripts/isolated/bin/java",
           "scripts/long-tests.sh",
           "scripts/maven/mvn",
+          "scripts/queues.sh",
           "scripts/release-list.sh",
+          "scripts/run-job.sh",
+          "scripts/run-tests.sh",
           "scripts/subjects.sh",
           "scripts/toolchain.sh",
           "tests/subjects.txt");
   private static final String TOOLS =
-      "awk cat date dirname find grep id mkdir mv readlink rm sed sleep sort tail tee touch";
+      "awk cat date dirname env find grep id mkdir mv readlink rm sed sleep sort tail tee touch xargs";
 
   /** What BusyBox or a new bash accepts, but POSIX or bash 3.2 does not. */
   private static final Pattern NOT_PORTABLE =
@@ -62,6 +66,11 @@ class PortableScriptsTest {
         -version) echo 'openjdk version "25.0.1"' >&2 ;;
         *WarmUp) echo "warm-up${STARLING_DATA_DIR:-}" >>"$LOG"; [ -z "${BROKEN:-}" ] ;;
         *AOTMode=create*) for each; do case $each in *AOTCache=*) echo x >"${each#*=}" ;; esac; done ;;
+        *ConsoleLauncher*)
+          echo "$@" >>"$LOG.junit"
+          printf '%s\\n' '<testcase name="a(String)[2]" classname="x.ATest$Inner" time="1.5">' ${FAILING:+'<failure>'} \\
+            '<testcase name="b()" classname="x.ATest" time="0">' >"$REPORTS/TEST-junit-jupiter.xml"
+          [ -z "${FAILING:-}" ] ;;
         *) printf '[%s]' "$@"; echo ;;
       esac
       """;
@@ -72,6 +81,7 @@ class PortableScriptsTest {
       echo build >>"$LOG"
       until [ -z "${RIVAL:-}" ] || grep -q waiting "$RIVAL"; do sleep 1; done
       mkdir -p "$CLONE/app/target/lib" "$CLONE/app/target/surefire-reports"
+      echo library.jar >"$CLONE/app/target/test.classpath"
       echo jar >"$CLONE/app/target/starling-app.jar"
       echo "$@" >>"$LOG.maven"
       echo '<testcase name="a" classname="x.ATest$Inner" time="1.5"/>' >"$CLONE/app/target/surefire-reports/TEST-a.xml"
@@ -97,12 +107,18 @@ class PortableScriptsTest {
     program(bin.resolve("bash"), "exec " + bash + " \"$@\"");
     program(bin.resolve("java"), JAVA);
     program(bin.resolve("javac"), "");
+    program(bin.resolve("nice"), "shift 2; exec \"$@\"");
     maven("3.10.0", MAVEN);
     for (String script : SCRIPTS) {
       copy(script, clone.resolve(script));
     }
-    copy("scripts/class-times.awk", clone.resolve("scripts/class-times.awk"));
-    copy("scripts/skipped-tests.awk", clone.resolve("scripts/skipped-tests.awk"));
+    for (String name : List.of("class-times", "failed-tests", "plan-jobs", "skipped-tests")) {
+      copy("scripts/" + name + ".awk", clone.resolve("scripts/" + name + ".awk"));
+    }
+    for (String times : List.of("tests/times/usual.txt", "tests/times/full.txt")) {
+      executable(clone.resolve(times), "60 x.LongTest\n");
+    }
+    executable(clone.resolve("app/src/test/java/x/ATest.java"), "");
     copy(
         "docs/internals/protocols/model/voters.pml",
         clone.resolve("docs/internals/protocols/model/voters.pml"));
@@ -199,7 +215,7 @@ class PortableScriptsTest {
   void aLaterBuildKeepsTheLogOfOneThatFailed() throws IOException {
     maven("3.10.0", "[ -e \"$LOG\" ] || { : >\"$LOG\"; echo cause; exit 1; }");
 
-    String output = run("'a clone/test'; true");
+    String output = run("'a clone/test' --long simulator locks; true");
 
     String file = output.replaceFirst("(?s).*its whole output is in ([^\n]*).*", "$1");
     assertEquals("cause\n", Files.readString(Path.of(file)), output);
@@ -296,27 +312,59 @@ class PortableScriptsTest {
     String output = run("./link --full");
 
     assertTrue(output.contains("[INFO] Building Starling app"), output);
-    assertTrue(output.contains("skipped: the model of the election"), output);
+    assertTrue(output.contains("skipped: the models"), output);
     assertTrue(output.contains("slowest classes:\n    1.5 s  x.ATest\n"), output);
     assertTrue(output.endsWith("2 passed, 0 failed\n"), output);
   }
 
   @Test
-  void continuousIntegrationRunsBothHalvesAndFailsWithALinter() throws IOException {
+  void theTestsOfPagesComeFirstAndThenTheLongest() throws IOException {
+    for (String name : List.of("LongTest", "APageTest")) {
+      executable(clone.resolve("app/src/test/java/x/" + name + ".java"), "");
+    }
+
+    run("TESTS_AT_ONCE=1 'a clone/test'");
+
+    assertEquals(
+        List.of("x.APageTest", "x.LongTest", "x.ATest"),
+        junitRuns().stream()
+            .map(line -> line.replaceAll(".*--select-class=(\\S+).*", "$1"))
+            .toList());
+  }
+
+  @Test
+  void repeatsOnlyWhatHasFailed() throws IOException {
+    program(
+        clone.resolve("lint/run"),
+        "echo \"$2\" >>\"$LOG.lint\"; [ $2 = tests ] || [ -z \"${FAILING:-}\" ]");
+
+    String first = run("FAILING=1 'a clone/test' --full; echo exit $?");
+    assertTrue(first.endsWith("1 passed, 1 failed\nexit 1\n"), first);
+    Files.delete(folder.resolve("log.lint"));
+
+    for (String environment : List.of("FAILING=1", "")) {
+      run(environment + " 'a clone/test' --failed; true");
+      String selection = junitRuns().getLast().replaceAll(".*upgrade | --reports-dir.*", "");
+      assertEquals("--select-class=x.ATest$Inner --include-methodname=.*#a", selection);
+    }
+    assertEquals(List.of("sources", "sources"), Files.readAllLines(folder.resolve("log.lint")));
+    assertEquals("nothing has failed in the last run\n", run("'a clone/test' --failed"));
+  }
+
+  @Test
+  void continuousIntegrationRunsAllTestsAndFailsWithALinterOrTheSite() throws IOException {
     copy(".ci/run", clone.resolve(".ci/run"));
+    program(folder.resolve("bin/chromium"), "");
+    program(folder.resolve("bin/micromamba"), "");
     program(clone.resolve("scripts/site.sh"), "");
     program(clone.resolve("lint/run"), "exit 1");
 
     String output = run("'a clone/.ci/run'; echo exit $?");
 
-    List<String> runs = Files.readAllLines(folder.resolve("log.maven"));
-    assertEquals(4, runs.size(), output);
-    for (int i = 0; i < runs.size(); i++) {
-      assertEquals(i < 2, runs.get(i).contains("-Dtest.without=long,upgrade,full "), runs.get(i));
-      assertEquals(i >= 2, runs.get(i).contains("-Dgroups=full "), runs.get(i));
-    }
     assertTrue(output.endsWith("0 failed\nexit 1\n"), output);
     assertTrue(run("'a clone/test'; echo exit $?").endsWith("exit 0\n"));
+    assertEquals(
+        List.of(false, true), junitRuns().stream().map(it -> it.contains("-tag=full")).toList());
 
     program(clone.resolve("lint/run"), "");
     for (int status : List.of(0, 1)) {
@@ -367,6 +415,10 @@ class PortableScriptsTest {
   private void maven(String version, String commands) throws IOException {
     String answer = "[ \"$1\" != -v ] || { echo 'Apache Maven " + version + "'; exit; }\n";
     program(folder.resolve("bin/mvn"), answer + commands);
+  }
+
+  private List<String> junitRuns() throws IOException {
+    return Files.readAllLines(folder.resolve("log.junit"));
   }
 
   private List<String> log() throws IOException {

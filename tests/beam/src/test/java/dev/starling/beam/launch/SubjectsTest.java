@@ -26,8 +26,7 @@ class SubjectsTest {
   @Test
   void aSubjectHasItsTestsInAllModules() {
     List<String> files = ask("subject_files locks");
-    for (String name :
-        List.of("LockRules", "MapUpdate", "LockFaults", "LocksBeam", "SwarmLock")) {
+    for (String name : List.of("LockRules", "MapUpdate", "LockFaults", "LocksBeam", "SwarmLock")) {
       assertTrue(files.stream().anyMatch(file -> file.endsWith("/" + name + "Test.java")), name);
     }
     assertFalse(files.stream().anyMatch(file -> file.endsWith("/ClockFaultsTest.java")));
