@@ -4,9 +4,11 @@ set -euo pipefail
 
 # shellcheck source=scripts/toolchain.sh
 . "$(dirname "$0")/toolchain.sh"
+# shellcheck source=scripts/debian.sh
+. "$(dirname "$0")/debian.sh"
 
 usage="usage: scripts/emulated-java.sh arm64 | windows
-  arm64    Debian's JVM under QEMU
+  arm64    the JVM of Debian 13 under QEMU
   windows  conda-forge's JVM under Debian's Wine; needs micromamba and an x86-64 machine
 The files are kept in \${XDG_CACHE_HOME:-~/.cache}/starling/platforms."
 
@@ -27,10 +29,15 @@ apt_for() {
 }
 
 install_arm64() {
-  local native package link
+  local native package link mirror trixie
   native=$(dpkg --print-architecture)
-  apt_for arm64 update
-  apt_for arm64 install --download-only --no-install-recommends default-jre-headless
+  mirror=$(debian_mirror)
+  [ -n "$mirror" ] || fail "apt knows no mirror of Debian"
+  # Debian 12 has no JDK 25.
+  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main" >trixie.list
+  trixie=(-o "Dir::Etc::SourceList=$home/trixie.list" -o Dir::Etc::SourceParts=-)
+  apt_for arm64 "${trixie[@]}" update
+  apt_for arm64 "${trixie[@]}" install --download-only --no-install-recommends openjdk-25-jre-headless
   for package in apt/archives/*.deb; do
     dpkg-deb --extract "$package" root
   done
@@ -45,17 +52,17 @@ install_arm64() {
   for package in qemu-user*.deb; do
     dpkg-deb --fsys-tarfile "$package" | tar -x --wildcards './usr/bin/qemu-aarch64*'
   done
-  rm -rf apt qemu-user*.deb
+  rm -rf apt trixie.list qemu-user*.deb
   # QEMU's default processor signs pointers, which is slow to emulate.
   cat >java <<'END'
 #!/bin/sh
 home=$(dirname "$0")
-exec "$home/usr/bin/qemu-aarch64-static" -cpu cortex-a72 -L "$home/root" "$home/root/usr/lib/jvm/default-java/bin/java" "$@"
+exec "$home/usr/bin/qemu-aarch64-static" -cpu cortex-a72 -L "$home/root" "$home/root/usr/lib/jvm/java-25-openjdk-arm64/bin/java" "$@"
 END
 }
 
 install_windows() {
-  micromamba create --yes --quiet --prefix "$home/jdk" --override-channels --channel conda-forge --platform win-64 openjdk=17
+  micromamba create --yes --quiet --prefix "$home/jdk" --override-channels --channel conda-forge --platform win-64 openjdk=25
   # Without the overrides, Wine offers to download .NET and a browser, and adds entries to the user's menu.
   cat >wine <<'END'
 #!/bin/sh
@@ -73,7 +80,7 @@ exec "$home/wine" "$home/jdk/Library/lib/jvm/bin/java.exe" "$@"
 END
 }
 
-home=$(realpath -m "${XDG_CACHE_HOME:-$HOME/.cache}/starling/platforms/$platform")
+home=$(realpath -m "${XDG_CACHE_HOME:-$HOME/.cache}/starling/platforms/$platform-25")
 on_debian || fail "the emulators are taken from Debian's packages, and this system is not Debian"
 if [ "$platform" = windows ]; then
   [ "$(uname -m)" = x86_64 ] || fail "Wine can run the JVM for Windows only on x86-64, not on $(uname -m)"
