@@ -1,6 +1,6 @@
 # The programs that build the site. scripts/site.sh installs them again when this file changes.
 dependencies:
-  - python=3.12
+  - python=3.14
   - mkdocs=1.6.1
   - mkdocs-material=9.7.6
   - markdown=3.11
