@@ -212,6 +212,9 @@ final class AwaitedAcks {
     Waiter last = null;
     for (Waiter waiter : done) {
       remove(waiter);
+      if (waiter.ack == Ack.MAJORITY || waiter.ack == Ack.ALL) {
+        waiter.changes.forEach(replica::handleConfirmed);
+      }
       last = waiter.ack == Ack.MAJORITY ? waiter : last;
     }
     if (last != null) {

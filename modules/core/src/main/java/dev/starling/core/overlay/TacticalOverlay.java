@@ -240,6 +240,9 @@ public final class TacticalOverlay implements Protocol {
     checkAdmitted();
     Map<OverlayKey, Value.@Nullable Dictionary> removal = new HashMap<>();
     removal.put(new OverlayKey(kind, id), null);
+    if (!writeGuards.isEmpty()) {
+      synchronizer.tellTimeToSilent(now);
+    }
     return noteRemoval(accept(now, removal, true, outcome));
   }
 
@@ -388,6 +391,7 @@ public final class TacticalOverlay implements Protocol {
   @Override
   public void settle(Now now) {
     removedNothing = false;
+    withdrawOvertaken(now);
     acks.settle(now);
     synchronizer.settle(now);
     if (handover != null) {
@@ -503,6 +507,17 @@ public final class TacticalOverlay implements Protocol {
       accepted = replica.staged().vector();
     }
     return changed;
+  }
+
+  /** Waits while the disk refuses writes. */
+  private void withdrawOvertaken(Now now) {
+    if (replica.hasContestedWrites() && durability.refusal(now) == null) {
+      List<Delta<OverlayKey, Value.Dictionary>> deltas = replica.withdrawOvertaken(now);
+      if (!deltas.isEmpty()) {
+        durability.store(
+            now, new StateJournal.Changes(deltas), new Write(deltas, WriteCallback.IGNORED));
+      }
+    }
   }
 
   private void restamp(

@@ -69,6 +69,7 @@ public final class PendingReleases {
     // Also if a majority has them, since the next holder may be on another node.
     release.hurryOwn(now);
     if (release.isComplete() && isKnownSafe(now, changes)) {
+      copies.handleSecured(changes);
       return false;
     }
     releases.add(release);
@@ -150,6 +151,9 @@ public final class PendingReleases {
 
   private void end(Now now, Release release, @Nullable VersionVector safe) {
     releases.remove(release);
+    if (safe != null) {
+      copies.handleSecured(safe);
+    }
     release.to.done(now, safe);
   }
 

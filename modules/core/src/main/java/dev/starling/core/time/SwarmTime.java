@@ -50,6 +50,7 @@ public final class SwarmTime {
   private final PeerClocks ordinary = new PeerClocks();
   private final PeerClocks leaves = new PeerClocks();
   private final PeerClocks leavesOutOfRange = new PeerClocks();
+  private final ClockLeaps leaps = new ClockLeaps();
   private @Nullable Now first;
   private @Nullable Agreed agreed;
   private long ownMillis;
@@ -182,7 +183,15 @@ public final class SwarmTime {
   public void handleClock(Now now, String node, boolean isLeaf, long epochMillis) {
     leavesOutOfRange.remove(node);
     (isLeaf ? leaves : ordinary).put(node, epochMillis - sinceMillis(now), leaf);
+    if (!isLeaf) {
+      leaps.add(node, epochMillis - sinceMillis(now));
+    }
     choose(now);
+  }
+
+  /** Returns a sum that rises when the clocks of this node seem to have stood still. */
+  public long missedMillis() {
+    return leaps.missedMillis();
   }
 
   /** A connection has ended. A confirmed time stands, in whatever order the peers are lost. */
@@ -196,6 +205,7 @@ public final class SwarmTime {
 
   /** A node without a connection is no longer a member. */
   public void handleLeft(Now now, String node) {
+    leaps.remove(node);
     leavesOutOfRange.remove(node);
     if (restsOnLeaves) {
       choose(now);

@@ -33,6 +33,8 @@ public final class JobData {
     /** This node does not command, or has no jobs. */
     IDLE,
     INHERITING,
+    /** The jobs have their data, and wait for their timestamps. */
+    RESERVING,
     RUNNING,
     /** The command will pass on. The jobs still run while a backlog of writes drains. */
     DRAINING,
@@ -48,6 +50,11 @@ public final class JobData {
   private final GrantData data;
   private @Nullable Jobs jobs;
   private @Nullable WriteGuard writeGuard;
+
+  /** Null unless this node commands and its jobs need a reservation. */
+  private @Nullable JobStamps reserved;
+
+  private long limit;
   private Phase phase = Phase.IDLE;
   private long sinceNanos;
 
@@ -71,9 +78,14 @@ public final class JobData {
     this.jobs = jobs;
   }
 
-  /** Called after each input. */
-  public void update(Now now, long ownTerm) {
+  /**
+   * Called after each input.
+   *
+   * @param stamps those of this term; null if there is none, or a lease store has the table
+   */
+  public void update(Now now, long ownTerm, @Nullable JobStamps stamps) {
     if (ownTerm != term) {
+      reserved = null;
       if (phase == Phase.SECURING) {
         reportUnsafe(now);
       }
@@ -87,8 +99,9 @@ public final class JobData {
     }
     if (phase == Phase.IDLE && term != 0 && jobs != null && !isRefused(now)) {
       become(now, Phase.INHERITING);
-      if (!data.inherit(now, 0, null, () -> isIn(ownTerm, Phase.INHERITING), this::begin)) {
-        begin(now);
+      reserved = data.isOn() ? stamps : null;
+      if (!data.inherit(now, 0, null, () -> isIn(ownTerm, Phase.INHERITING), this::handleData)) {
+        handleData(now);
       }
     } else if (phase == Phase.INHERITING
         && behindTerm != term
@@ -96,11 +109,11 @@ public final class JobData {
         && data.hasFoundGap()) {
       behindTerm = term;
       data.keepPace(now, () -> behindTerm == ownTerm, () -> behindTerm = 0);
-    } else if (untilNextNanos(now) <= 0) {
+    } else if (phase == Phase.ENDING && patienceNanos(now) <= 0) {
       secure(now);
     } else if (writeGuard != null && decisions != mandate.decisions()) {
       decisions = mandate.decisions();
-      writeGuard.refresh(now);
+      writeGuard.followCeiling(now);
     }
   }
 
@@ -110,10 +123,36 @@ public final class JobData {
     return refusal != null;
   }
 
+  private void handleData(Now now) {
+    become(now, Phase.RESERVING);
+    behindTerm = 0;
+    if (reserved == null) {
+      begin(now);
+    }
+  }
+
+  /** Called after each input, when the table and the surveys have seen it. */
+  public void followReservation(Now now) {
+    JobStamps stamps = reserved;
+    if (stamps == null) {
+      return;
+    }
+    stamps.reserve(now, copies.swarmStamp(now));
+    // Slow disks delay the jobs only a little. Their writes are then held back.
+    if (phase == Phase.RESERVING
+        && stamps.floor() != 0
+        && (stamps.limit() > stamps.floor() || patienceNanos(now) <= 0)) {
+      begin(now);
+    }
+    if (writeGuard != null && limit != stamps.limit()) {
+      limit = stamps.limit();
+      writeGuard.refresh(now);
+    }
+  }
+
   private void begin(Now now) {
     become(now, Phase.RUNNING);
-    behindTerm = 0;
-    long first = copies.swarmStamp(now);
+    long first = reserved == null ? copies.swarmStamp(now) : reserved.floor();
     writeGuard =
         data.beginWriteGuard(
             now,
@@ -136,14 +175,18 @@ public final class JobData {
         time
             + LeaseStamps.span(
                 Math.min(mandate.commandLeftNanos(now) - leaseNanos / 2, leaseNanos / 10));
-    boolean corrected = HybridClock.millisOf(first - time) > HybridClock.DEFAULT_BOUND_MILLIS;
-    long floor = Math.max(corrected ? 0 : first, time - LeaseStamps.span(leaseNanos));
-    return new Allowance(floor, Math.max(floor, ceiling), time, now.elapsedNanos());
+    long most = reserved == null ? Long.MAX_VALUE : reserved.limit();
+    // Without a reservation, the next job would not begin above a floor that stays ahead.
+    boolean corrected =
+        reserved == null && HybridClock.millisOf(first - time) > HybridClock.DEFAULT_BOUND_MILLIS;
+    long floor =
+        Math.max(corrected ? 0 : first, Math.min(time - LeaseStamps.span(leaseNanos), most));
+    return new Allowance(floor, Math.max(floor, Math.min(ceiling, most)), time, now.elapsedNanos());
   }
 
   /** See {@link dev.starling.core.topology.LockKeeper#mayPassCommand}. */
   public boolean mayPass(Now now, boolean wanted) {
-    if (term == 0 || mandate.ownTerm(now) != term || !data.isOn() || phase == Phase.INHERITING) {
+    if (term == 0 || mandate.ownTerm(now) != term || !data.isOn() || isBeginning()) {
       return wanted;
     }
     if (wanted && phase == Phase.RUNNING) {
@@ -157,6 +200,10 @@ public final class JobData {
       secure(now);
     }
     return phase == Phase.PASSED;
+  }
+
+  private boolean isBeginning() {
+    return phase == Phase.INHERITING || phase == Phase.RESERVING;
   }
 
   private void endJobs(Now now) {
@@ -227,10 +274,17 @@ public final class JobData {
     sinceNanos = now.nanos();
   }
 
-  /** Jobs get a fifth of a lease to return. */
+  /** Jobs get a fifth of a lease to return, and wait as long for their reservation. */
+  private long patienceNanos(Now now) {
+    return sinceNanos + mandate.leaseNanos() / 5 - now.nanos();
+  }
+
   public long untilNextNanos(Now now) {
-    return phase == Phase.ENDING
-        ? sinceNanos + mandate.leaseNanos() / 5 - now.nanos()
-        : Long.MAX_VALUE;
+    boolean waits =
+        phase == Phase.ENDING
+            || (phase == Phase.RESERVING && reserved != null && reserved.floor() != 0);
+    return Math.min(
+        waits ? patienceNanos(now) : Long.MAX_VALUE,
+        reserved == null ? Long.MAX_VALUE : reserved.untilNextNanos(now));
   }
 }

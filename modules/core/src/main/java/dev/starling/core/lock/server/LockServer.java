@@ -3,6 +3,7 @@ package dev.starling.core.lock.server;
 import static dev.starling.core.lock.table.LockTable.NANOS_PER_MILLI;
 
 import dev.starling.core.api.Token;
+import dev.starling.core.lock.data.JobStamps;
 import dev.starling.core.lock.data.LeaseStamps;
 import dev.starling.core.lock.data.ReleasedWrites;
 import dev.starling.core.lock.table.LockTable;
@@ -58,6 +59,7 @@ public final class LockServer {
       String to, long version, LockMessage answer, @Nullable Long dueNanos, boolean renews) {}
 
   public final Replication replication;
+  public final JobStamps jobStamps;
   private final LockTable table;
   private final Predicate<LockEntry> fits;
   private final Predicate<String> releasesEarly;
@@ -98,6 +100,7 @@ public final class LockServer {
     this.replication = replication;
     this.table = table;
     this.stamps = stamps;
+    this.jobStamps = new JobStamps(replication, table, stamps);
     this.fits = fits;
     this.releasesEarly = releasesEarly;
     this.send = send;

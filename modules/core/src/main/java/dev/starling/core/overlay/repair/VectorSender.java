@@ -42,6 +42,9 @@ public final class VectorSender {
   /** The regular states of a leaf's link are at least so many of its sync intervals apart. */
   private static final int LEAF_INTERVALS = 10;
 
+  /** The pause of a holder is longer than this, if its lease has ended meanwhile. */
+  private static final long SILENT_NANOS = 2_000_000_000;
+
   /** What one member was told, and is still to be told. */
   private static final class Told {
     /** Replicas whose changes were announced to it lately. It asks for them if it needs them. */
@@ -90,6 +93,7 @@ public final class VectorSender {
   private boolean started;
   private long nextAntiEntropyNanos;
   private long rounds;
+  private @Nullable Long toldSilentNanos;
 
   /** Members that receive changes along the forwarding tree. */
   private Set<String> inTree = Set.of();
@@ -340,6 +344,21 @@ public final class VectorSender {
    */
   public void send(Now now, String node, boolean full) {
     send(now, node, full, 0);
+  }
+
+  /**
+   * A holder is about to remove a key. A silent member may be an earlier holder on a paused
+   * machine, and must read the time, which each state has, before it reads the removal.
+   */
+  public void tellTimeToSilent(Now now) {
+    if (toldSilentNanos == null || now.nanos() - toldSilentNanos >= SILENT_NANOS / 4) {
+      toldSilentNanos = now.nanos();
+      for (String node : peers.keepers()) {
+        if (members.silentNanos(node) >= SILENT_NANOS) {
+          send(now, node, false);
+        }
+      }
+    }
   }
 
   /**

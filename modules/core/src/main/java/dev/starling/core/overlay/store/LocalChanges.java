@@ -88,6 +88,11 @@ final class LocalChanges {
             List.of(new Write<>(dot, write.stamp(), write.key(), write.value()))));
   }
 
+  /** Adds the removal of one write, and of none concurrent with that. */
+  void withdraw(OverlayKey key, Dot write) {
+    append(new Delta.Entry<>(key, List.of(write), List.of()));
+  }
+
   private void append(Delta.Entry<OverlayKey, Value.Dictionary> entry) {
     long bytes = DeltaLog.size(entry);
     if (!together && DeltaLog.SPAN_BYTES + entryBytes + bytes > DeltaLog.MAX_BATCH_BYTES) {

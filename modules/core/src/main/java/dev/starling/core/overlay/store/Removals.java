@@ -24,11 +24,19 @@ final class Removals {
     return count;
   }
 
-  void add(Delta<OverlayKey, Value.Dictionary> applied) {
+  void add(Delta<OverlayKey, Value.Dictionary> own) {
+    add(own, false);
+  }
+
+  void addReceived(Delta<OverlayKey, Value.Dictionary> applied) {
+    add(applied, true);
+  }
+
+  private void add(Delta<OverlayKey, Value.Dictionary> applied, boolean received) {
     if (hashes.length > 0) {
       for (Delta.Entry<OverlayKey, Value.Dictionary> entry : applied.entries()) {
         if (entry.writes().isEmpty()) {
-          hashes[(int) (count++ % MAX)] = entry.key().hashCode();
+          hashes[(int) (count++ % MAX)] = hash(entry.key(), received);
         }
       }
     }
@@ -40,7 +48,18 @@ final class Removals {
   }
 
   boolean mayInclude(OverlayKey key, long sincePosition) {
-    int hash = key.hashCode();
+    return mayHaveReceived(key, sincePosition) || mayInclude(hash(key, false), sincePosition);
+  }
+
+  boolean mayHaveReceived(OverlayKey key, long sincePosition) {
+    return mayInclude(hash(key, true), sincePosition);
+  }
+
+  private static int hash(OverlayKey key, boolean received) {
+    return key.hashCode() << 1 | (received ? 1 : 0);
+  }
+
+  private boolean mayInclude(int hash, long sincePosition) {
     return count - sincePosition > MAX
         || LongStream.range(sincePosition, count).anyMatch(at -> hashes[(int) (at % MAX)] == hash);
   }
