@@ -11,6 +11,7 @@ import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateException;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,9 @@ public final class TlsFailures {
       Set.of(BasicReason.EXPIRED, BasicReason.NOT_YET_VALID, BasicReason.REVOKED);
 
   private static final String ALERT = "Received fatal alert: ";
+
+  /** The JDK puts the name of the alert before its messages. */
+  private static final Pattern ALERT_NAME = Pattern.compile("^\\(\\w+\\) ");
 
   private TlsFailures() {}
 
@@ -69,7 +73,8 @@ public final class TlsFailures {
       return NO_ANSWER;
     }
     SSLException tls = find(error, SSLException.class);
-    String message = HandshakeMessages.printable(Causes.describe(tls == null ? error : tls));
+    String described = Causes.describe(tls == null ? error : tls);
+    String message = HandshakeMessages.printable(ALERT_NAME.matcher(described).replaceFirst(""));
     if (tls instanceof BusyException) {
       return new Failed(ConnectFailure.TLS_BUSY, message);
     }
