@@ -4,12 +4,16 @@
 # keep_output_for_data: sets the array "last" to the options that move the JVM's own output to standard error. No option
 # redirects a log, so each log of the user's that names no other place is asked for again there.
 keep_output_for_data() {
-  local words word log='^-Xlog(:([^:]*)(:(stdout|#0)?(:.*)?)?)?$' moved=(-Xlog:all=off:stdout -XX:-PrintGC -XX:-PrintGCDetails)
+  local name words word log='^-Xlog(:([^:]*)(:(stdout|#0)?(:.*)?)?)?$' moved=(-Xlog:all=off:stdout -XX:-PrintGC -XX:-PrintGCDetails)
+  # No later option turns off -verbose:gc, so it becomes one with the same meaning.
+  for name in JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS JAVA_OPTS _JAVA_OPTIONS; do
+    [[ ${!name:-} != *-verbose:gc* ]] || printf -v "$name" %s "${!name//-verbose:gc/-XX:+PrintGC}"
+  done
   read -rd '' -a words <<<"${JAVA_TOOL_OPTIONS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_OPTS:-} ${_JAVA_OPTIONS:-}" || true
   for word in ${words[@]+"${words[@]}"}; do
     case $word in
       -Xlog:disable | -Xlog:async* | -Xlog:help) continue ;;
-      -verbose:gc | -XX:+PrintGC) word=-Xlog:gc ;;
+      -XX:+PrintGC) word=-Xlog:gc ;;
       -XX:+PrintGCDetails) word='-Xlog:gc*' ;;
       -verbose | -verbose:class) word=-Xlog:class+load,class+unload ;;
     esac

@@ -34,7 +34,7 @@ class JvmOutputTest {
       textBlock =
           """
           backup | JAVA_OPTS         | -Xlog:gc                         | err    | Using Serial
-          nodes  | JAVA_OPTS         | -Xlog:gc*=info:stdout:tags       | err    | [gc] Using Serial
+          nodes  | JAVA_OPTS         | -Xlog:gc*=info:stdout:tags       | err    | [gc     ] Using Serial
           lock   | JAVA_OPTS         | -verbose:gc                      | err    | Using Serial
           sim    | JAVA_OPTS         | -XX:+PrintGCDetails              | err    | Using Parallel
           backup | JAVA_OPTS         | -verbose:class                   | err    | java.lang.Object
@@ -44,6 +44,8 @@ class JvmOutputTest {
           backup | JAVA_OPTS         | -XX:+PrintCommandLineFlags       | err    | ''
           backup | JAVA_TOOL_OPTIONS | -Xlog:gc::uptime                 | err    | Using Serial
           backup | JAVA_TOOL_OPTIONS | -Xloggc:gc.log                   | gc.log | Using Serial
+          backup | JAVA_TOOL_OPTIONS | -verbose:gc                      | err    | Using Serial
+          backup | _JAVA_OPTIONS     | -verbose:gc                      | err    | Using Serial
           backup | JDK_JAVA_OPTIONS  | -Xlog:gc                         | err    | Using Serial
           backup | _JAVA_OPTIONS     | -Xlog:gc                         | err    | Using Serial
           """)
