@@ -34,6 +34,13 @@
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
       <version>2.27.0</version>
+      <exclusions>
+        <!-- Only for logins with NKeys. -->
+        <exclusion>
+          <groupId>org.bouncycastle</groupId>
+          <artifactId>bcprov-lts8on</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <!-- Opens TUN devices. -->
