@@ -62,18 +62,17 @@ final class Table {
                 "allocated bytes of a base's largest step",
                 FEW,
                 MANY));
-    few.forEach(
-        (event, bytes) -> {
-          long more = Objects.requireNonNull(many.get(event));
-          text.append(
-              String.format(
-                  Locale.ROOT,
-                  "after %-36s | %12d | %12d | %5.2f%n",
-                  event,
-                  bytes,
-                  more,
-                  (double) more / bytes));
-        });
+    few.forEach((event, bytes) -> {
+      long more = Objects.requireNonNull(many.get(event));
+      text.append(
+          String.format(
+              Locale.ROOT,
+              "after %-36s | %12d | %12d | %5.2f%n",
+              event,
+              bytes,
+              more,
+              (double) more / bytes));
+    });
     return text.toString();
   }
 

@@ -36,14 +36,13 @@ final class BaseProgram {
     swarm.topology().watchCommander(leader -> leaderChanges.incrementAndGet());
     swarm
         .monitor()
-        .subscribe(
-            event -> {
-              if (event instanceof SwarmEvent.StatusChange change
-                  && change.node().startsWith("base")
-                  && change.to() != NodeStatus.HEALTHY) {
-                suspicions.incrementAndGet();
-              }
-            });
+        .subscribe(event -> {
+          if (event instanceof SwarmEvent.StatusChange change
+              && change.node().startsWith("base")
+              && change.to() != NodeStatus.HEALTHY) {
+            suspicions.incrementAndGet();
+          }
+        });
   }
 
   /** Takes the number of this base, the number of bases, and whether to use TLS and a register. */

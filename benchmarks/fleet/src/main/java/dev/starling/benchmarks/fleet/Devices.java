@@ -55,11 +55,10 @@ final class Devices<D extends Device> implements AutoCloseable {
 
   /** Adds a device, which has an address of its own. {@code tls} is null for plain TCP. */
   void add(D device, @Nullable SslContext tls) {
-    loop.execute(
-        () -> {
-          all.add(device);
-          new Dialer(device, tls, all.size()).dial();
-        });
+    loop.execute(() -> {
+      all.add(device);
+      new Dialer(device, tls, all.size()).dial();
+    });
   }
 
   /** Dials for one device, with the timeout and the pauses of a leaf. */
@@ -158,21 +157,19 @@ final class Devices<D extends Device> implements AutoCloseable {
 
   /** Ends all connections, and lets no device dial until it is told to. */
   void holdDialsAfter(Runnable killServers) throws InterruptedException {
-    loop.execute(
-        () -> {
-          isHolding = true;
-          dialers.forEach(Dialer::endPause);
-        });
+    loop.execute(() -> {
+      isHolding = true;
+      dialers.forEach(Dialer::endPause);
+    });
     killServers.run();
     await("the end of all connections", () -> ask(() -> held.size() == all.size()));
   }
 
   void moveAndDialAtOnce() {
-    loop.execute(
-        () -> {
-          all.forEach(Device::move);
-          release(dialer -> true);
-        });
+    loop.execute(() -> {
+      all.forEach(Device::move);
+      release(dialer -> true);
+    });
   }
 
   /** Lets the devices of each server dial at once, as soon as it listens. */
@@ -225,11 +222,10 @@ final class Devices<D extends Device> implements AutoCloseable {
     await(
         what,
         () ->
-            ask(
-                () -> {
-                  left.removeIf(condition);
-                  return left.isEmpty();
-                }));
+            ask(() -> {
+              left.removeIf(condition);
+              return left.isEmpty();
+            }));
   }
 
   static void await(String what, BooleanSupplier condition) throws InterruptedException {

@@ -44,14 +44,13 @@ final class Restarts {
     }
     System.out.println("| until all are back | Starling | Mosquitto | ratio |");
     System.out.println("| --- | --- | --- | --- |");
-    starling.forEach(
-        (setup, base) -> {
-          System.out.println(
-              base.cpuSeconds.beside(
-                  setup + ": processor time from the start, s", mosquitto.cpuSeconds));
-          System.out.println(
-              base.seconds.beside(setup + ": time from the first dial, s", mosquitto.seconds));
-        });
+    starling.forEach((setup, base) -> {
+      System.out.println(
+          base.cpuSeconds.beside(
+              setup + ": processor time from the start, s", mosquitto.cpuSeconds));
+      System.out.println(
+          base.seconds.beside(setup + ": time from the first dial, s", mosquitto.seconds));
+    });
   }
 
   private void sample(Process server, Devices<?> vehicles, Options options)

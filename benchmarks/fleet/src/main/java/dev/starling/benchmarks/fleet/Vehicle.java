@@ -227,15 +227,14 @@ final class Vehicle implements Device {
         uncompared.put(common.keys[i], common.hash(i, versions[i]));
       }
     }
-    ownHashes.forEach(
-        (key, hash) -> {
-          if (differing.get(EntryHash.bucket(key, common.digests))) {
-            uncompared.put(key, hash);
-            if (!unsent.containsKey(key)) {
-              confirmedHashes.add(hash);
-            }
-          }
-        });
+    ownHashes.forEach((key, hash) -> {
+      if (differing.get(EntryHash.bucket(key, common.digests))) {
+        uncompared.put(key, hash);
+        if (!unsent.containsKey(key)) {
+          confirmedHashes.add(hash);
+        }
+      }
+    });
     isComparing = !differing.isEmpty();
     if (isComparing) {
       sendPage(from);

@@ -56,12 +56,8 @@ final class BucketBenchmark {
       Optimization batching = keys == 1 ? Optimizations.batching() : Optimization.NONE_OPTIMIZED;
       List<Bucket> all =
           IntStream.range(0, keys)
-              .<Bucket>mapToObj(
-                  i ->
-                      manager
-                          .builder()
-                          .withOptimization(batching)
-                          .build(keys + "/" + i, () -> LIMIT))
+              .<Bucket>mapToObj(i ->
+                  manager.builder().withOptimization(batching).build(keys + "/" + i, () -> LIMIT))
               .toList();
       String name = system + (keys == 1 ? ", one key with batching" : ", 1,000 keys");
       return new Buckets(name, all, new LongAdder());

@@ -128,12 +128,11 @@ final class Candidates {
   private Line await(String what, Predicate<Line> matches) throws InterruptedException {
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (System.nanoTime() < end) {
-      running.forEach(
-          (id, process) -> {
-            if (!process.isAlive()) {
-              throw new IllegalStateException(id + " has ended; see " + id + ".log");
-            }
-          });
+      running.forEach((id, process) -> {
+        if (!process.isAlive()) {
+          throw new IllegalStateException(id + " has ended; see " + id + ".log");
+        }
+      });
       Optional<Line> found =
           lines.stream().filter(matches).min(Comparator.comparingLong(Line::nanos));
       if (found.isPresent()) {

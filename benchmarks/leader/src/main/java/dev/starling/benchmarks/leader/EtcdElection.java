@@ -126,13 +126,12 @@ final class EtcdElection implements Election {
             .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))
             .build();
     return HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString())
-        .thenApply(
-            response -> {
-              if (response.statusCode() != 200) {
-                throw new IllegalStateException(path + ": " + response.body());
-              }
-              return JSON.readTree(response.body());
-            });
+        .thenApply(response -> {
+          if (response.statusCode() != 200) {
+            throw new IllegalStateException(path + ": " + response.body());
+          }
+          return JSON.readTree(response.body());
+        });
   }
 
   static String base64(String text) {

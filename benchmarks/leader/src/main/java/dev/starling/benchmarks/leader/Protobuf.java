@@ -54,17 +54,15 @@ final class Protobuf {
 
   byte[] toBytes() {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    numbers.forEach(
-        (field, number) -> {
-          writeVarint(out, field << 3);
-          writeVarint(out, number);
-        });
-    bytes.forEach(
-        (field, content) -> {
-          writeVarint(out, (field << 3) | WITH_LENGTH);
-          writeVarint(out, content.length);
-          out.writeBytes(content);
-        });
+    numbers.forEach((field, number) -> {
+      writeVarint(out, field << 3);
+      writeVarint(out, number);
+    });
+    bytes.forEach((field, content) -> {
+      writeVarint(out, (field << 3) | WITH_LENGTH);
+      writeVarint(out, content.length);
+      out.writeBytes(content);
+    });
     return out.toByteArray();
   }
 

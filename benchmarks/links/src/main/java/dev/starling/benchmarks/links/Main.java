@@ -93,16 +93,15 @@ final class Main {
   private boolean record(Session session, Row row, Map<Figure, Double> figures) {
     Results.Delays delays = row.onlyCounts() ? new Results.Delays(0, 0) : session.delays();
     boolean counts = results.add(session.contender, session.link, session.sample, figures, delays);
-    figures.forEach(
-        (figure, value) ->
-            System.err.printf(
-                "%s: %s: %s; shaper %d ms late, nodes %d ms%s%n",
-                session.name,
-                figure.title,
-                Results.number(value),
-                delays.shaperMillis(),
-                delays.nodesMillis(),
-                counts ? "" : "; disturbed"));
+    figures.forEach((figure, value) ->
+        System.err.printf(
+            "%s: %s: %s; shaper %d ms late, nodes %d ms%s%n",
+            session.name,
+            figure.title,
+            Results.number(value),
+            delays.shaperMillis(),
+            delays.nodesMillis(),
+            counts ? "" : "; disturbed"));
     return counts;
   }
 

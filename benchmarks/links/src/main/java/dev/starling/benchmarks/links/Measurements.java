@@ -225,11 +225,10 @@ final class Measurements {
     network.setCut(false);
     long start = System.nanoTime();
     boolean flows =
-        until(
-            () -> {
-              move(1);
-              return (System.nanoTime() - start) / 1_000_000 > base.ask("age 1");
-            });
+        until(() -> {
+          move(1);
+          return (System.nanoTime() - start) / 1_000_000 > base.ask("age 1");
+        });
     return flows ? (System.nanoTime() - start) / 1e6 : Double.POSITIVE_INFINITY;
   }
 

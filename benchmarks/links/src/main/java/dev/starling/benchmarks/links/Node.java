@@ -62,11 +62,10 @@ interface Node {
   }
 
   static void haltOnFailure() {
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, error) -> {
-          error.printStackTrace();
-          Runtime.getRuntime().halt(1);
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, error) -> {
+      error.printStackTrace();
+      Runtime.getRuntime().halt(1);
+    });
   }
 
   /** The arguments are the contender and the host. */
@@ -96,11 +95,10 @@ interface Node {
       if (line.equals("probe")) {
         say(line, 0);
       } else if (words.get(0).equals("download")) {
-        others.execute(
-            () -> {
-              obey(download, words.subList(1, words.size()));
-              say("download", 0);
-            });
+        others.execute(() -> {
+          obey(download, words.subList(1, words.size()));
+          say("download", 0);
+        });
       } else {
         (line.equals("data") ? data : others).execute(() -> obey(node, words));
       }

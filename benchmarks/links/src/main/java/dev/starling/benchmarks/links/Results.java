@@ -116,13 +116,12 @@ final class Results {
   private static String ratio(
       Map<Integer, Double> own, IntToDoubleFunction yardstick, String name, int wanted) {
     List<Double> ratios = new ArrayList<>();
-    own.forEach(
-        (number, value) -> {
-          double divisor = yardstick.applyAsDouble(number);
-          if (divisor > 0 && Double.isFinite(divisor)) {
-            ratios.add(value / divisor);
-          }
-        });
+    own.forEach((number, value) -> {
+      double divisor = yardstick.applyAsDouble(number);
+      if (divisor > 0 && Double.isFinite(divisor)) {
+        ratios.add(value / divisor);
+      }
+    });
     String cell = cell(ratios, wanted, value -> number("%.2f", value));
     return ratios.size() < wanted ? cell : cell + " × " + name;
   }

@@ -158,12 +158,9 @@ final class SimulatedFleet {
     node.comms().onMessage(order -> {});
     node.monitor().subscribe(event -> downs += event instanceof SwarmEvent.NodeDown ? 1 : 0);
     node.overlay()
-        .subscribe(
-            change ->
-                replacePosition(
-                    name,
-                    change.id(),
-                    Objects.requireNonNull(change.after()).as(Position.class).at()));
+        .subscribe(change ->
+            replacePosition(
+                name, change.id(), Objects.requireNonNull(change.after()).as(Position.class).at()));
   }
 
   private void replacePosition(String node, String unit, long atMillis) {
@@ -190,12 +187,11 @@ final class SimulatedFleet {
           .comms()
           .send(vehicles.get(i % vehicles.size()), Value.from(order), Priority.CRITICAL)
           .completion()
-          .thenAccept(
-              outcome -> {
-                if (outcome.equals(SendOutcome.DELIVERED)) {
-                  millis[number] = (double) (nowMillis() - sentMillis);
-                }
-              });
+          .thenAccept(outcome -> {
+            if (outcome.equals(SendOutcome.DELIVERED)) {
+              millis[number] = (double) (nowMillis() - sentMillis);
+            }
+          });
       run(ORDER_INTERVAL_MILLIS);
     }
     run(60_000); // The deadline of the last order.

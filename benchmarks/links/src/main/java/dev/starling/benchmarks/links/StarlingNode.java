@@ -136,12 +136,11 @@ final class StarlingNode implements Node {
         .comms()
         .send(peer, Value.from(Notes.filler(CRITICAL_BYTES)), Priority.CRITICAL)
         .completion()
-        .thenAccept(
-            outcome -> {
-              if (outcome.kind() == SendOutcome.Kind.DELIVERED) {
-                Node.say("confirmed-" + id, 0);
-              }
-            });
+        .thenAccept(outcome -> {
+          if (outcome.kind() == SendOutcome.Kind.DELIVERED) {
+            Node.say("confirmed-" + id, 0);
+          }
+        });
   }
 
   @Override

@@ -213,12 +213,11 @@ public final class PekkoState implements SharedState {
         show(change.key().id(), value);
       } else if (change.key().equals(MAP)) {
         Map<String, String> now = change.get(MAP).getEntries();
-        now.forEach(
-            (id, value) -> {
-              if (!value.equals(before.get(id))) {
-                show(id, value);
-              }
-            });
+        now.forEach((id, value) -> {
+          if (!value.equals(before.get(id))) {
+            show(id, value);
+          }
+        });
         before = now;
       }
     }

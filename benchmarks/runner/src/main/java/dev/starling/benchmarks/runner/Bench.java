@@ -315,13 +315,12 @@ final class Bench implements AutoCloseable {
    */
   private ClusterRun clusterRun(
       PrivateNetwork network, Contender contender, int size, String classes) {
-    return new ClusterRun(
-        node -> {
-          ClusterSettings settings = ClusterRun.settings(node, size);
-          String option = classes.replace("%d", Integer.toString(node));
-          List<String> command = network.inside(commands.cluster(contender, settings, option));
-          return start(command, "cluster-" + contender + "-" + node);
-        });
+    return new ClusterRun(node -> {
+      ClusterSettings settings = ClusterRun.settings(node, size);
+      String option = classes.replace("%d", Integer.toString(node));
+      List<String> command = network.inside(commands.cluster(contender, settings, option));
+      return start(command, "cluster-" + contender + "-" + node);
+    });
   }
 
   private void settle() throws InterruptedException {

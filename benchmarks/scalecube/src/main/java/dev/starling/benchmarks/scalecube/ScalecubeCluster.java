@@ -29,14 +29,13 @@ public final class ScalecubeCluster {
             .config(options -> options.externalHost("127.0.0.1"))
             .membership(options -> options.seedMembers(seeds))
             .transportFactory(TcpTransportFactory::new)
-            .handler(
-                cluster ->
-                    new ClusterMessageHandler() {
-                      @Override
-                      public void onMembershipEvent(MembershipEvent event) {
-                        report(cluster, view);
-                      }
-                    })
+            .handler(cluster ->
+                new ClusterMessageHandler() {
+                  @Override
+                  public void onMembershipEvent(MembershipEvent event) {
+                    report(cluster, view);
+                  }
+                })
             .startAwait();
     report(started, view);
   }

@@ -83,18 +83,17 @@ public final class MapProcess {
     long start = System.nanoTime();
     CompletableFuture<?>[] threads =
         IntStream.range(0, THREADS)
-            .mapToObj(
-                thread ->
-                    CompletableFuture.runAsync(
-                        () -> {
-                          for (int i = thread;
-                              i < count && System.nanoTime() - start < maxNanos;
-                              i += THREADS) {
-                            map.put(key(i), TEXT + i);
-                            done.increment();
-                          }
-                        },
-                        task -> new Thread(task).start()))
+            .mapToObj(thread ->
+                CompletableFuture.runAsync(
+                    () -> {
+                      for (int i = thread;
+                          i < count && System.nanoTime() - start < maxNanos;
+                          i += THREADS) {
+                        map.put(key(i), TEXT + i);
+                        done.increment();
+                      }
+                    },
+                    task -> new Thread(task).start()))
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(threads).join();
     return perSecond(done.intValue(), start);

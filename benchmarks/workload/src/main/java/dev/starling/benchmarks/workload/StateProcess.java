@@ -121,13 +121,12 @@ public final class StateProcess {
     }
     state
         .put(Entity.moved(number, random))
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                Parent.fail(failure);
-              }
-              outstanding.release();
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            Parent.fail(failure);
+          }
+          outstanding.release();
+        });
   }
 
   private void written(int count) throws InterruptedException {

@@ -13,11 +13,10 @@ class WatchTest {
   private final List<String> names = new ArrayList<>();
   private final List<Double> figures = new ArrayList<>();
   private final Watch watch =
-      new Watch(
-          (name, figure) -> {
-            names.add(name);
-            figures.add(figure);
-          });
+      new Watch((name, figure) -> {
+        names.add(name);
+        figures.add(figure);
+      });
 
   @Test
   void reportsWhenAllExpectedEntitiesAreVisible() {

@@ -128,11 +128,10 @@ class WorkTest {
     @Override
     public void send(byte[] message) {
       maxInFlight.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
-      executor.execute(
-          () -> {
-            inFlight.decrementAndGet();
-            inbox.accept(message);
-          });
+      executor.execute(() -> {
+        inFlight.decrementAndGet();
+        inbox.accept(message);
+      });
     }
 
     @Override

@@ -39,9 +39,8 @@ public final class LoopbackTransportFactory implements TransportFactory {
           .childOption(ChannelOption.TCP_NODELAY, true)
           .childOption(ChannelOption.SO_KEEPALIVE, true)
           .childOption(ChannelOption.SO_REUSEADDR, true)
-          .doOnChannelInit(
-              (observer, channel, address) ->
-                  new TcpChannelInitializer(config.maxFrameLength()).accept(observer, channel))
+          .doOnChannelInit((observer, channel, address) ->
+              new TcpChannelInitializer(config.maxFrameLength()).accept(observer, channel))
           .handle(
               (inbound, outbound) -> inbound.receive().retain().doOnNext(context::onMessage).then())
           .bind()
