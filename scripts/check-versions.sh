@@ -125,7 +125,7 @@ cat >pom.xml <<POM
   <dependencies>$ranges</dependencies>
 </project>
 POM
-mvn -B -q "-Dmaven.repo.local=$work/m2" org.apache.maven.plugins:maven-dependency-plugin:3.8.1:list -DoutputFile=chosen.txt >&2
+mvn -B -q "-Dmaven.repo.local=$work/m2" org.apache.maven.plugins:maven-dependency-plugin:3.11.0:list -DoutputFile=chosen.txt >&2
 chosen=$(sed -n 's/.*example:\(pair[0-9]*\):pom:\([^:]*\):.*/\1:\2/p' chosen.txt | sort | tr '\n' ' ')
 [ "$chosen" = "$expected" ] || fail "Maven chooses $chosen instead of $expected"
 

@@ -20,7 +20,7 @@ if [ $# = 0 ]; then
   place='the local Maven repository'
 elif [[ $# = 2 && $1 = --deploy && $2 =~ ^(https?://.|file:/) ]]; then
   # Nothing is uploaded unless all modules were built.
-  goal=(package org.apache.maven.plugins:maven-deploy-plugin:3.1.4:deploy -DdeployAtEnd "-DaltDeploymentRepository=starling::$2")
+  goal=(package org.apache.maven.plugins:maven-deploy-plugin:3.2.0:deploy -DdeployAtEnd "-DaltDeploymentRepository=starling::$2")
   place='the repository'
 elif [[ $# = 1 && $1 = --print ]]; then
   place=
@@ -135,7 +135,7 @@ install() {
   say "building $version; this takes a few minutes"
   # The sources let an IDE show the Javadoc. Their plugin is named here, so that earlier releases get them, too. The phase before it copies the license.
   mvn -B -q -pl "$unpublished" -DskipTests -Dspotless.check.skip \
-    generate-resources org.apache.maven.plugins:maven-source-plugin:3.4.0:jar-no-fork "${goal[@]}" >&2 ||
+    generate-resources org.apache.maven.plugins:maven-source-plugin:3.5.0:jar-no-fork "${goal[@]}" >&2 ||
     fail "Maven could not put $version into $place; see above"
   say "$version is in $place. In Gradle, depend on it with implementation(\"dev.starling:starling:$version\"), and in Maven with:"
   cat <<XML

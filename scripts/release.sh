@@ -62,7 +62,7 @@ build() {
   say "building $version; this takes a few minutes"
   rm -rf "$out"
   mvn -B -q -Prelease -pl "$unpublished" "${options[@]}" \
-    verify org.apache.maven.plugins:maven-deploy-plugin:3.1.4:deploy >&2
+    verify org.apache.maven.plugins:maven-deploy-plugin:3.2.0:deploy >&2
   # Maven Central writes the metadata itself. Modules share test classes that are not for users.
   find "$staged" \( -name 'maven-metadata.xml*' -o -name '*-tests.jar*' \) -delete
   find "$staged" -type f ! -name '*.md5' ! -name '*.sha1' \

@@ -40,7 +40,7 @@ class DemoTest {
   @TempDir private Path noTools;
   @TempDir private Path logs;
 
-  /** JDK 24 and later warn of native code that was not allowed. */
+  /** The JVM warns of native code that was not allowed. */
   @AfterEach
   void noJvmHasWarned() throws IOException {
     String errors = Files.readString(logs.resolve("err"));
