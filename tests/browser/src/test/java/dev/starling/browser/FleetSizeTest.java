@@ -46,7 +46,7 @@ class FleetSizeTest {
   private long bytesWith(int vehicles) {
     swarm.setFleet(vehicles);
     Page page = open();
-    assertThat(page.locator("#topics-rows")).containsText("news");
+    awaitTopics(page);
     AtomicLong bytes = new AtomicLong();
     CDPSession network = page.context().newCDPSession(page);
     network.on("Network.dataReceived", data -> bytes.addAndGet(data.get("dataLength").getAsLong()));
@@ -55,9 +55,7 @@ class FleetSizeTest {
     page.onRequest(request -> urls.add(request.url()));
     // Only a stream that is opened from now on is counted.
     page.reload();
-    assertThat(page.locator("#topics-rows")).containsText("news");
-    // A panel is polled only while it is in view.
-    page.locator("#topics").scrollIntoViewIfNeeded();
+    awaitTopics(page);
     bytes.set(0);
     urls.clear();
     for (int poll = 0; poll < POLLS; poll++) {
@@ -70,6 +68,12 @@ class FleetSizeTest {
         "events of leaves cause further polls: " + urls);
     chromium.closePages();
     return fetched;
+  }
+
+  private static void awaitTopics(Page page) {
+    // A panel is polled only while it is in view.
+    page.locator("#topics").scrollIntoViewIfNeeded();
+    assertThat(page.locator("#topics-rows")).containsText("news");
   }
 
   private void changeLinks(int count) {
