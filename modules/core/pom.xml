@@ -15,6 +15,8 @@
 
   <properties>
     <test.forks>1</test.forks>
+    <!-- These tests compute for long enough to gain from the second compiler. -->
+    <test.jvm>-XX:+UseSerialGC -Xms1g</test.jvm>
   </properties>
 
   <dependencies>

@@ -16,6 +16,8 @@
   <properties>
     <test.classes>concurrent</test.classes>
     <test.forks>1</test.forks>
+    <!-- These tests compute for long enough to gain from the second compiler. -->
+    <test.jvm>-XX:+UseSerialGC -Xms1g</test.jvm>
   </properties>
 
   <dependencies>
