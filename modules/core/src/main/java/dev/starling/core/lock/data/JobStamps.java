@@ -30,7 +30,9 @@ public final class JobStamps {
    * write, which would be held back and then be seen twice.
    */
   void reserve(Now now, long time) {
-    if (!replication.isRecovered()) {
+    dueNanos = now.nanos() + stamps.leaseNanos() / 4;
+    // A paused commander can get the table of its successor before it notices the end of its term.
+    if (!replication.isRecovered() || table.term() > replication.term) {
       return;
     }
     if (floor == 0) {
@@ -43,7 +45,6 @@ public final class JobStamps {
     if (replication.reserve(now, needed, Math.max(Stamps.ROOM, time + 2 * lease - needed))) {
       replication.update(now);
     }
-    dueNanos = now.nanos() + stamps.leaseNanos() / 4;
   }
 
   /** Returns a timestamp above those of all earlier jobs; 0 while that is unknown. */
