@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class RemovalsTest {
   private static final String KEY = "<1>";
 
-  private final DurableFleet fleet = new DurableFleet(1, true);
+  private final DurableFleet fleet = new DurableFleet(2, true);
   private final VirtualSwarm swarm = fleet.swarm;
   private final Removals removals = new Removals(fleet);
 

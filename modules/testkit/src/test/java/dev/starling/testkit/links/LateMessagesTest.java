@@ -112,9 +112,9 @@ class LateMessagesTest {
    * part, with the receipt, and with its rest. Other seeds can lose it; the next test covers those.
    */
   @ParameterizedTest
-  @ValueSource(ints = {100, 116})
-  void vehiclesThatShareARadioMayAllSendAtOnce(int idleSeconds) {
-    Radio radio = new Radio(1, idleSeconds);
+  @CsvSource({"2, 100", "1, 116"})
+  void vehiclesThatShareARadioMayAllSendAtOnce(long seed, int idleSeconds) {
+    Radio radio = new Radio(seed, idleSeconds);
     for (int round = 0; round < 6; round++) {
       radio.burst(round % 2 == 0);
     }

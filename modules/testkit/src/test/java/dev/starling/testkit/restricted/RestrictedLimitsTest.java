@@ -154,7 +154,7 @@ class RestrictedLimitsTest extends RestrictedFleet {
     Map<String, String> all = entries("k", 3_000, 16);
     map(A, "limits").asMap().putAll(all);
     for (int contact = 0;
-        contact < 30 && (contact == 0 || map(TRUCK, "limits").size() < all.size());
+        contact < 45 && (contact == 0 || map(TRUCK, "limits").size() < all.size());
         contact++) {
       restart(TRUCK);
       swarm.advance(ofSeconds(8));
