@@ -11,6 +11,7 @@ import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.TacticalOverlay;
 import dev.starling.core.overlay.WriteCallback;
 import dev.starling.core.port.Now;
+import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.Write;
 import dev.starling.swarm.internal.text.ReadableText;
 import dev.starling.testkit.world.CoreInput;
@@ -474,7 +475,10 @@ public final class OverlayChecker implements Observer {
     if (!same) {
       throw violation(name + " holds " + held + "; the log requires " + expected);
     }
-    Long shown = WriteLog.number(snapshot.get(key.kind(), key.id()));
+    // Snapshots keep reserved keys, such as those of gap notes, from readers.
+    Value.Dictionary value =
+        SharedKey.isShared(key) ? snapshot.store().get(key) : snapshot.get(key.kind(), key.id());
+    Long shown = WriteLog.number(value);
     Long newest = expected.isEmpty() ? null : expected.get(0).value();
     if (shown == null ? newest != null : !shown.equals(newest)) {
       throw violation(name + " shows " + shown + "; the log requires " + expected);

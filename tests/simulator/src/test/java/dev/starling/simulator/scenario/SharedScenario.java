@@ -149,8 +149,7 @@ public final class SharedScenario {
 
   private void check(String node, SharedKey place, boolean isPresent) {
     OverlayKey key = place.toOverlayKey();
-    boolean found =
-        world.requireProcess(node).core().overlay().snapshot().get(key.kind(), key.id()) != null;
+    boolean found = world.requireProcess(node).core().overlay().snapshot().store().get(key) != null;
     if (found != isPresent) {
       throw new AssertionError(node + (found ? " still" : " no longer") + " has " + place);
     }
