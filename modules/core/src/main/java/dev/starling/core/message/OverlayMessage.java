@@ -85,6 +85,9 @@ public sealed interface OverlayMessage extends Message {
       Completeness copy,
       boolean unadoptable)
       implements OverlayMessage {
+    /** Stands for the survey in a state that is sent because its receiver is silent. */
+    public static final long TO_SILENT = 1L << 62;
+
     /** Creates a state whose retirements may be adopted. */
     public State(
         boolean full,

@@ -184,9 +184,14 @@ public final class SwarmTime {
     leavesOutOfRange.remove(node);
     (isLeaf ? leaves : ordinary).put(node, epochMillis - sinceMillis(now), leaf);
     if (!isLeaf) {
-      leaps.add(node, epochMillis - sinceMillis(now));
+      leaps.add(node, sinceMillis(now), epochMillis);
     }
     choose(now);
+  }
+
+  /** The member that has just told its time has not heard this node for a while. */
+  public void handleUnheard(String node) {
+    leaps.handleUnheard(node);
   }
 
   /** Returns a sum that rises when the clocks of this node seem to have stood still. */

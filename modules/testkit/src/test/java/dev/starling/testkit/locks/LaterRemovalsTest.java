@@ -214,12 +214,13 @@ class LaterRemovalsTest extends ThreeVoters {
   }
 
   @ParameterizedTest
-  @CsvSource({"b, 0", "b, 3600", "a, 3600", "c, -3600", "c, 30"})
+  @CsvSource({"b, 0", "b, 3600", "a, 3600", "c, -3600", "b, 30"})
   void aHolderRefillsAKeyThatOthersRemoveBesideAWrongClock(String wrong, int seconds) {
-    swarm.stepClock(wrong, ofSeconds(seconds));
-    swarm.advance(ofSeconds(70));
     Lease lease = acquire("c");
     for (int round = 0; round < 40; round++) {
+      if (round == 10) {
+        swarm.stepClock(wrong, ofSeconds(seconds));
+      }
       write(map("c").guardedBy(lease), 1);
       swarm.advance(ofSeconds(1));
       assertEquals(1, read("b"));

@@ -355,7 +355,7 @@ public final class VectorSender {
       toldSilentNanos = now.nanos();
       for (String node : peers.keepers()) {
         if (members.silentNanos(node) >= SILENT_NANOS) {
-          send(now, node, false);
+          send(now, node, false, OverlayMessage.State.TO_SILENT);
         }
       }
     }
