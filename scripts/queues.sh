@@ -2,8 +2,8 @@
 # shellcheck disable=SC2034,SC2154 # ./test has the variables.
 # Sourced by ./test: runs built tests and other checks from two queues, longest first.
 #
-# Tests in real time mostly wait, so several run at once. Whatever only computes runs beside them with the lowest priority:
-# it takes the processor time that they leave, and does not make them miss their timeouts.
+# Tests in real time mostly wait, so several run at once. Simulations run beside them with the lowest priority:
+# they take the processor time that they leave, and do not make them miss their timeouts.
 # A queue is a file in target/tests. Each line is a job: its name, and its command.
 
 computing_modules='^(modules/(crdt|core|testkit)|tests/(simulator|fuzz))/'
@@ -27,9 +27,10 @@ plan_jobs() {
 }
 
 # queue_tests FILES TIMES OPTIONS: the files are those of test classes, and the options those of scripts/run-tests.sh.
+# The simulations of a module share one JVM, which has compiled their code.
 queue_tests() {
-  grep -E "$computing_modules" <<<"$1" | plan_jobs "$2" -v "options=$3" -v size=200 >>$queues/computing
-  grep -vE "$computing_modules|^$" <<<"$1" | plan_jobs "$2" -v "options=$3" -v size=45 -v pages=1 >>$queues/real-time
+  grep -E "$computing_modules" <<<"$1" | plan_jobs "$2" -v "options=$3" -v size=100000 >>$queues/computing
+  grep -vE "$computing_modules|^$" <<<"$1" | plan_jobs "$2" -v "options=$3" -v size=70 -v pages=1 >>$queues/real-time
 }
 
 # run_queue NAME AT_ONCE PREFIX...
@@ -50,7 +51,7 @@ repetition() {
 run_queues() {
   local queue job
   run_queue computing "$processors" nice -n 19 &
-  run_queue real-time $((${TESTS_AT_ONCE:-3 * processors})) env
+  run_queue real-time $((${TESTS_AT_ONCE:-2 * processors})) env
   wait
 
   : >$failed_jobs
