@@ -1,6 +1,6 @@
 # Reads the paths of test classes, longest first, each after its seconds. Prints jobs, each after its seconds, that run them.
 # A job is one JVM with classes of one module. It is closed when it has "size" seconds, since each JVM has to warm up.
-# Pages are changed most often, so their tests get jobs of their own, and these count as the longest.
+# "kind" becomes part of its name. Pages are changed most often, so with "pages" their tests get jobs of their own, which count as the longest.
 {
   module = class = $2
   sub("/src/test/java/.*", "", module)
@@ -9,6 +9,7 @@
   gsub("/", ".", class)
   group = module
   sub(".*/", "", group)
+  group = group kind
   if (pages && class ~ /PageTest$/) group = group "-pages"
 
   if (!(group in count) || seconds[group "-" count[group]] >= size) count[group]++

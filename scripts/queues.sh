@@ -7,6 +7,7 @@
 # A queue is a file in target/tests. Each line is a job: its name, and its command.
 
 computing_modules='^(modules/(crdt|core|testkit)|tests/(simulator|fuzz))/'
+real_waits='Await\.|ProcessBuilder|TimeUnit\.|HttpProgram'
 queues=target/tests
 failed_jobs=target/failed-jobs.txt
 processors=$(getconf _NPROCESSORS_ONLN 2>/dev/null || echo 2)
@@ -29,8 +30,14 @@ plan_jobs() {
 # queue_tests FILES TIMES OPTIONS: the files are those of test classes, and the options those of scripts/run-tests.sh.
 # The simulations of a module share one JVM, which has compiled their code.
 queue_tests() {
-  grep -E "$computing_modules" <<<"$1" | plan_jobs "$2" -v "options=$3" -v size=100000 >>$queues/computing
-  grep -vE "$computing_modules|^$" <<<"$1" | plan_jobs "$2" -v "options=$3" -v size=70 -v pages=1 >>$queues/real-time
+  local file computing='' others=''
+  while read -r file; do
+    if [[ $file =~ $computing_modules ]] && ! grep -qE "$real_waits" "$file"; then computing+=$file$'\n'; else others+=$file$'\n'; fi
+  done < <(grep . <<<"$1")
+  # A simulation can get no processor time for many minutes.
+  printf %s "$computing" |
+    plan_jobs "$2" -v "options=$3 -Djunit.jupiter.execution.timeout.default=1h" -v size=100000 -v kind=-computing >>$queues/computing
+  printf %s "$others" | plan_jobs "$2" -v "options=$3" -v size=70 -v pages=1 >>$queues/real-time
 }
 
 # run_queue NAME AT_ONCE PREFIX...

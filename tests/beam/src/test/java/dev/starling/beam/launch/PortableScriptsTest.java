@@ -116,7 +116,7 @@ class PortableScriptsTest {
       copy("scripts/" + name + ".awk", clone.resolve("scripts/" + name + ".awk"));
     }
     for (String times : List.of("tests/times/usual.txt", "tests/times/full.txt")) {
-      executable(clone.resolve(times), "60 x.LongTest\n");
+      executable(clone.resolve(times), "600 x.LongTest\n");
     }
     executable(clone.resolve("app/src/test/java/x/ATest.java"), "");
     copy(
