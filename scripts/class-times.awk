@@ -1,4 +1,4 @@
-# Reads the XML reports of Surefire, and prints the seconds of the tests of each class, and its name.
+# Reads the XML reports of Surefire or JUnit, and prints the seconds of the tests of each class, and its name.
 function attribute(name) {
   return match($0, " " name "=\"[^\"$]*") ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) : ""
 }
