@@ -199,6 +199,8 @@ class CommanderOnlyTest {
     var both = afterCronTime();
     var b = both.get(1);
     both.forEach(CommanderOnlyTest::fire);
+    // The meeting of the two can begin a new term, and the call then waits for that.
+    await("a runs it", () -> !runs.isEmpty());
     assertEquals(List.of("a"), runs);
     both.get(0).close();
     b.getBean(CommanderJobs.class).awaitOpen(Duration.ofMinutes(1));
