@@ -33,6 +33,8 @@ public class Guide {
       // Topology and election: the longest-running node commands
       await(() -> base.topology().role() == Role.COMMANDER && base.topology().nodeCount() == 2);
       System.out.println("commander: " + base.topology().commander().orElseThrow().node());
+      // A new member counts as an observer until it has told its role
+      await(() -> base.topology().nodes().stream().noneMatch(it -> it.role() == Role.OBSERVER));
       base.topology().promote(SCOUT, Role.WINGMATE).toCompletableFuture().join();
       await(() -> scout.topology().role() == Role.WINGMATE);
       System.out.println("role: " + scout.topology().role());
