@@ -1,12 +1,10 @@
-# Reads the paths of test classes, longest first, each after its seconds. Prints jobs, each after its seconds, that run them.
+# Reads the seconds, path and name of test classes, longest first. Prints jobs, each after its seconds, that run them.
 # A job is one JVM with classes of one module. It is closed when it has "size" seconds, since each JVM has to warm up.
 # "kind" becomes part of its name. Pages are changed most often, so with "pages" their tests get jobs of their own, which count as the longest.
 {
-  module = class = $2
+  module = $2
+  class = $3
   sub("/src/test/java/.*", "", module)
-  sub(".*/src/test/java/", "", class)
-  sub(/\.java$/, "", class)
-  gsub("/", ".", class)
   group = module
   sub(".*/", "", group)
   group = group kind

@@ -3,7 +3,7 @@
 # Sourced by ./test: runs built tests and other checks from two queues, longest first.
 #
 # Tests in real time mostly wait, so several run at once. Simulations run beside them with the lowest priority:
-# they take the processor time that they leave, and do not make them miss their timeouts.
+# they take the processor time that is left, and cause no missed timeouts.
 # A queue is a file in target/tests. Each line is a job: its name, and its command.
 
 computing_modules='^(modules/(crdt|core|testkit)|tests/(simulator|fuzz))/'
@@ -23,7 +23,7 @@ empty_queues() {
 plan_jobs() {
   awk 'NR == FNR { seconds[$2] = $1; next }
     { class = $0; sub(".*/src/test/java/", "", class); sub(/\.java$/, "", class); gsub("/", ".", class)
-      print (class in seconds ? seconds[class] : 0.3), $0 }' "$1" - |
+      print (class in seconds ? seconds[class] : 0.3), $0, class }' "$1" - |
     sort -rn | awk "${@:2}" -f scripts/plan-jobs.awk | sort -rn | sed 's/^[^ ]* //'
 }
 

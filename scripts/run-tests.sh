@@ -15,8 +15,7 @@ done
 [ -z "${REPORTS:-}" ] || options+=("--reports-dir=$REPORTS")
 
 class_path=$PWD/target/test-classes:$PWD/target/classes
-! on_windows || class_path=$(cygpath -pm "$class_path")
-if on_windows; then class_path+=';'; else class_path+=:; fi
+if on_windows; then class_path="$(cygpath -pm "$class_path");"; else class_path+=:; fi
 
 TEST_JAVA=${JAVA_HOME:+$JAVA_HOME/bin/}java exec "$root/scripts/isolated/bin/java" @target/test.args \
   ${properties[@]+"${properties[@]}"} -cp "$class_path$(<target/test.classpath)" org.junit.platform.console.ConsoleLauncher \
