@@ -121,11 +121,12 @@ final class CoordinationLayer {
             start.incarnation(),
             topology::mandate,
             locks::quorum,
-            new AtomicManager.Locks(locks::floor, locks::isPassingCommand),
+            new AtomicManager.Locks(locks::floor, locks::isPassingCommand, locks::knowsLeases, locks::lasts),
             data.overlay,
             network.peers,
             config.health().forgetAfter(),
             network.output);
+    locks.follow(atomics::mayLead, atomics::leasedWrites);
   }
 
   /** Returns the last vote that was given to the journal. */

@@ -166,6 +166,13 @@ public final class MessageCheck {
     return BODY.maxValueBytes() + 1L;
   }
 
+  /** Returns whether a key is that of a map, and the value, if any, one of its entries. */
+  public static boolean isEntryOfMap(OverlayKey key, Value.@Nullable Dictionary value) {
+    MessageCheck check = new MessageCheck(0);
+    check.entryOfMap(key, value);
+    return check.fault == null;
+  }
+
   /** What a leader is asked to write. The size of a value is checked when it is decoded. */
   void entryOfMap(OverlayKey key, Value.@Nullable Dictionary value) {
     SharedKey place = SharedKey.of(key);

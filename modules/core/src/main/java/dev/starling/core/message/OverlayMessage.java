@@ -289,14 +289,16 @@ public sealed interface OverlayMessage extends Message {
    * @param goOn false if the sender of this message is receiving state from another member; it will
    *     send its {@link State} when it is ready for more
    * @param dropped true if they were not applied, because their sender has no right to write
+   * @param term the highest one in which it has voted for another node or won; 0 if it does not say
    */
-  record Ack(long number, boolean goOn, boolean dropped) implements OverlayMessage {
+  record Ack(long number, boolean goOn, boolean dropped, long term) implements OverlayMessage {
     public Ack(long number, boolean goOn) {
-      this(number, goOn, false);
+      this(number, goOn, false, 0);
     }
 
     @Override
     public void check(MessageCheck check) {
+      check.term("term", term);
       check.count("seq", number);
     }
 

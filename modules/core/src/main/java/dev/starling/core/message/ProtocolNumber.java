@@ -12,7 +12,7 @@ public final class ProtocolNumber {
   public static final int OLDEST = 2;
 
   /** Of this node. */
-  public static final int CURRENT = 2;
+  public static final int CURRENT = 3;
 
   private ProtocolNumber() {}
 

@@ -1,5 +1,6 @@
 package dev.starling.core.overlay;
 
+import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
@@ -75,6 +76,7 @@ public final class TacticalOverlay implements Protocol {
   private final AwaitedAcks acks;
   private final Copies copies;
   private final StampedWrites stamped;
+  private final ProposedWrites proposed;
   private final ShareIndex shares;
   private final OverlayMembers members;
   private final Majority majority;
@@ -152,6 +154,7 @@ public final class TacticalOverlay implements Protocol {
             onDisk,
             new WriteGuards(this::restamp));
     this.stamped = new StampedWrites(replica, durability, synchronizer, acks, members);
+    this.proposed = new ProposedWrites(replica, durability, synchronizer);
     this.members = members;
     this.majority = majority;
   }
@@ -451,7 +454,7 @@ public final class TacticalOverlay implements Protocol {
 
   private boolean hasOtherWriters() {
     return replica.vector().toMap().keySet().stream()
-        .anyMatch(writer -> !writer.node().equals(replica.node()));
+        .anyMatch(writer -> !LeaderWriters.homeOf(writer).equals(replica.node()));
   }
 
   private boolean mayMakeRoom() {
@@ -638,6 +641,11 @@ public final class TacticalOverlay implements Protocol {
   /** Returns the way to write values that have their timestamps already. */
   public StampedWrites stamped() {
     return stamped;
+  }
+
+  /** Returns the way to apply the deltas of atomic calls. */
+  public ProposedWrites proposed() {
+    return proposed;
   }
 
   /** From now on, the store is shared with no member. Call this before the first input. */

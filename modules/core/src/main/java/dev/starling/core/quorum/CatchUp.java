@@ -37,6 +37,12 @@ final class CatchUp {
   /** Whether a majority does not wait for the other quorum members. */
   private final boolean quick;
 
+  /** Whether the commander was of protocol 2 at the beginning, so that no proposal counts. */
+  private final boolean underOlder;
+
+  /** Null until a holder has the data of a majority. */
+  private @Nullable ProposalWait proposals;
+
   CatchUp(
       Now now,
       CommanderLink link,
@@ -45,6 +51,7 @@ final class CatchUp {
       LongSupplier ids,
       boolean quick) {
     this.quick = quick;
+    this.underOlder = link.hasOlderCommander();
     this.link = link;
     this.mandate = link.mandate;
     this.copies = copies;
@@ -66,6 +73,28 @@ final class CatchUp {
    * @param again whether to repeat the questions that have no answer
    */
   boolean advance(Now now, boolean again, Completeness own) {
+    if (proposals == null) {
+      boolean surveyed = hasSurveyed(now, again, own);
+      if (!surveyed || quick || underOlder) {
+        return surveyed;
+      }
+      proposals = new ProposalWait(link, copies);
+    }
+    boolean over = proposals.isOver(now);
+    if (!over && untilStepNanos(now) <= 0) {
+      // A leaf would get the applied deltas only in its next turn.
+      askedNanos = now.nanos();
+      quorum.connected().forEach(node -> survey.ask(now, node, true));
+    }
+    return over;
+  }
+
+  /** Returns whether the commander has changed to another protocol, so that it must begin again. */
+  boolean isOutdated() {
+    return !quick && mandate.commander() != null && underOlder != link.hasOlderCommander();
+  }
+
+  private boolean hasSurveyed(Now now, boolean again, Completeness own) {
     boolean step = untilStepNanos(now) <= 0;
     askedNanos = step ? now.nanos() : askedNanos;
     for (String node : quorum.connected()) {

@@ -1,5 +1,6 @@
 package dev.starling.core.quorum;
 
+import dev.starling.core.message.ProtocolNumber;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Right;
 import dev.starling.core.message.LockMessage;
@@ -130,6 +131,20 @@ public final class CommanderLink {
     return mandate.hasVoters()
         && stamping != null
         && (commander == null || !mandate.isSelf(commander.node()));
+  }
+
+  /** Returns whether the commander is known to be of protocol 2, which adopts no proposals. */
+  boolean hasOlderCommander() {
+    Commander commander = mandate.commander();
+    return commander != null && peers.protocolOf(commander.node()) == ProtocolNumber.OLDEST;
+  }
+
+  boolean hasCommanderWithoutWrite() {
+    Commander commander = mandate.commander();
+    return commander != null
+        && !(mandate.isSelf(commander.node())
+            ? mayLock()
+            : peers.rights().allows(commander.node(), Right.WRITE));
   }
 
   /** Opens a connection to the commander, or keeps it open. */

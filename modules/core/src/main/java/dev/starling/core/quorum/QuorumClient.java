@@ -50,6 +50,11 @@ public final class QuorumClient {
     return new Surveys(link, copies, quorum, own, ids, true);
   }
 
+  /** Begins a survey of the voters that have stored the term of this leader. */
+  public Promises promises() {
+    return new Promises(link.mandate, copies, quorum);
+  }
+
   /**
    * Waits until changes would survive the end of this process.
    *

@@ -56,6 +56,9 @@ public final class Surveys {
 
   /** Continues the survey that runs, or begins the next one. Returns whether it is complete. */
   public boolean advance(Now now) {
+    if (running != null && running.isOutdated()) {
+      abandon();
+    }
     boolean again = running == null || untilAskingAgainNanos(now) <= 0;
     if (running == null) {
       begun++;

@@ -605,7 +605,7 @@ public final class TopologyManager implements Protocol, ElectionView {
     }
     run.urgent |= run.electorate.search.advance(now, contacts, slowness.isLagging());
     boolean diskRefuses =
-        run.election.hasVoters() && (disk.refuses().test(now) || disk.watch().isSilent());
+        !run.election.storesLocks() && (disk.refuses().test(now) || disk.watch().isSilent());
     run.urgent |= run.election.hasVoters() && run.electorate.notes.follow(now, disk.watch());
     run.urgent |= run.electorate.notes.advance(now, diskRefuses, slowness.isSlow());
     if (!paused && untilDueNanos(now, run) > 0) {

@@ -125,6 +125,10 @@ final class Voter {
     minTerm = Math.max(minTerm, Math.min(term, Electorate.MAX_TERM - 1));
   }
 
+  long wonTerm() {
+    return wonTerm;
+  }
+
   /** Records that a candidate may have won this term with this node's vote. */
   void won(long term) {
     wonTerm = Math.max(wonTerm, term);

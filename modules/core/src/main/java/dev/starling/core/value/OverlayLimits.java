@@ -2,6 +2,7 @@ package dev.starling.core.value;
 
 import static dev.starling.core.value.Values.VALUES;
 
+import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayException.Reason;
 import dev.starling.core.api.Value;
@@ -59,6 +60,14 @@ public record OverlayLimits(int maxValueBytes, int maxDepth, int maxKeys) {
           Reason.TOO_LARGE,
           "a value has at most " + maxValueBytes + " bytes on the wire, this one has " + wireBytes);
     }
+  }
+
+  /** Returns the error for a key beyond {@link #MAX_KEYS_OF_A_HASH}. */
+  public static OverlayException tooManyLike(OverlayKey key) {
+    return new OverlayException(
+        Reason.BAD_ID,
+        "at most %d ids may have the same hash code, and there are as many like %s"
+            .formatted(MAX_KEYS_OF_A_HASH, key.id()));
   }
 
   /** Returns the approximate size of a value in the external term format, in bytes. */

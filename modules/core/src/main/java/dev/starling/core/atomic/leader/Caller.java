@@ -1,5 +1,9 @@
 package dev.starling.core.atomic.leader;
 
+import dev.starling.core.message.AtomicMessage.Result;
+import dev.starling.core.message.AtomicMessage.Ask;
+import dev.starling.core.overlay.store.AtomicEntries;
+import dev.starling.core.api.OverlayKey;
 import dev.starling.core.message.AtomicMessage;
 import dev.starling.core.message.AtomicMessage.Reply;
 import dev.starling.core.message.AtomicMessage.Step;
@@ -13,7 +17,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** What the leader knows of one process that makes atomic calls. */
-final class Caller {
+public final class Caller {
   /**
    * Steps of one message that wait.
    *
@@ -24,23 +28,26 @@ final class Caller {
       long number, List<Step> steps, long bytes, long survey, AtomicMessage.Requests message) {}
 
   final String node;
-  final long session;
-  final Receipts receipts;
+  public final long session;
+  public final OverlayKey receiptsKey;
 
   /** The steps within turns, which need no survey and so overtake the others. */
   final Deque<Waiting> inTurns = new ArrayDeque<>(2);
 
   final Deque<Waiting> beginning = new ArrayDeque<>(2);
 
-  /** The answers to its open writes, so that a repetition has no effect. Null until confirmed. */
-  final NavigableMap<Long, @Nullable Reply> results = new TreeMap<>();
+  /**
+   * The answers to its open writes, so that a repetition has no effect. Null until confirmed, and
+   * {@link Result#AGAIN} if only the receipts can tell.
+   */
+  public final NavigableMap<Long, @Nullable Reply> results = new TreeMap<>();
 
   final List<Reply> replies = new ArrayList<>();
 
   /** What it must have before it believes the confirmations so far. */
   VersionVector written = VersionVector.EMPTY;
 
-  long oldest;
+  public long oldest;
   long messages;
   long heardNanos;
   long waitingBytes;
@@ -52,15 +59,24 @@ final class Caller {
   Caller(String node, long session) {
     this.node = node;
     this.session = session;
-    this.receipts = new Receipts(node, session);
+    this.receiptsKey = AtomicEntries.receiptsKey(node);
   }
 
   void forgetBefore(long write) {
     if (write > oldest) {
       oldest = write;
       results.headMap(write).clear();
-      receipts.forgetBefore(write);
     }
+  }
+
+  /** Returns whether an earlier leader or ballot may have changed the key for a write. */
+  public boolean mayHaveTwin(Step write) {
+    return write.value() != null && (write.ask() == Ask.REPEAT || isInDoubt(write));
+  }
+
+  boolean isInDoubt(Step write) {
+    Reply known = results.get(write.id());
+    return known != null && known.result() == Result.AGAIN;
   }
 
   boolean hasWaiting() {

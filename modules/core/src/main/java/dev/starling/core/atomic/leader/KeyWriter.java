@@ -3,323 +3,171 @@ package dev.starling.core.atomic.leader;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.atomic.leader.Batches.Outcome;
 import dev.starling.core.message.AtomicMessage;
 import dev.starling.core.message.AtomicMessage.Ask;
 import dev.starling.core.message.AtomicMessage.Reply;
 import dev.starling.core.message.AtomicMessage.Result;
 import dev.starling.core.message.AtomicMessage.Step;
-import dev.starling.core.message.FeedMessage.Item;
-import dev.starling.core.overlay.Copies;
-import dev.starling.core.overlay.StampedWrites;
+import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.core.port.Now;
-import dev.starling.core.value.SharedEntry;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.VersionVector;
 import dev.starling.crdt.Write;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.function.LongPredicate;
 
-/**
- * Decides writes and applies them to the ordinary map. Those of one input are a batch, which is
- * answered once a majority has it.
- */
+/** Decides the writes of an open ballot, and answers them when their batch is confirmed. */
 final class KeyWriter {
-  /** A group is one delta, which holds up its connection. */
-  private static final long GROUP_BYTES = 32 << 10;
-
   /**
-   * A write whose answer waits for the batch.
+   * A write whose answer waits for its batch.
    *
-   * @param applies whether it changes its key in this batch
+   * @param changes whether it changes its key in this batch
    */
-  private record Accepted(
-      Caller caller, Step step, Result result, boolean applies, List<Item> items) {}
+  private record Accepted(Caller caller, Step step, boolean changes) {}
 
-  private final Copies copies;
-  private final StampedWrites store;
-  private final EarlierTerms earlier;
-  private final Turns turns;
-  private final Batches batches;
-  private final Replies replies;
-
-  /** Writes of different keys that are not staged yet. */
-  private final Map<OverlayKey, Accepted> group = new LinkedHashMap<>();
-
-  private long groupBytes;
+  private final long ballot;
+  private final Engine.Parts parts;
+  private final Unapplied unapplied;
+  private final Pipeline pipeline;
+  private final LongPredicate isLastEpoch;
+  private final Map<OverlayKey, Receipts> receipts = new HashMap<>();
   private List<Accepted> batch = new ArrayList<>();
 
-  /** The writes of other nodes that the batch has read. */
-  private VersionVector read = VersionVector.EMPTY;
+  /** The plain writes that the batch has read or replaced. */
+  private final List<Dot> read = new ArrayList<>();
 
+  /** Creates the writer of a ballot, which believes the receipts of one term of protocol 2. */
   KeyWriter(
-      Copies copies,
-      StampedWrites store,
-      EarlierTerms earlier,
-      Turns turns,
-      Batches batches,
-      Replies replies) {
-    this.copies = copies;
-    this.store = store;
-    this.earlier = earlier;
-    this.turns = turns;
-    this.batches = batches;
-    this.replies = replies;
+      long ballot,
+      Engine.Parts parts,
+      Unapplied unapplied,
+      Pipeline pipeline,
+      LongPredicate isLastEpoch) {
+    this.ballot = ballot;
+    this.parts = parts;
+    this.unapplied = unapplied;
+    this.pipeline = pipeline;
+    this.isLastEpoch = isLastEpoch;
   }
 
-  /** Returns the value of a key. All writes so far must be {@linkplain #commit committed}. */
-  Value.@Nullable Dictionary valueOf(OverlayKey key) {
-    return valueOf(earlier.present(key));
+  /** The head has settled what counts, so a write without a receipt has never counted. */
+  void decide(Now now, Caller caller, Step step) {
+    if (unapplied.isFull()) {
+      commit(now);
+    }
+    Replies replies = parts.replies();
+    Receipts own = step.value() == null ? null : receiptsOf(caller);
+    if (own != null && own.has(step.id())) {
+      accept(new Accepted(caller, step, false));
+    } else if (own != null && own.isUnsure(step.id())) {
+      replies.end(caller, Reply.to(step, Result.UNKNOWN));
+    } else if (!parts.leased().last(now, caller.node, step.leases())) {
+      refuse(caller, step, Reply.afterLease(step));
+    } else if (parts.turns().allows(caller, step, unapplied.present(now, step.key()))) {
+      write(now, caller, step);
+    } else if (step.ask() == Ask.WRITE) {
+      replies.add(caller, Reply.to(step, Result.AGAIN));
+    } else {
+      replies.end(caller, Reply.to(step, Result.CONFLICT));
+    }
   }
 
-  /** Anything but the entry of a map reads as absent, as it does for programs. */
-  private static Value.@Nullable Dictionary valueOf(
-      @Nullable Write<OverlayKey, Value.Dictionary> write) {
-    return write == null || SharedEntry.of(write.value()) == null ? null : write.value();
-  }
-
-  /**
-   * Decides a write.
-   *
-   * @param time that of the swarm, at which the term {@linkplain OwnTerm#mayStamp may stamp}
-   */
-  void decide(Now now, OwnTerm term, long time, Caller caller, Step step) {
-    if (replies.isRepeated(caller, step)) {
-      return;
-    }
-    if (group.containsKey(step.key()) || groupBytes >= GROUP_BYTES) {
-      stage(now, term);
-    }
-    boolean hasTwin = step.mayHaveTwin();
-    if (hasTwin) {
-      caller.receipts.inherit(term, store.staged().writes(caller.receipts.key));
-    }
-    Write<OverlayKey, Value.Dictionary> present = earlier.present(step.key());
-    try {
-      if (hasTwin && caller.receipts.has(step.id())) {
-        accept(new Accepted(caller, step, Result.DONE, false, List.of()));
-      } else if (hasTwin && caller.receipts.isUnsure(step.id())) {
-        replies.end(caller, Reply.to(step, Result.UNKNOWN));
-      } else if (matches(caller, step, present)) {
-        Value.Dictionary value = step.value();
-        List<Item> items =
-            value == null
-                ? keep(now, term, step.key(), present, false)
-                : change(now, term, time, step, present, value);
-        accept(new Accepted(caller, step, Result.DONE, value != null, items));
-        turns.handleWritten(now, caller, step);
-      } else if (step.ask() == Ask.WRITE) {
-        replies.add(caller, Reply.to(step, Result.AGAIN));
-      } else if (hasTwin) {
-        // It has failed only when its twin at the earlier leader cannot count any more.
-        List<Item> items = keep(now, term, step.key(), present, true);
-        accept(new Accepted(caller, step, Result.CONFLICT, false, items));
-      } else {
-        replies.end(caller, Reply.to(step, Result.CONFLICT));
+  private Receipts receiptsOf(Caller caller) {
+    Receipts own = receipts.get(caller.receiptsKey);
+    if (own == null || own.session != caller.session) {
+      own = new Receipts(caller.session);
+      own.forgetBefore(caller.oldest);
+      for (var stored : unapplied.writes(caller.receiptsKey)) {
+        boolean ofBallot = LeaderWriters.includes(stored.dot().replica());
+        own.inherit(stored, epoch -> ofBallot || isLastEpoch.test(epoch));
       }
-    } catch (OverlayException full) {
-      refuse(caller, step, full);
+      receipts.put(caller.receiptsKey, own);
     }
+    own.forgetBefore(caller.oldest);
+    return own;
   }
 
-  /**
-   * Within a turn, only expiry or a plain write can have changed the key. The write replaces it.
-   */
-  private boolean matches(
-      Caller caller, Step step, @Nullable Write<OverlayKey, Value.Dictionary> present) {
-    if (step.ask() == Ask.WRITE) {
-      return turns.continues(caller, step);
-    }
-    Value.Dictionary read = step.read();
-    // A write under a lease yields only to what the next holder may have done.
-    boolean harmless =
-        present == null
-            ? read != null && SharedEntry.ttlMillis(read) > 0
-            : present.dot().replica().node().equals(caller.node);
-    return (turns.admits(caller, step) && Objects.equals(read, valueOf(present)))
-        || (harmless && turns.continues(caller, step));
-  }
-
-  private List<Item> change(
-      Now now,
-      OwnTerm term,
-      long time,
-      Step step,
-      @Nullable Write<OverlayKey, Value.Dictionary> present,
-      Value.Dictionary value) {
+  private void write(Now now, Caller caller, Step step) {
     OverlayKey key = step.key();
-    if (value.equals(AtomicMessage.REMOVAL)) {
-      return with(Item.removal(key, 0), earlier.marker(term, key));
+    Value.Dictionary value = step.value();
+    List<Write<OverlayKey, Value.Dictionary>> writes = unapplied.writes(key);
+    if (value != null) {
+      try {
+        unapplied.change(now, key, value.equals(AtomicMessage.REMOVAL) ? null : value);
+      } catch (OverlayException full) {
+        refuse(caller, step, Reply.refusing(step, full));
+        return;
+      }
+      Receipts own = receiptsOf(caller);
+      own.set(step.id(), true);
+      unapplied.set(caller.receiptsKey, own.toStored(ballot));
+      parts.leased().handleDecided(caller.node, step.leases());
+    } else if (!writes.isEmpty() && unapplied.present(now, key) == null) {
+      // It has expired here. The next leader reads other clocks, and must not find it alive.
+      unapplied.set(key, null);
     }
-    long ttlMillis = SharedEntry.ttlMillis(value);
-    boolean shortens =
-        ttlMillis > 0
-            && present != null
-            && earlier.isInDoubt()
-            && ttlMillis < lifeMillis(now, present);
-    boolean marks = shortens || step.mayHaveTwin() || (ttlMillis > 0 && mayOutlive(term, present));
-    Item marker = marks ? earlier.marker(term, key) : null;
-    return with(new Item(key, term.nextStamp(time), value, 0, null), marker);
-  }
-
-  /** A late write of an inherited value can have any life, and so outlive its successor. */
-  private boolean mayOutlive(OwnTerm term, @Nullable Write<OverlayKey, Value.Dictionary> present) {
-    return present == null
-        ? earlier.mayHaveMissedARemoval()
-        : present.stamp() <= term.first && earlier.hasSpareMarkers();
-  }
-
-  private long lifeMillis(Now now, Write<OverlayKey, Value.Dictionary> write) {
-    return SharedEntry.ttlMillis(write.value()) == 0
-        ? Long.MAX_VALUE
-        : Math.max(1, store.toItem(now, write).lifeMillis());
-  }
-
-  /**
-   * Returns the changes after which no late write replaces the present value.
-   *
-   * @param voids false if a late creation may count, as an unknown outcome that takes effect
-   */
-  private List<Item> keep(
-      Now now,
-      OwnTerm term,
-      OverlayKey key,
-      @Nullable Write<OverlayKey, Value.Dictionary> present,
-      boolean voids) {
-    boolean goes = present == null || SharedEntry.ttlMillis(present.value()) > 0;
-    Item marker = voids || (goes && mayOutlive(term, present)) ? earlier.marker(term, key) : null;
-    if (present == null) {
-      // A void write, or one that has expired by a clock which could still be corrected.
-      boolean hides = marker != null || store.staged().get(key) != null;
-      return hides ? with(Item.removal(key, 0), marker) : List.of();
-    }
-    if (earlier.isInDoubt() && present.stamp() <= term.first) {
-      long lifeMillis = lifeMillis(now, present);
-      long left = lifeMillis == Long.MAX_VALUE ? 0 : lifeMillis;
-      return with(new Item(key, term.repeatStamp(), present.value(), left, null), marker);
-    }
-    // To write it again would undo a plain remove that is on its way.
-    Dot dot = present.dot();
-    if (!dot.replica().equals(term.writer) && read.get(dot.replica()) < dot.counter()) {
-      read = read.with(dot.replica(), dot.counter());
-    }
-    return marker == null ? List.of() : List.of(marker);
-  }
-
-  private static List<Item> with(Item change, @Nullable Item marker) {
-    return marker == null ? List.of(change) : List.of(change, marker);
+    writes.forEach(write -> read.add(write.dot()));
+    accept(new Accepted(caller, step, value != null));
+    parts.turns().handleWritten(now, caller, step);
   }
 
   private void accept(Accepted write) {
     write.caller().results.put(write.step().id(), null);
-    if (write.items().isEmpty()) {
-      batch.add(write);
-    } else {
-      group.put(write.step().key(), write);
-      groupBytes += AtomicMessage.bytesOf(write.items().get(0).value());
+    batch.add(write);
+  }
+
+  private void refuse(Caller caller, Step step, Reply why) {
+    parts.turns().spoil(step.key());
+    parts.replies().end(caller, why);
+  }
+
+  void removeReceipts(Now now, OverlayKey key) {
+    receipts.remove(key);
+    if (unapplied.present(now, key) != null) {
+      unapplied.set(key, null);
+    }
+    if (unapplied.isFull()) {
+      commit(now);
     }
   }
 
-  private void refuse(Caller caller, Step step, OverlayException why) {
-    turns.spoil(step.key());
-    boolean mayCount = step.mayHaveTwin() && earlier.isInDoubt();
-    replies.end(caller, mayCount ? Reply.to(step, Result.UNKNOWN) : Reply.refusing(step, why));
-  }
-
-  /** Stages the group, or else its writes one by one, so that each gets its own answer. */
-  private void stage(Now now, OwnTerm term) {
-    if (!group.isEmpty() && tryToStage(now, term, group.values()) != null) {
-      for (Accepted write : group.values()) {
-        OverlayException why = tryToStage(now, term, List.of(write));
-        if (why != null) {
-          refuse(write.caller(), write.step(), why);
-        }
-      }
-    }
-    group.clear();
-    groupBytes = 0;
-  }
-
-  /** Returns why the store does not take the writes; null if it has. */
-  private @Nullable OverlayException tryToStage(
-      Now now, OwnTerm term, Collection<Accepted> writes) {
-    List<Item> items = new ArrayList<>();
-    Set<Caller> callers = new LinkedHashSet<>();
-    for (Accepted write : writes) {
-      items.addAll(write.items());
-      if (write.applies()) {
-        write.caller().receipts.set(write.step().id(), true);
-        callers.add(write.caller());
-      }
-    }
-    for (Caller caller : callers) {
-      caller.receipts.inherit(term, store.staged().writes(caller.receipts.key));
-      items.add(caller.receipts.toItem(term));
-    }
-    try {
-      store.stageTogether(now, items);
-      batch.addAll(writes);
-      return null;
-    } catch (OverlayException why) {
-      writes.forEach(KeyWriter::dropReceipt);
-      return why;
+  /** Ends the batch, if it has anything. */
+  void commit(Now now) {
+    if (!batch.isEmpty() || unapplied.hasFresh()) {
+      commit(now, unapplied.hasFresh());
     }
   }
 
-  private static void dropReceipt(Accepted write) {
-    if (write.applies()) {
-      write.caller().receipts.set(write.step().id(), false);
-    }
-  }
-
-  /** Ends the batch of this input. */
-  void commit(Now now, OwnTerm term) {
-    stage(now, term);
-    if (batch.isEmpty()) {
-      return;
-    }
+  void commit(Now now, boolean proposes) {
     List<Accepted> writes = batch;
     batch = new ArrayList<>();
-    VersionVector others = read.join(earlier.changes());
-    read = VersionVector.EMPTY;
-    batches.commit(now, others, (then, outcome, written) -> answer(then, writes, outcome, written));
+    // A majority has the changes of earlier ballots, and those of this one come in order.
+    read.removeIf(dot -> LeaderWriters.includes(dot.replica()));
+    VersionVector needs = Batches.vectorOf(read, parts.copies().vector());
+    read.clear();
+    pipeline.add(
+        now,
+        proposes ? unapplied.propose(parts.time().applyAsLong(now)) : null,
+        needs,
+        (then, outcome, secured, applied) ->
+            writes.forEach(write -> answer(then, write, outcome, secured, applied)));
   }
 
   private void answer(
-      Now now, List<Accepted> writes, Batches.Outcome outcome, VersionVector written) {
-    Caller told = null;
-    for (Accepted write : writes) {
-      Caller caller = write.caller();
-      Step step = write.step();
-      if (outcome == Batches.Outcome.NOT_STORED) {
-        dropReceipt(write);
-        caller.results.remove(step.id());
-        replies.add(caller, Reply.to(step, Result.AGAIN));
-      } else if (outcome == Batches.Outcome.UNKNOWN) {
-        // Unless the caller asks this leader again, the next one may still confirm the write.
-        caller.results.replace(step.id(), Reply.to(step, Result.UNKNOWN));
-      } else {
-        replies.end(caller, Reply.to(step, write.result()));
-        if (!caller.equals(told)) {
-          told = caller;
-          tell(now, caller, written);
-        }
-      }
+      Now now, Accepted write, Outcome outcome, VersionVector secured, VersionVector applied) {
+    Caller caller = write.caller();
+    Step step = write.step();
+    if (outcome != Outcome.CONFIRMED) {
+      parts.replies().askAgain(caller, step, outcome != Outcome.NOT_STORED || !write.changes());
+      return;
     }
-  }
-
-  /** A leaf would get the result only in its next turn. */
-  private void tell(Now now, Caller caller, VersionVector written) {
-    caller.written = caller.replies.size() > 1 ? caller.written.join(written) : written;
-    if (!copies.isSource(caller.node)
-        || !copies.isConfirmedBy(caller.node, written.newerThan(copies.ownChanges()))) {
-      copies.askToKeep(now, caller.node, written, false);
+    if (write.changes()) {
+      parts.leased().handleApplied(caller.node, step.leases(), applied);
     }
+    parts.replies().confirm(now, caller, Reply.to(step, Result.DONE), secured, applied);
   }
 }

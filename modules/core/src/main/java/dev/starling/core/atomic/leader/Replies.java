@@ -1,5 +1,7 @@
 package dev.starling.core.atomic.leader;
 
+import dev.starling.core.port.Now;
+import dev.starling.core.overlay.Copies;
 import dev.starling.core.message.AtomicMessage;
 import dev.starling.core.message.AtomicMessage.Reply;
 import dev.starling.core.message.AtomicMessage.Result;
@@ -11,31 +13,67 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /** Collects the answers of one input, and remembers those to writes. */
-final class Replies {
+public final class Replies {
   private final long term;
+  private final Copies copies;
   private final BiConsumer<String, AtomicMessage> send;
   private final Set<Caller> due = new LinkedHashSet<>();
 
-  Replies(long term, BiConsumer<String, AtomicMessage> send) {
+  Replies(long term, Copies copies, BiConsumer<String, AtomicMessage> send) {
     this.term = term;
+    this.copies = copies;
     this.send = send;
   }
 
-  void add(Caller to, Reply reply) {
+  public void add(Caller to, Reply reply) {
     to.replies.add(reply);
     due.add(to);
   }
 
   /** Gives a write its final answer. */
-  void end(Caller to, Reply reply) {
+  public void end(Caller to, Reply reply) {
     if (reply.id() >= to.oldest) {
       to.results.put(reply.id(), reply);
       add(to, reply);
     }
   }
 
+  /**
+   * The same after a majority has its batch.
+   *
+   * @param secured that batch, with what it has read
+   * @param applied deltas that are on their way to all members but leaves
+   */
+  public void confirm(
+      Now now, Caller to, Reply reply, VersionVector secured, VersionVector applied) {
+    boolean isFirst = to.replies.isEmpty();
+    end(to, reply);
+    if (isFirst || !to.written.covers(secured) || !to.written.covers(applied)) {
+      VersionVector written = secured.join(applied);
+      to.written = isFirst ? written : to.written.join(written);
+      // A leaf would get the result only in its next turn.
+      if (!copies.isSource(to.node)
+          || !copies.isConfirmedBy(to.node, secured.newerThan(copies.ownChanges()))) {
+        copies.askToKeep(now, to.node, written, false);
+      }
+    }
+  }
+
+  /** The batch of a write has failed, so its caller must send it again. */
+  public void askAgain(Caller to, Step write, boolean mayCount) {
+    if (mayCount) {
+      end(to, Reply.to(write, Result.AGAIN));
+    } else {
+      to.results.remove(write.id());
+      add(to, Reply.to(write, Result.AGAIN));
+    }
+  }
+
   /** Returns whether a write needs no decision, and repeats its answer if it has one. */
   boolean isRepeated(Caller caller, Step write) {
+    if (caller.isInDoubt(write)) {
+      return false;
+    }
     Reply known = caller.results.get(write.id());
     if (known != null) {
       add(caller, known);
@@ -48,7 +86,7 @@ final class Replies {
     if (step.ask() == AtomicMessage.Ask.WAIT) {
       add(caller, why);
     } else if (step.ask().isWrite() && !isRepeated(caller, step)) {
-      end(caller, step.mayHaveTwin() ? Reply.to(step, Result.UNKNOWN) : why);
+      end(caller, caller.mayHaveTwin(step) ? Reply.to(step, Result.UNKNOWN) : why);
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.starling.core.atomic.leader;
 
+import dev.starling.crdt.Write;
+import dev.starling.core.value.SharedEntry;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.AtomicMessage;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Lets one node at a time compute with the value of a key. To take a turn away is safe, since the
  * writes of its holder then count only if the key still has the value that they have read.
  */
-final class Turns {
+public final class Turns {
   /** For all nodes together. Each has its own limit, too. */
   static final int MAX_PLACES = 64 * AtomicMessage.MAX_PLACES;
 
@@ -78,14 +80,39 @@ final class Turns {
     return holder != null && holder.caller.equals(caller) ? holder : null;
   }
 
+  /** Anything but the entry of a map reads as absent, as it does for programs. */
+  public static Value.@Nullable Dictionary valueOf(
+      @Nullable Write<OverlayKey, Value.Dictionary> write) {
+    return write == null || SharedEntry.of(write.value()) == null ? null : write.value();
+  }
+
+  /**
+   * Returns whether a write may be made. Within a turn, only expiry or a plain write can have
+   * changed the key, and the write replaces that.
+   */
+  public boolean allows(
+      Caller caller, Step write, @Nullable Write<OverlayKey, Value.Dictionary> present) {
+    if (write.ask() == AtomicMessage.Ask.WRITE) {
+      return continues(caller, write);
+    }
+    Value.Dictionary read = write.read();
+    // A write under a lease yields only to what the next holder may have done.
+    boolean harmless =
+        present == null
+            ? read != null && SharedEntry.ttlMillis(read) > 0
+            : present.dot().replica().node().equals(caller.node);
+    return (admits(caller, write) && Objects.equals(read, valueOf(present)))
+        || (harmless && continues(caller, write));
+  }
+
   /** Returns whether a write continues a turn, in which all earlier ones were applied. */
-  boolean continues(Caller caller, Step write) {
+  private boolean continues(Caller caller, Step write) {
     Place own = held(caller, write.key());
     return own != null && own.turn == write.turn() && own.writes == write.index();
   }
 
   /** Returns whether a write that compares the value disturbs no other node. */
-  boolean admits(Caller caller, Step write) {
+  private boolean admits(Caller caller, Step write) {
     Place holder = holder(write.key());
     return write.ask() == AtomicMessage.Ask.TRY
         ? !lines.containsKey(write.key())
@@ -93,7 +120,7 @@ final class Turns {
   }
 
   /** A write of the holder is applied. */
-  void handleWritten(Now now, Caller caller, Step write) {
+  public void handleWritten(Now now, Caller caller, Step write) {
     Place own = held(caller, write.key());
     if (own != null) {
       own.writes = continues(caller, write) ? own.writes + 1 : SPOILED;
@@ -103,7 +130,7 @@ final class Turns {
   }
 
   /** A write that the holder counts on was not applied. */
-  void spoil(OverlayKey key) {
+  public void spoil(OverlayKey key) {
     Place holder = holder(key);
     if (holder != null) {
       holder.writes = SPOILED;
@@ -223,9 +250,9 @@ final class Turns {
   /**
    * Takes the turns of silent holders away, and passes on those that are free.
    *
-   * @param values gives the value of a key; null if no turn may begin
+   * @param values gives the value of a key
    */
-  void passOn(Now now, @Nullable Function<OverlayKey, Value.@Nullable Dictionary> values) {
+  void passOn(Now now, Function<OverlayKey, Value.@Nullable Dictionary> values) {
     if (check.take(now)) {
       changed.addAll(lines.keySet());
     }
@@ -242,7 +269,7 @@ final class Turns {
       }
       if (line.holder == null && line.waiting.isEmpty()) {
         lines.remove(key);
-      } else if (line.holder == null && values != null) {
+      } else if (line.holder == null) {
         grant(now, key, line, values.apply(key));
       }
     }
@@ -257,10 +284,6 @@ final class Turns {
     holder.grantedNanos = now.nanos();
     prolong(now, holder);
     replies.add(holder.caller, new Reply(Result.TURN, holder.covers, key, holder.turn, value));
-  }
-
-  boolean isAnyHeld() {
-    return lines.values().stream().anyMatch(line -> line.holder != null);
   }
 
   /** Ends all turns, and gives each request for one to an action. */

@@ -1,5 +1,6 @@
 package dev.starling.core.lock.client;
 
+import dev.starling.core.message.LeaseId;
 import dev.starling.core.api.Token;
 import dev.starling.core.lock.data.GrantData;
 import dev.starling.core.message.ShardSet;
@@ -194,8 +195,9 @@ public final class ShardClaim {
       if (granted.equals(token)) {
         owned.put(shard, token);
         String what = "shard " + shard + " of \"" + name + "\"";
+        LeaseId lease = new LeaseId(LeaseId.Kind.SHARD, id, shard);
         WriteGuard writeGuard =
-            data.beginWriteGuard(now, what, stamps, then -> stampsOf(then, shard), overtaken);
+            data.beginWriteGuard(now, what, lease, stamps, then -> stampsOf(then, shard), overtaken);
         if (writeGuard != null) {
           writeGuards.put(shard, writeGuard);
         }

@@ -1,5 +1,6 @@
 package dev.starling.core.lock.data;
 
+import dev.starling.core.message.LeaseId;
 import dev.starling.core.lock.table.LockProblems;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.store.Allowance;
@@ -157,6 +158,7 @@ public final class JobData {
         data.beginWriteGuard(
             now,
             "the command",
+            new LeaseId(LeaseId.Kind.JOB, term, 0),
             new Allowance(first, first, first, now.elapsedNanos()),
             then -> stamps(then, first),
             // A commander hears of a later term before it gets the writes of that term.

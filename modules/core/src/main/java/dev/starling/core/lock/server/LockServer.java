@@ -2,6 +2,10 @@ package dev.starling.core.lock.server;
 
 import static dev.starling.core.lock.table.LockTable.NANOS_PER_MILLI;
 
+import java.util.function.Function;
+import java.util.Map;
+import dev.starling.crdt.VersionVector;
+import dev.starling.core.message.NamedWrites;
 import dev.starling.core.api.Token;
 import dev.starling.core.lock.data.JobStamps;
 import dev.starling.core.lock.data.LeaseStamps;
@@ -63,6 +67,7 @@ public final class LockServer {
   private final LockTable table;
   private final Predicate<LockEntry> fits;
   private final Predicate<String> releasesEarly;
+  private final Function<Now, @Nullable VersionVector> leasedWrites;
   private final BiConsumer<String, LockMessage> send;
   private final ShardServer shards;
   private final RenewalServer renewals;
@@ -71,6 +76,9 @@ public final class LockServer {
   private final ReleasedWrites releasedWrites = new ReleasedWrites();
   private final Queue<Received> received = new ArrayDeque<>();
   private final Queue<Decided> decided = new ArrayDeque<>();
+
+  /** Grants that wait for an atomic write under a lease that has ended. Renewals overtake them. */
+  private final Queue<Map.Entry<String, Answer>> grants = new ArrayDeque<>();
 
   /** The claims of the last leases that were freed by force, whose releases must fail. */
   private final Queue<Long> forced = new ArrayDeque<>();
@@ -88,6 +96,7 @@ public final class LockServer {
    *
    * @param fits whether there is room for a new lock
    * @param releasesEarly whether a node may be answered with {@link Result#FREED}
+   * @param leasedWrites gives the atomic writes that a holder must have; null if grants must wait
    */
   public LockServer(
       Now now,
@@ -96,6 +105,7 @@ public final class LockServer {
       LeaseStamps stamps,
       Predicate<LockEntry> fits,
       Predicate<String> releasesEarly,
+      Function<Now, @Nullable VersionVector> leasedWrites,
       BiConsumer<String, LockMessage> send) {
     this.replication = replication;
     this.table = table;
@@ -103,6 +113,7 @@ public final class LockServer {
     this.jobStamps = new JobStamps(replication, table, stamps);
     this.fits = fits;
     this.releasesEarly = releasesEarly;
+    this.leasedWrites = leasedWrites;
     this.send = send;
     this.shards = new ShardServer(table, stamps, replication.term, this::write, send::accept);
     this.renewals = new RenewalServer(table, stamps, queues, shards, replication);
@@ -123,7 +134,7 @@ public final class LockServer {
   }
 
   private void receive(String from, long term, LockMessage request) {
-    if (term == replication.term && received.size() + decided.size() < MAX_PENDING) {
+    if (term == replication.term && received.size() + decided.size() + grants.size() < MAX_PENDING) {
       received.add(new Received(from, request));
     }
   }
@@ -173,10 +184,37 @@ public final class LockServer {
       if (answer == null) {
         break;
       }
-      send.accept(decided.remove().to(), answer);
+      String to = decided.remove().to();
+      if (answer instanceof Answer grant && mayBeginLease(grant)) {
+        grants.add(Map.entry(to, grant));
+        sendGrants(now);
+      } else {
+        send.accept(to, answer);
+      }
     }
+    sendGrants(now);
     if (swept != 0 && replication.isEverywhere(swept)) {
       expiry.setWithin(now, 0);
+    }
+  }
+
+  private static boolean mayBeginLease(Answer answer) {
+    return answer.validMillis() > 0
+        && (answer.named() != null
+            || answer.locks().entries().stream().anyMatch(entry -> entry.shards() != null));
+  }
+
+  private void sendGrants(Now now) {
+    VersionVector writes = grants.isEmpty() ? null : leasedWrites.apply(now);
+    while (writes != null && !grants.isEmpty()) {
+      Map.Entry<String, Answer> next = grants.remove();
+      Answer grant = next.getValue();
+      NamedWrites named = grant.named();
+      send.accept(
+          next.getKey(),
+          named == null || writes.isEmpty()
+              ? grant
+              : grant.with(new NamedWrites(named.failure(), named.writes().join(writes))));
     }
   }
 
@@ -441,6 +479,9 @@ public final class LockServer {
   }
 
   public long untilNextNanos(Now now) {
+    if (!grants.isEmpty() && leasedWrites.apply(now) != null) {
+      return 0;
+    }
     long until = Math.min(replication.untilNextNanos(now), patience.untilNanos(now));
     return replication.isRecovered() ? Math.min(until, expiry.untilNanos(now)) : until;
   }

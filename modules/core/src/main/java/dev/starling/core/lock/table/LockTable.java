@@ -1,5 +1,7 @@
 package dev.starling.core.lock.table;
 
+import java.util.stream.Stream;
+import dev.starling.core.message.LeaseId;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
 import dev.starling.core.message.LockMessage.Prolonged;
@@ -196,6 +198,19 @@ public final class LockTable {
   public @Nullable LockEntry get(Now now, String key) {
     Slot slot = slots.get(key);
     return slot == null ? null : slot.at(clock(now));
+  }
+
+  /** Returns whether a node holds a lock or a shard. */
+  public boolean has(Now now, String holder, LeaseId lease) {
+    Stream<LockEntry> entries =
+        lease.kind() == LeaseId.Kind.LOCK
+            ? Stream.ofNullable(ofClaim(now, lease.number()))
+            : participantsOn(now, holder).stream();
+    return entries.anyMatch(entry ->
+        entry.claim() == lease.number()
+            && entry.token().node().equals(holder)
+            && entry.holdMillis() > 0
+            && (entry.shards() == null || entry.shards().bits().testBit(lease.shard())));
   }
 
   /** Returns the entry of a lock with this claim; null if there is none. */

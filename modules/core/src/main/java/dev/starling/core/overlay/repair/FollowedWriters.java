@@ -1,5 +1,6 @@
 package dev.starling.core.overlay.repair;
 
+import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.catchup.SnapshotTransfer;
 import dev.starling.core.overlay.peer.OverlayMembers;
@@ -104,8 +105,9 @@ public final class FollowedWriters {
       return 0;
     }
     // A writer with many members counts on a tree of them, to which this node has no links.
-    boolean leftOut = fanout.isFlat() && writer.node().equals(asked.node()) && !transfer.isBusy();
-    return leftOut || isCut(writer.node(), asked) ? MISSING_NANOS : PATIENCE_NANOS;
+    String home = LeaderWriters.homeOf(writer);
+    boolean leftOut = fanout.isFlat() && home.equals(asked.node()) && !transfer.isBusy();
+    return leftOut || isCut(home, asked) ? MISSING_NANOS : PATIENCE_NANOS;
   }
 
   /** If both are silent, the link of this node has failed, and another path would not help. */
@@ -118,10 +120,13 @@ public final class FollowedWriters {
   }
 
   private boolean deliversItself(Replica writer) {
-    return !members.isLeaf(writer.node())
-        && members.mayWrite(writer.node())
-        && members.isReachable(writer.node())
-        && members.incarnationOf(writer.node()).equals(OptionalLong.of(writer.incarnation()));
+    String home = LeaderWriters.homeOf(writer);
+    return !members.isLeaf(home)
+        && members.mayWrite(home)
+        && members.isReachable(home)
+        && (LeaderWriters.includes(writer)
+            ? writer.incarnation() >= replica.atomicEntries().appliedBallot()
+            : members.incarnationOf(home).equals(OptionalLong.of(writer.incarnation())));
   }
 
   /** Asks a member to forward the changes of these replicas, in place of others. */
@@ -164,8 +169,8 @@ public final class FollowedWriters {
       SyncPeer forwarder = forwarders.get(span.replica());
       if (forwarder != null
           && forwarder != from
-          && !span.replica().node().equals(forwarder.node())
-          && !isSilent(span.replica().node())
+          && !LeaderWriters.homeOf(span.replica()).equals(forwarder.node())
+          && !isSilent(LeaderWriters.homeOf(span.replica()))
           && deliversItself(span.replica())) {
         forwarders.remove(span.replica());
         stop(forwarder, List.of(span.replica()));

@@ -1,5 +1,6 @@
 package dev.starling.core.overlay.sending;
 
+import java.util.function.ToLongFunction;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.peer.OverlayOutput;
 import dev.starling.core.overlay.peer.SyncPeer;
@@ -31,6 +32,7 @@ public final class AckSender {
   /** Null without {@code durableAcks}. */
   private final @Nullable HeldAcks held;
 
+  private ToLongFunction<Now> term = now -> 0;
   private long dueNanos;
 
   /**
@@ -50,6 +52,11 @@ public final class AckSender {
     if (held != null) {
       held.confirmOnlyTo(mayConfirmTo);
     }
+  }
+
+  /** Has the answers to awaited deltas name the term that this node had when it applied them. */
+  public void name(ToLongFunction<Now> promised) {
+    term = promised;
   }
 
   /** This node has applied changes. Returns whether an awaited answer waits for the disk. */
@@ -72,12 +79,14 @@ public final class AckSender {
     if (earlier != null) {
       send(peer, new OverlayMessage.Ack(earlier.number(), true), false);
     }
-    return !send(peer, new OverlayMessage.Ack(changes.number(), goOn), !changes.casual());
+    long named = changes.casual() || peer.isLeaf() ? 0 : term.applyAsLong(now);
+    return !send(
+        peer, new OverlayMessage.Ack(changes.number(), goOn, false, named), !changes.casual());
   }
 
   /** This node has dropped changes, because their sender may not write. */
   public void dropped(SyncPeer peer, OverlayMessage.Changes changes) {
-    send(peer, new OverlayMessage.Ack(changes.number(), true, true), false);
+    send(peer, new OverlayMessage.Ack(changes.number(), true, true, 0), false);
   }
 
   /** Returns false if it is held. */
@@ -106,7 +115,7 @@ public final class AckSender {
   /** A member that is told to stop after the state that lets it go on would wait for the next. */
   private void sendHeld(SyncPeer peer, OverlayMessage.Ack ack) {
     boolean goOn = ack.goOn() || !isPostponed.test(peer.node());
-    output.send(peer.node(), new OverlayMessage.Ack(ack.number(), goOn, ack.dropped()));
+    output.send(peer.node(), new OverlayMessage.Ack(ack.number(), goOn, ack.dropped(), ack.term()));
   }
 
   public void handleDisconnected(SyncPeer peer) {

@@ -1,5 +1,6 @@
 package dev.starling.core.overlay.sending;
 
+import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.OverlayMessage;
@@ -120,7 +121,15 @@ public final class DeltaSender {
   /** Returns whether changes of a replica are about to be sent to a member. */
   public boolean willSend(SyncPeer peer, Replica writer) {
     Recipient to = recipient(peer);
-    return !to.waits() && isPending(to) && (writer.equals(replica.self()) || to.follows(writer));
+    return !to.waits() && isPending(to) && (isOwn(writer) || to.follows(writer));
+  }
+
+  private boolean isOwn(Replica writer) {
+    return LeaderWriters.includes(writer) ? isAtHome(writer) : writer.equals(replica.self());
+  }
+
+  private boolean isAtHome(Replica writer) {
+    return LeaderWriters.homeOf(writer).equals(replica.node());
   }
 
   /**
@@ -225,7 +234,7 @@ public final class DeltaSender {
    * @param changes the number of new changes; a received delta counts as one
    */
   public void sendToTargets(Now now, Replica origin, int changes) {
-    for (String node : fanout.targets(origin.node())) {
+    for (String node : fanout.targets(LeaderWriters.homeOf(origin))) {
       Recipient to = recipients.get(node);
       if (to != null) {
         sendNews(now, to, origin, changes);
@@ -235,7 +244,7 @@ public final class DeltaSender {
       return;
     }
     for (Recipient to : supplied) {
-      if (to.peer.isLeaf() || origin.node().equals(replica.node())) {
+      if (to.peer.isLeaf() || isAtHome(origin)) {
         sendNews(now, to, origin, changes);
       }
     }
@@ -244,6 +253,24 @@ public final class DeltaSender {
         sendNews(now, to, origin, changes);
       }
     }
+  }
+
+  /**
+   * The same for a delta that this node has applied as the leader. Its caller is told at once, and
+   * can act on that, so all members but leaves get it directly and without a pause.
+   */
+  public void sendAtOnce(Now now, Replica ballot) {
+    for (String node : peers.keepers()) {
+      Recipient to = recipients.get(node);
+      if (to != null) {
+        to.skipPause();
+        sendNews(now, to, ballot, 0);
+        if (pending.contains(to)) {
+          pump(now, to);
+        }
+      }
+    }
+    sendToTargets(now, ballot, 1);
   }
 
   private void sendNews(Now now, Recipient to, Replica origin, int changes) {
@@ -423,6 +450,10 @@ public final class DeltaSender {
    * it cannot, since the last state may not show them.
    */
   private Predicate<Replica> overtaking(Recipient to, Replica origin) {
+    if (LeaderWriters.includes(origin)) {
+      // An applied delta removes its proposal, which the leader's process has written.
+      return writer -> LeaderWriters.homeOf(writer).equals(LeaderWriters.homeOf(origin));
+    }
     boolean alone =
         to.peer.isLeaf()
             || !origin.node().equals(replica.node())
@@ -491,8 +522,8 @@ public final class DeltaSender {
                 to.peer.expectedVector(),
                 origin ->
                     to.wants(origin)
-                        || origins.test(origin.node())
-                        || (to.isUrgent() && origin.node().equals(replica.node())),
+                        || origins.test(LeaderWriters.homeOf(origin))
+                        || ((to.isUrgent() || to.skipsPause()) && isAtHome(origin)),
                 // One delta for the whole turn repeats the fewest names.
                 to.keepsToTurns() ? DeltaLog.MAX_BATCH_BYTES : maxBytes);
     to.commonVector = hasTurn && !batch.more() && turns.isShared(to.peer) ? replica.vector() : null;

@@ -82,7 +82,7 @@ final class MergePause {
     if (to.keepsToTurns() && !to.hasMore()) {
       return history.turnNanos - now.nanos();
     }
-    if (!history.sent || to.hasMore() || history.unsentChanges >= MANY_CHANGES) {
+    if (!history.sent || to.hasMore() || to.skipsPause() || history.unsentChanges >= MANY_CHANGES) {
       return 0;
     }
     if (to.isUrgent()) {

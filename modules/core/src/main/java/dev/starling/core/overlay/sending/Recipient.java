@@ -61,6 +61,9 @@ final class Recipient {
   /** Whether somebody waits until it has the changes, so that they are sent without a pause. */
   private boolean urgent;
 
+  /** Whether it gets the changes of this node without a pause, although nobody waits for that. */
+  private boolean skipsPause;
+
   /** How many hurried deltas it has rejected since it last acknowledged one. */
   private int rejections;
 
@@ -191,6 +194,14 @@ final class Recipient {
     probesFirst = true;
   }
 
+  void skipPause() {
+    skipsPause = true;
+  }
+
+  boolean skipsPause() {
+    return skipsPause;
+  }
+
   /** Somebody waits until it has the writes of this node. */
   void hurry() {
     urgent = true;
@@ -208,6 +219,7 @@ final class Recipient {
 
   /** It has rejected a delta, and gets its changes again. */
   void handleRejection() {
+    skipsPause = false;
     restartRepair();
     if (urgent && ++rejections >= MAX_REJECTIONS) {
       urgent = false;
@@ -306,6 +318,7 @@ final class Recipient {
   void caughtUp() {
     wantsAll = false;
     urgent = false;
+    skipsPause = false;
     due = false;
     backlogBytes = 0;
     news.clear();

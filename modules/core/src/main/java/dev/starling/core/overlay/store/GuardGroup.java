@@ -111,6 +111,18 @@ public final class GuardGroup {
     return chosen.stream().distinct().toList();
   }
 
+  /** Returns the newest leases, and beyond that number also the one that ends first. */
+  public List<WriteGuard> newest(Now now, int most) {
+    List<WriteGuard> some =
+        new ArrayList<>(members.subList(Math.max(0, members.size() - most), members.size()));
+    List<WriteGuard> few = members.size() > most ? strictest(now) : null;
+    if (few != null) {
+      some.addAll(0, few);
+    }
+    some.removeIf(WriteGuard::wasClosed);
+    return some;
+  }
+
   private List<WriteGuard> open() {
     List<WriteGuard> open = new ArrayList<>(members);
     open.removeIf(WriteGuard::wasClosed);

@@ -35,7 +35,7 @@ final class Removals {
   private void add(Delta<OverlayKey, Value.Dictionary> applied, boolean received) {
     if (hashes.length > 0) {
       for (Delta.Entry<OverlayKey, Value.Dictionary> entry : applied.entries()) {
-        if (entry.writes().isEmpty()) {
+        if (entry.writes().isEmpty() && !AtomicEntries.includes(entry.key())) {
           hashes[(int) (count++ % MAX)] = hash(entry.key(), received);
         }
       }

@@ -52,7 +52,7 @@ final class WriteClock {
 
   /** The timestamps of this node's earlier incarnations count no matter how far ahead they are. */
   private void resumeAfter(Write<OverlayKey, Value.Dictionary> stored) {
-    if (stored.dot().replica().node().equals(clock.replica().node())) {
+    if (LeaderWriters.homeOf(stored.dot().replica()).equals(clock.replica().node())) {
       clock.resumeAfter(stored.stamp());
     } else {
       countIfAhead(stored);

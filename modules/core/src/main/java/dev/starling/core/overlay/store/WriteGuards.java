@@ -1,5 +1,6 @@
 package dev.starling.core.overlay.store;
 
+import dev.starling.core.message.LeaseId;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.port.Now;
@@ -80,11 +81,12 @@ public final class WriteGuards {
       Now now,
       OverlayReplica replica,
       String what,
+      LeaseId id,
       Allowance first,
       WriteGuard.Source source,
       Consumer<Now> overtaken) {
     replica.stampAbove(now, first.floor());
-    WriteGuard writeGuard = new WriteGuard(now, replica, this, what, first, source, overtaken);
+    WriteGuard writeGuard = new WriteGuard(now, replica, this, what, id, first, source, overtaken);
     handleBegun(what, writeGuard);
     return writeGuard;
   }

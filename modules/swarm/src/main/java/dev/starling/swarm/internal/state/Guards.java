@@ -1,5 +1,7 @@
 package dev.starling.swarm.internal.state;
 
+import java.util.stream.Stream;
+import dev.starling.core.message.LeaseId;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.overlay.store.GuardGroup;
 import dev.starling.core.overlay.store.WriteGuard;
@@ -119,6 +121,20 @@ record Guards(
   boolean last(Now now) {
     return named.stream().allMatch(lease -> lease.lasts(now))
         && (acquired == null || acquired.lasts(now));
+  }
+
+  /** Returns the leases that the leader checks for an atomic write. Only for the event loop. */
+  List<LeaseId> leases(Now now) {
+    if (isEmpty()) {
+      return List.of();
+    }
+    int most = LeaseId.MAX_OF_A_WRITE;
+    List<WriteGuard> ofThread = acquired == null ? List.of() : acquired.newest(now, most / 2);
+    return Stream.concat(named.stream(), ofThread.stream())
+        .map(WriteGuard::id)
+        .distinct()
+        .limit(most)
+        .toList();
   }
 
   /** Returns the leases that must see a write. Only for the event loop. */

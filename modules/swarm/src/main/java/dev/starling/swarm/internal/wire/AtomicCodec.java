@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.wire;
 
+import dev.starling.core.message.LeaseId;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Value;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class AtomicCodec {
   private static final List<Ask> ASKS = List.of(Ask.values());
+  private static final List<LeaseId.Kind> KINDS = List.of(LeaseId.Kind.values());
   private static final List<Result> RESULTS = List.of(Result.values());
 
   static final List<MessageType<?>> TYPES =
@@ -61,6 +63,20 @@ final class AtomicCodec {
     if (has != null) {
       putVector(out, "has", has);
     }
+    if (message.steps().stream().anyMatch(step -> !step.leases().isEmpty())) {
+      TermBuffer terms = out.field("leases");
+      terms.list(
+          message.steps(),
+          step ->
+              terms.list(
+                  step.leases(),
+                  lease ->
+                      terms
+                          .tuple(3)
+                          .integer(KINDS.indexOf(lease.kind()))
+                          .integer(lease.number())
+                          .integer(lease.shard())));
+    }
     if (!message.needs().isEmpty()) {
       putVector(out, "needs", message.needs());
     }
@@ -80,6 +96,7 @@ final class AtomicCodec {
 
   private static List<Step> steps(FieldReader in) throws FieldException {
     List<Step> steps = new ArrayList<>();
+    List<Term> leases = in.get("leases") == null ? List.of() : in.list("leases");
     for (Term element : in.list("steps")) {
       TupleTerm step = FieldReader.tuple("steps", element, 7);
       steps.add(
@@ -90,9 +107,23 @@ final class AtomicCodec {
               FieldReader.integer("turn", step.get(3)),
               FieldReader.integer("index", step.get(4)),
               value(in, step.get(5)),
-              value(in, step.get(6))));
+              value(in, step.get(6)),
+              steps.size() < leases.size() ? leases(leases.get(steps.size())) : List.of()));
     }
     return steps;
+  }
+
+  private static List<LeaseId> leases(Term list) throws FieldException {
+    List<LeaseId> leases = new ArrayList<>();
+    for (Term element : FieldReader.list("leases", list)) {
+      TupleTerm lease = FieldReader.tuple("leases", element, 3);
+      leases.add(
+          new LeaseId(
+              constant(KINDS, lease.get(0)),
+              FieldReader.integer("leases", lease.get(1)),
+              Math.clamp(FieldReader.integer("leases", lease.get(2)), -1, Integer.MAX_VALUE)));
+    }
+    return leases;
   }
 
   private static void encodeReplies(AtomicMessage.Replies message, FieldWriter out) {

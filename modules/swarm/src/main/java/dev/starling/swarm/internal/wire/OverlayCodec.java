@@ -116,12 +116,16 @@ final class OverlayCodec {
                 }
                 out.put("go_on", ack.goOn());
                 out.put("seq", ack.number());
+                if (ack.term() != 0) {
+                  out.put("term", ack.term());
+                }
               },
               in ->
                   new OverlayMessage.Ack(
                       in.integer("seq"),
                       in.bool("go_on"),
-                      in.get("dropped") != null && in.bool("dropped"))),
+                      in.get("dropped") != null && in.bool("dropped"),
+ in.get("term") == null ? 0 : in.integer("term"))),
           MessageType.of(
               OverlayMessage.Nack.class,
               "overlay_nack",

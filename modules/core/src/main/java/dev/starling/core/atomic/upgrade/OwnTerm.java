@@ -1,4 +1,4 @@
-package dev.starling.core.atomic.leader;
+package dev.starling.core.atomic.upgrade;
 
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;

@@ -1,5 +1,6 @@
-package dev.starling.core.atomic.leader;
+package dev.starling.core.atomic.upgrade;
 
+import dev.starling.core.atomic.leader.Batches;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
@@ -156,7 +157,7 @@ final class EarlierTerms {
             .toList());
   }
 
-  /** Returns whether there is work for a leader that gets no calls. */
+  /** Returns whether markers wait for a sweep, or an open term for its end. */
   boolean needsCare() {
     return isInDoubt() || !entries.markers().isEmpty();
   }

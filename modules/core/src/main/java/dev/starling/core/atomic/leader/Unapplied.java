@@ -1,0 +1,236 @@
+package dev.starling.core.atomic.leader;
+
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
+import dev.starling.core.atomic.leader.Proposal.Change;
+import dev.starling.core.overlay.ProposedWrites;
+import dev.starling.core.overlay.StampedWrites;
+import dev.starling.core.overlay.store.AtomicEntries;
+import dev.starling.core.port.Now;
+import dev.starling.core.value.OverlayLimits;
+import dev.starling.crdt.Delta;
+import dev.starling.crdt.Dot;
+import dev.starling.crdt.Replica;
+import dev.starling.crdt.Write;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The changes that a ballot has decided and not applied. It decides on the store plus these. */
+final class Unapplied {
+  private static final Value.Dictionary TIP = Value.map(Map.of("tip", Value.of(1)));
+
+  /** As the store chooses among concurrent writes. */
+  private static final Comparator<Write<OverlayKey, Value.Dictionary>> NEWER =
+      Comparator.<Write<OverlayKey, Value.Dictionary>>comparingLong(Write::stamp)
+          .thenComparing(Write::dot);
+
+  /**
+   * The last proposed change of a key.
+   *
+   * @param replaced the writes of other writers that it and the changes before it replace
+   * @param upTo the last counter of its proposal
+   */
+  private record Latest(
+      List<Dot> replaced, List<Write<OverlayKey, Value.Dictionary>> writes, long upTo) {}
+
+  private final Replica writer;
+  private final StampedWrites store;
+  private final ProposedWrites limits;
+  private final Map<OverlayKey, Latest> proposed = new HashMap<>();
+
+  /** The changes that are in no proposal yet. Each key keeps its last value. */
+  private final Map<OverlayKey, Change> fresh = new LinkedHashMap<>();
+
+  /** How many of all these keys have each hash code, which the store limits. */
+  private final Map<Integer, Integer> hashes = new HashMap<>();
+
+  private long freshBytes;
+  private long listBytes;
+  private long proposedBytes;
+  private long counter;
+  private long stamp;
+
+  /** Begins without changes. All timestamps will be above the given one. */
+  Unapplied(Replica writer, long stamp, StampedWrites store, ProposedWrites limits) {
+    this.writer = writer;
+    this.stamp = stamp;
+    this.store = store;
+    this.limits = limits;
+  }
+
+  long stamp() {
+    return stamp;
+  }
+
+  /** Returns the memory of all values. */
+  long bytes() {
+    return freshBytes + proposedBytes;
+  }
+
+  boolean hasFresh() {
+    return !fresh.isEmpty();
+  }
+
+  /** Returns whether the next proposal should take no further call. */
+  boolean isFull() {
+    return Math.max(listBytes, freshBytes / 2) >= Proposal.MAX_LIST_BYTES / 2;
+  }
+
+  /** Returns the writes of a key once all proposals are applied. */
+  List<Write<OverlayKey, Value.Dictionary>> writes(OverlayKey key) {
+    List<Write<OverlayKey, Value.Dictionary>> writes = store.staged().writes(key);
+    Latest latest = proposed.get(key);
+    if (latest != null) {
+      writes.removeIf(write -> isOwn(write.dot()) || latest.replaced().contains(write.dot()));
+      writes.addAll(latest.writes());
+    }
+    return writes;
+  }
+
+  private boolean isOwn(Dot dot) {
+    return dot.replica().equals(writer);
+  }
+
+  /** Returns the write that a key has after all changes; null if it is absent or has expired. */
+  @Nullable Write<OverlayKey, Value.Dictionary> present(Now now, OverlayKey key) {
+    Change change = fresh.get(key);
+    if (change != null) {
+      Value.Dictionary value = change.value();
+      return value == null ? null : new Write<>(new Dot(writer, counter + 1), stamp, key, value);
+    }
+    return writes(key).stream()
+        .max(NEWER)
+        .filter(write -> !limits.hasExpired(now, write))
+        .orElse(null);
+  }
+
+  /**
+   * Changes the key of a call. A null value removes it.
+   *
+   * @throws OverlayException if the store would not take the change; nothing changes then
+   */
+  void change(Now now, OverlayKey key, Value.@Nullable Dictionary value) {
+    Change change = changeOf(key, value);
+    if (change.listBytes() > Proposal.MAX_LIST_BYTES) {
+      throw new OverlayException(
+          OverlayException.Reason.TOO_LARGE,
+          "%d nodes have written the key at once; first replace their values with a plain write"
+              .formatted(change.replaced().size()));
+    }
+    if (value != null) {
+      Write<OverlayKey, Value.Dictionary> old = present(now, key);
+      long moreBytes = bytesOf(key, value) - bytesOf(key, old == null ? null : old.value());
+      limits.check(now, key, value, moreBytes, bytes());
+      checkCollisions(key);
+    }
+    add(change);
+  }
+
+  /** The store would leave such a key out when it applies the delta. */
+  private void checkCollisions(OverlayKey key) {
+    int others = hashes.getOrDefault(key.hashCode(), 0);
+    if (others > 0
+        && !isChanged(key)
+        && store.staged().get(key) == null
+        && others + store.staged().keysWithSameHash(key) >= OverlayLimits.MAX_KEYS_OF_A_HASH) {
+      throw OverlayLimits.tooManyLike(key);
+    }
+  }
+
+  /** The same for a hidden entry, or a removal, which no limit refuses. */
+  void set(OverlayKey key, Value.@Nullable Dictionary value) {
+    add(changeOf(key, value));
+  }
+
+  private Change changeOf(OverlayKey key, Value.@Nullable Dictionary value) {
+    return new Change(key, writes(key).stream().map(Write::dot).toList(), value);
+  }
+
+  private boolean isChanged(OverlayKey key) {
+    return fresh.containsKey(key) || proposed.containsKey(key);
+  }
+
+  private void add(Change change) {
+    if (!isChanged(change.key())) {
+      hashes.merge(change.key().hashCode(), 1, Integer::sum);
+    }
+    Change before = fresh.put(change.key(), change);
+    freshBytes += bytesOf(change) - (before == null ? 0 : bytesOf(before));
+    listBytes += change.listBytes() - (before == null ? 0 : before.listBytes());
+  }
+
+  private static long bytesOf(Change change) {
+    return bytesOf(change.key(), change.value());
+  }
+
+  private static long bytesOf(OverlayKey key, Value.@Nullable Dictionary value) {
+    return value == null ? 0 : key.heapBytes() + value.heapBytes();
+  }
+
+  /** Makes a proposal of the fresh changes, whose entries must be the next writes of this node. */
+  Proposal propose(long time) {
+    set(AtomicEntries.TIP, TIP);
+    List<Change> changes = List.copyOf(fresh.values());
+    stamp = Math.max(time, stamp + 1);
+    Proposal proposal =
+        new Proposal(
+            new Delta.Span(writer, counter, counter),
+            stamp,
+            changes,
+            store.staged().next(store.self()),
+            freeSlots(1 + changes.stream().filter(Change::isLarge).count()));
+    counter = proposal.last().counter();
+    proposedBytes += freshBytes;
+    fresh.clear();
+    freshBytes = 0;
+    listBytes = 0;
+    for (var entry : proposal.toDelta().entries().subList(0, changes.size())) {
+      List<Dot> replaced = new ArrayList<>(entry.replaced());
+      replaced.removeIf(this::isOwn);
+      Latest before = proposed.get(entry.key());
+      if (before != null) {
+        replaced.addAll(before.replaced());
+        replaced.removeIf(dot -> !isStored(entry.key(), dot));
+      }
+      proposed.put(entry.key(), new Latest(replaced, entry.writes(), counter));
+    }
+    return proposal;
+  }
+
+  private boolean isStored(OverlayKey key, Dot dot) {
+    return store.staged().writes(key).stream().anyMatch(write -> write.dot().equals(dot));
+  }
+
+  /** The lowest slots are used again and again, so a member that lags gets few keys. */
+  private List<Integer> freeSlots(long count) {
+    List<Integer> slots = new ArrayList<>();
+    for (int slot = 0; slots.size() < count; slot++) {
+      if (store.staged().get(AtomicEntries.slotKey(slot)) == null) {
+        slots.add(slot);
+      }
+    }
+    return slots;
+  }
+
+  /** The store has the oldest proposal. */
+  void handleApplied(Proposal proposal) {
+    long upTo = proposal.last().counter();
+    for (Change change : proposal.changes()) {
+      proposedBytes -= bytesOf(change);
+      Latest latest = proposed.get(change.key());
+      assert latest != null && latest.upTo() >= upTo : "proposals are applied once, in order";
+      if (latest != null && latest.upTo() == upTo) {
+        proposed.remove(change.key());
+        if (!isChanged(change.key())) {
+          hashes.computeIfPresent(change.key().hashCode(), (hash, n) -> n == 1 ? null : n - 1);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,86 @@
+package dev.starling.core.overlay;
+
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.OverlayKey;
+import dev.starling.core.api.Value;
+import dev.starling.core.message.OverlayMessage.RemainingLife;
+import dev.starling.core.overlay.store.OverlayReplica;
+import dev.starling.core.port.Now;
+import dev.starling.core.port.StateJournal;
+import dev.starling.core.value.SharedEntry;
+import dev.starling.crdt.Delta;
+import dev.starling.crdt.Write;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/** Lets a leader check changes long before they enter the store, and apply them in the end. */
+public final class ProposedWrites {
+  private final OverlayReplica replica;
+  private final Durability durability;
+  private final Synchronizer synchronizer;
+
+  ProposedWrites(OverlayReplica replica, Durability durability, Synchronizer synchronizer) {
+    this.replica = replica;
+    this.durability = durability;
+    this.synchronizer = synchronizer;
+  }
+
+  /**
+   * Checks a value against the limits of the store.
+   *
+   * @param moreBytes by how much it makes the store grow
+   * @param promisedBytes the same for the changes that were checked before, and are not applied
+   * @throws OverlayException if it is not accepted
+   */
+  public void check(
+      Now now, OverlayKey key, Value.Dictionary value, long moreBytes, long promisedBytes) {
+    replica.limits().checkOrdinary(now, Map.of(key, value), replica.staged());
+    replica.limits().checkGrowth(replica.staged().heapBytes() + promisedBytes, moreBytes);
+  }
+
+  /** Returns how much memory members accept beyond their limit. */
+  public long reserveBytes() {
+    return replica.limits().memory().reserveBytes();
+  }
+
+  /** Returns whether the life of a stored write is over, although nobody has removed it yet. */
+  public boolean hasExpired(Now now, Write<OverlayKey, Value.Dictionary> write) {
+    return replica.expiry().isOver(now, write);
+  }
+
+  /** Returns the age of a write that expires; empty if only wall clocks tell. */
+  public OptionalLong ageMillis(Now now, Write<OverlayKey, Value.Dictionary> write) {
+    return replica.expiry().lives(now, List.of(write)).stream()
+        .mapToLong(life -> SharedEntry.ttlMillis(write.value()) - life.millis())
+        .findAny();
+  }
+
+  /**
+   * Applies a confirmed delta, and sends it to all members without a pause. Nobody waits for their
+   * disks, which have the proposal.
+   *
+   * @param ageMillis how much of the lives of its values has passed; empty to ask the wall clocks
+   */
+  public void apply(Now now, Delta<OverlayKey, Value.Dictionary> delta, OptionalLong ageMillis) {
+    List<RemainingLife> lives = new ArrayList<>();
+    for (var entry : delta.entries()) {
+      for (var write : entry.writes()) {
+        long ttlMillis = SharedEntry.ttlMillis(write.value());
+        if (ttlMillis > 0 && ageMillis.isPresent()) {
+          long leftMillis = Math.max(0, ttlMillis - ageMillis.getAsLong());
+          lives.add(new RemainingLife(write.key(), write.stamp(), leftMillis));
+        }
+      }
+    }
+    replica.expiry().handleLives(now, lives);
+    replica.applyConfirmed(now, delta);
+    synchronizer.handleApplied(now, delta.spans().getFirst().replica());
+  }
+
+  /** Calls back when the own disk has all that was applied so far. */
+  public void awaitDisk(Now now, Durability.Callback then) {
+    durability.store(now, new StateJournal.Changes(List.of()), then);
+  }
+}
