@@ -38,7 +38,7 @@ class ProtocolNumberTest {
     bench.connect(B, 1);
 
     SessionMessage.Hello hello = (SessionMessage.Hello) bench.sentTo(B).get(0);
-    assertEquals(2, hello.protocol());
+    assertEquals(3, hello.protocol());
     assertEquals(List.of("overlay", "locks"), hello.features());
   }
 
@@ -53,9 +53,9 @@ class ProtocolNumberTest {
 
   @Test
   void theNextReleaseIsAccepted() {
-    greet(3);
+    greet(4);
 
-    assertEquals(3, bench.core.peers().protocolOf(B));
+    assertEquals(4, bench.core.peers().protocolOf(B));
     assertEquals(List.of(), problemCodes());
   }
 

@@ -1,5 +1,6 @@
 package dev.starling.core.overlay;
 
+import java.util.Optional;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
@@ -62,8 +63,13 @@ public final class ProposedWrites {
    * disks, which have the proposal.
    *
    * @param ageMillis how much of the lives of its values has passed; empty to ask the wall clocks
+   * @param passed see {@link OverlayReplica#applyConfirmed}
    */
-  public void apply(Now now, Delta<OverlayKey, Value.Dictionary> delta, OptionalLong ageMillis) {
+  public void apply(
+      Now now,
+      Delta<OverlayKey, Value.Dictionary> delta,
+      OptionalLong ageMillis,
+      Map<OverlayKey, List<Optional<Value.Dictionary>>> passed) {
     List<RemainingLife> lives = new ArrayList<>();
     for (var entry : delta.entries()) {
       for (var write : entry.writes()) {
@@ -75,7 +81,7 @@ public final class ProposedWrites {
       }
     }
     replica.expiry().handleLives(now, lives);
-    replica.applyConfirmed(now, delta);
+    replica.applyConfirmed(now, delta, passed);
     synchronizer.handleApplied(now, delta.spans().getFirst().replica());
   }
 

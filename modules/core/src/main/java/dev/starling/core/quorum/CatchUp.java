@@ -31,6 +31,7 @@ final class CatchUp {
   private final LongSupplier ids;
   private final Survey survey;
   private final long sinceNanos;
+  private final List<String> voters;
   private long askedNanos;
   private @Nullable SyncViaLeader sync;
 
@@ -51,6 +52,7 @@ final class CatchUp {
       LongSupplier ids,
       boolean quick) {
     this.quick = quick;
+    this.voters = link.mandate.voterNames();
     this.underOlder = link.hasOlderCommander();
     this.link = link;
     this.mandate = link.mandate;
@@ -89,9 +91,13 @@ final class CatchUp {
     return over;
   }
 
-  /** Returns whether the commander has changed to another protocol, so that it must begin again. */
+  /**
+   * Returns whether it must begin again. A spare can answer without a confirmed write, and then get
+   * that write and a seat, so its answer proves nothing among other voters.
+   */
   boolean isOutdated() {
-    return !quick && mandate.commander() != null && underOlder != link.hasOlderCommander();
+    return (proposals == null && !voters.equals(mandate.voterNames()))
+        || (!quick && mandate.commander() != null && underOlder != link.hasOlderCommander());
   }
 
   private boolean hasSurveyed(Now now, boolean again, Completeness own) {

@@ -1,5 +1,6 @@
 package dev.starling.core.quorum;
 
+import java.util.List;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.Survey;
 import dev.starling.core.port.Now;
@@ -15,13 +16,15 @@ public final class Promises {
   private final Mandate mandate;
   private final Copies copies;
   private final DataQuorum quorum;
-  private final Survey survey;
   private final Alarm again = new Alarm();
+  private List<String> voters;
+  private Survey survey;
 
   Promises(Mandate mandate, Copies copies, DataQuorum quorum) {
     this.mandate = mandate;
     this.copies = copies;
     this.quorum = quorum;
+    this.voters = mandate.voterNames();
     this.survey = copies.beginSurvey(false);
   }
 
@@ -29,6 +32,11 @@ public final class Promises {
   public boolean advance(Now now) {
     if (!mandate.hasVoters()) {
       return true;
+    }
+    if (!voters.equals(mandate.voterNames())) {
+      end();
+      voters = mandate.voterNames();
+      survey = copies.beginSurvey(false);
     }
     boolean repeats = again.take(now);
     again.setWithin(now, mandate.leaseNanos() / 2);

@@ -1,5 +1,8 @@
 package dev.starling.server.backup;
 
+import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SharedKind;
@@ -41,6 +44,9 @@ public final class BackupWriter {
 
   /** Longer than the default search of a first node whose partners do not answer. */
   private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+  /** A backup is needed most when a swarm has no leader, so it goes on without one. */
+  private static final Duration LEADER_PATIENCE = Duration.ofSeconds(2);
 
   private static final int WRITES_AT_ONCE = 256;
   private static final int MANY_WRITERS = 10_000;
@@ -88,8 +94,26 @@ public final class BackupWriter {
                   + " BackupWriter.write(swarm, out, true) or \"starling backup --incomplete\"")
               .formatted(swarm.self().name(), lack));
     }
+    awaitAtomicCalls(swarm);
     OverlaySnapshot snapshot = swarm.overlay().snapshot();
     write(swarm.self().name(), snapshot.store(), swarm.overlay().raw().counters(snapshot), out);
+  }
+
+  /**
+   * A confirmed call can still be a proposal here, which no restore applies. After any read at the
+   * leader, this node has all earlier calls.
+   */
+  private static void awaitAtomicCalls(Swarm swarm) {
+    if (swarm.overlay().snapshot().store().get(AtomicEntries.HEAD) != null) {
+      swarm
+          .map("backup", String.class, Value.class)
+          .async(LEADER_PATIENCE)
+          .getLatest("backup")
+          .toCompletableFuture()
+          .completeOnTimeout(Optional.empty(), LEADER_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+          .exceptionally(withoutLeader -> Optional.empty())
+          .join();
+    }
   }
 
   static void write(

@@ -1,5 +1,6 @@
 package dev.starling.core.atomic.leader;
 
+import java.util.Map;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.ProposedWrites;
@@ -71,8 +72,9 @@ final class Adoption {
   VersionVector apply(Now now, ProposedWrites store) {
     VersionVector applied = VersionVector.EMPTY;
     for (Found found : adopted) {
-      store.apply(now, found.proposal().toDelta(), store.ageMillis(now, found.entry()));
-      applied = applied.withAll(found.proposal().toDelta().spans());
+      Delta<OverlayKey, Value.Dictionary> delta = found.proposal().toDelta();
+      store.apply(now, delta, store.ageMillis(now, found.entry()), Map.of());
+      applied = applied.withAll(delta.spans());
     }
     return applied;
   }

@@ -114,8 +114,7 @@ final class Pipeline {
     Proposal proposal = batch.proposal;
     if (proposal != null) {
       assert proposal.previous().upTo() == (last == null ? 0 : last.counter()) : "a gap";
-      parts.proposed().apply(now, proposal.toDelta(), OptionalLong.of(0));
-      unapplied.handleApplied(proposal);
+      unapplied.apply(now, proposal);
       last = proposal.last();
     }
     VersionVector applied = applied();

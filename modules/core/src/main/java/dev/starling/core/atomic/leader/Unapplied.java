@@ -1,5 +1,7 @@
 package dev.starling.core.atomic.leader;
 
+import java.util.OptionalLong;
+import java.util.Optional;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
@@ -41,11 +43,15 @@ final class Unapplied {
 
   private final Replica writer;
   private final StampedWrites store;
-  private final ProposedWrites limits;
+  private final ProposedWrites applier;
   private final Map<OverlayKey, Latest> proposed = new HashMap<>();
 
   /** The changes that are in no proposal yet. Each key keeps its last value. */
   private final Map<OverlayKey, Change> fresh = new LinkedHashMap<>();
+
+  /** The earlier values of keys in each proposal, by the counter before it. */
+  private final Map<Long, Map<OverlayKey, List<Optional<Value.Dictionary>>>> passed =
+      new HashMap<>();
 
   /** How many of all these keys have each hash code, which the store limits. */
   private final Map<Integer, Integer> hashes = new HashMap<>();
@@ -57,11 +63,11 @@ final class Unapplied {
   private long stamp;
 
   /** Begins without changes. All timestamps will be above the given one. */
-  Unapplied(Replica writer, long stamp, StampedWrites store, ProposedWrites limits) {
+  Unapplied(Replica writer, long stamp, StampedWrites store, ProposedWrites applier) {
     this.writer = writer;
     this.stamp = stamp;
     this.store = store;
-    this.limits = limits;
+    this.applier = applier;
   }
 
   long stamp() {
@@ -106,7 +112,7 @@ final class Unapplied {
     }
     return writes(key).stream()
         .max(NEWER)
-        .filter(write -> !limits.hasExpired(now, write))
+        .filter(write -> !applier.hasExpired(now, write))
         .orElse(null);
   }
 
@@ -126,8 +132,15 @@ final class Unapplied {
     if (value != null) {
       Write<OverlayKey, Value.Dictionary> old = present(now, key);
       long moreBytes = bytesOf(key, value) - bytesOf(key, old == null ? null : old.value());
-      limits.check(now, key, value, moreBytes, bytes());
+      applier.check(now, key, value, moreBytes, bytes());
       checkCollisions(key);
+    }
+    Change before = fresh.get(key);
+    if (before != null) {
+      passed
+          .computeIfAbsent(counter, it -> new HashMap<>())
+          .computeIfAbsent(key, it -> new ArrayList<>())
+          .add(Optional.ofNullable(before.value()));
     }
     add(change);
   }
@@ -218,8 +231,10 @@ final class Unapplied {
     return slots;
   }
 
-  /** The store has the oldest proposal. */
-  void handleApplied(Proposal proposal) {
+  /** Applies the oldest proposal. */
+  void apply(Now now, Proposal proposal) {
+    var steps = passed.remove(proposal.previous().upTo());
+    applier.apply(now, proposal.toDelta(), OptionalLong.of(0), steps == null ? Map.of() : steps);
     long upTo = proposal.last().counter();
     for (Change change : proposal.changes()) {
       proposedBytes -= bytesOf(change);

@@ -123,7 +123,12 @@ public final class EngineSwitch implements Engine.Source {
   public boolean needsLeader(Now now, Mandate mandate) {
     return Ballot.isNeeded(now, entries, mandate)
         || expectsLateWrites(null)
-        || (isHeadOpen(now) && needsProtocol2(now, null));
+        || mustClose(now);
+  }
+
+  /** Returns whether a leader has yet to close the head, so that an older one may follow it. */
+  public boolean mustClose(Now now) {
+    return isHeadOpen(now) && needsProtocol2(now, null);
   }
 
   /** Called after each input, also on a node that leads no more. */

@@ -1,5 +1,11 @@
 package dev.starling.core.overlay.store;
 
+import java.util.Optional;
+import java.util.Objects;
+import java.util.Map;
+import java.util.List;
+import java.util.ArrayList;
+import dev.starling.core.port.EventSink;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
@@ -19,6 +25,9 @@ final class ChangeEvents {
   /** Whether a write of the very same object is no change. */
   boolean quiet;
 
+  /** The values that keys had within the delta that a leader applies. Empty ones were removals. */
+  Map<OverlayKey, List<Optional<Value.Dictionary>>> passed = Map.of();
+
   /** The keys whose expiry has been reported ahead of their removal. */
   private final Set<OverlayKey> reportedEnds = new HashSet<>();
 
@@ -35,6 +44,25 @@ final class ChangeEvents {
       boolean ended) {
     boolean hadEnded = ended ? !reportedEnds.add(key) : reportedEnds.remove(key);
     return between(now, key, hadEnded ? null : old, ended ? null : present);
+  }
+
+  /** Emits the change of a map through the values that it has {@link #passed}. */
+  void emitSteps(Now now, OverlayKey key, SwarmEvent.@Nullable SharedChanged net, EventSink to) {
+    SharedKey place = Objects.requireNonNull(SharedKey.of(key));
+    List<@Nullable Value> values = new ArrayList<>();
+    for (Optional<Value.Dictionary> step : passed.getOrDefault(key, List.of())) {
+      values.add(step.map(SharedEntry::of).map(SharedEntry::value).orElse(null));
+    }
+    values.add(net == null ? null : net.after());
+    Value before = net == null ? null : net.before();
+    for (Value after : values) {
+      if (before != null || after != null) {
+        to.emit(
+            new SwarmEvent.SharedChanged(
+                now.epochMillis(), place.kind(), place.collection(), place.key(), before, after));
+      }
+      before = after;
+    }
   }
 
   @SuppressWarnings("ReferenceEquality") // An equal value of another writer is a change.

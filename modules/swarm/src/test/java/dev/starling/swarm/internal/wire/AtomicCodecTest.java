@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import java.util.Collections;
+import dev.starling.core.message.LeaseId;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
@@ -55,7 +57,9 @@ class AtomicCodecTest {
   @Test
   void eachPartTravels() {
     Step wait = new Step(Ask.WAIT, 4, KEY, 0);
-    Step swap = new Step(Ask.SWAP, 2, KEY, 8, 1, ONE, AtomicMessage.REMOVAL);
+    List<LeaseId> leases =
+        List.of(new LeaseId(LeaseId.Kind.SHARD, -4, 9), new LeaseId(LeaseId.Kind.JOB, 7, 0));
+    Step swap = new Step(Ask.SWAP, 2, KEY, 8, 1, ONE, AtomicMessage.REMOVAL, leases);
     OverlayException full = new OverlayException(OverlayException.Reason.FULL, "no room");
     for (Message message :
         List.of(
@@ -67,8 +71,10 @@ class AtomicCodecTest {
                 List.of(
                     new Reply(Result.TURN, 4, KEY, 8, ONE),
                     Reply.refusing(swap, full),
+                    Reply.afterLease(swap),
                     Reply.refusing(wait, full)),
                 VersionVector.EMPTY),
+            new OverlayMessage.Ack(3, true, false, 7),
             new OverlayMessage.StateRequest(3, true))) {
       assertEquals(
           new MessageCodec.Known(message), MessageCodec.decode(MessageCodec.encode(message)));
@@ -79,8 +85,14 @@ class AtomicCodecTest {
   @Test
   void aLeaderIsAskedOnlyForEntriesOfMaps() {
     Step tooLate = new Step(Ask.TRY, 1 + AtomicMessage.MAX_OPEN_WRITES, KEY, 0, 0, null, ONE);
+    LeaseId noShard = new LeaseId(LeaseId.Kind.SHARD, 1, -1);
+    List<LeaseId> many =
+        Collections.nCopies(LeaseId.MAX_OF_A_WRITE + 1, new LeaseId(LeaseId.Kind.LOCK, 1, 0));
     for (Step step :
         List.of(
+            new Step(Ask.TRY, 1, KEY, 0, 0, null, ONE, List.of(noShard)),
+            new Step(Ask.TRY, 1, KEY, 0, 0, null, ONE, many),
+            attempt(AtomicEntries.HEAD, ONE),
             attempt(new OverlayKey(OverlayKind.ANNOTATION, "note"), ONE),
             attempt(new SharedKey(SharedKind.COUNTER, "m", "k").toOverlayKey(), ONE),
             attempt(AtomicEntries.markerOf(KEY), ONE),

@@ -192,7 +192,7 @@ class OverlayCodecTest {
   @Test
   void packedRangesAndDroppedChangesAreDecodedAsTheyWereSent() {
     OverlayMessage.Range range = ((OverlayMessage.Range) MEANING.get("overlay_range")).toPacked();
-    for (Message message : List.of(range, new OverlayMessage.Ack(3, true, true))) {
+    for (Message message : List.of(range, new OverlayMessage.Ack(3, true, true, 0))) {
       assertEquals(
           new MessageCodec.Known(message), MessageCodec.decode(MessageCodec.encode(message)));
     }
