@@ -82,6 +82,28 @@ class StoredAtomicTest {
     }
   }
 
+  /** Each voter has lost its power with a confirmed proposal, before the applied delta. */
+  @Test
+  @Tag("full")
+  void aStoredProposalIsHiddenUntilALeaderAdoptsIt() throws Exception {
+    try (Nodes nodes = new Nodes()) {
+      List<SharedMap<String, String>> maps = new ArrayList<>();
+      for (String name : List.of("a", "b", "c")) {
+        Path directory = StoredBuilds.copy("atomic-2", name, folder);
+        Swarm swarm =
+            nodes
+                .start(name, it -> it.dataDirectory(directory).quorum(Quorum.majorityOf(3)))
+                .swarm();
+        maps.add(swarm.map("tokens", String.class, String.class));
+        assertEquals(Map.of("kept", "applied", "taken", "old"), maps.getLast().entries());
+      }
+      nodes.connectAll();
+
+      Map<String, String> adopted = Map.of("kept", "applied", "taken", "x".repeat(1_200));
+      Nodes.await("the adoption", () -> maps.stream().allMatch(it -> it.entries().equals(adopted)));
+    }
+  }
+
   @Test
   @Tag("slow")
   void aBackupWithAnOpenTermRestoresTheConfirmedValues() throws Exception {

@@ -1,5 +1,25 @@
 package dev.starling.simulator;
 
+import static dev.starling.simulator.scenario.AtomicHistories.ADOPTED_DELTAS_REACH_A_MAJORITY_BEFORE_THE_NEXT_PROPOSAL;
+import static dev.starling.simulator.scenario.AtomicHistories.AN_ACKNOWLEDGEMENT_WITH_A_LATER_TERM_CONFIRMS_NOTHING;
+import static dev.starling.simulator.scenario.AtomicHistories.AN_ADOPTED_VALUE_KEEPS_ITS_AGE;
+import static dev.starling.simulator.scenario.AtomicHistories.A_BALLOT_EXCEEDS_THOSE_OF_A_RESTORE;
+import static dev.starling.simulator.scenario.AtomicHistories.A_CALLER_THAT_WAS_FROZEN_FOR_LONG_FINDS_ITS_RECEIPT;
+import static dev.starling.simulator.scenario.AtomicHistories.A_CLAIM_THAT_LOSES_IS_NEVER_SHOWN;
+import static dev.starling.simulator.scenario.AtomicHistories.A_CONFIRMED_CALL_OUTLASTS_THE_PLAIN_WRITE_THAT_IT_HAS_READ;
+import static dev.starling.simulator.scenario.AtomicHistories.A_GRANT_NAMES_THE_WRITE_OF_THE_LAST_HOLDER;
+import static dev.starling.simulator.scenario.AtomicHistories.A_GRANT_WAITS_FOR_THE_WRITE_OF_THE_LAST_HOLDER;
+import static dev.starling.simulator.scenario.AtomicHistories.A_HOLDER_WAITS_FOR_THE_PROPOSALS_THAT_ITS_SURVEY_FINDS;
+import static dev.starling.simulator.scenario.AtomicHistories.A_HOLDER_WAITS_FOR_WHAT_A_NEW_LEADER_ADOPTS;
+import static dev.starling.simulator.scenario.AtomicHistories.A_PROPOSAL_THAT_A_HEAD_HAS_LEFT_OUT_STAYS_VOID;
+import static dev.starling.simulator.scenario.AtomicHistories.A_SURVEY_COUNTS_ONLY_VOTERS_THAT_HAVE_STORED_THE_TERM;
+import static dev.starling.simulator.scenario.AtomicHistories.NOTHING_IS_APPLIED_BEFORE_THE_HEAD_IS_CONFIRMED;
+import static dev.starling.simulator.scenario.AtomicHistories.THE_LEADER_REFUSES_A_WRITE_UNDER_A_LEASE_THAT_HAS_ENDED;
+import static dev.starling.simulator.scenario.AtomicHistories.THE_NEXT_JOB_READS_A_CALL_THAT_ONLY_ITS_LEADER_HAS_APPLIED;
+import static dev.starling.simulator.scenario.AtomicHistories.WITHOUT_VOTERS_A_CALL_IS_ANSWERED_WHEN_ITS_DELTA_IS_STORED;
+import static dev.starling.simulator.scenario.AtomicHistories.WRONG;
+
+import dev.starling.simulator.scenario.AtomicHistories;
 import dev.starling.simulator.scenario.AtomicScenario;
 import dev.starling.simulator.scenario.AtomicScenario.Trouble;
 import java.util.List;
@@ -8,52 +28,102 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Each switches off one rule of {@code docs/internals/protocols/atomic.md}. As a function, it runs
- * the scenario of a seed, and returns what the callers' own record shows to be wrong, or null.
+ * the scenario of a seed or a scripted history, and returns what the callers' own record shows to
+ * be wrong, or null.
  */
 public enum AtomicBug implements LongFunction<@Nullable String> {
   /** A call misses the plain writes of a majority. */
   CALL_WITHOUT_SURVEY(0, Trouble.CUT, withoutSurveyOfCalls()),
 
-  /** So does a term, with the writes of the last one. */
-  TERM_WITHOUT_SURVEY(
+  /** So does a ballot, with the proposals of the last one. */
+  BALLOT_WITHOUT_SURVEY(
       0,
       Trouble.BACKLOG,
       withoutSurveyOfCalls(),
-      leader("AtomicServer", "own == null && surveys.isComplete(opening)", "own == null")),
+      leader("AtomicServer", "promises.advance(now) && surveys.isComplete(opening)", "true")),
 
-  CONFIRMS_WHEN_DEPOSED(
-      0,
-      Trouble.CUT,
-      new Patch(
-          "atomic/AtomicManager",
-          "leader.token().term() != server.term",
-          "term != 0 && term != server.term"),
-      leader("Batches", "safe != null && commands ?", "safe != null ?"),
-      leader("Batches", "if (leader == null || leader.token().term() != term) {", "if (false) {")),
+  NOTHING_IS_ADOPTED(0, Trouble.CRASH, leader("Adoption", "head.allows(proposal.last())", "false")),
 
-  NO_RESERVATION(
-      7,
-      Trouble.CUT,
+  NO_RECEIPTS(0, Trouble.DEAF, leader("KeyWriter", "own.set(step.id(), true);", "")),
+
+  DECIDES_ON_THE_STORE_ALONE(
+      0, Trouble.CUT, leader("Unapplied", "if (latest != null) { writes", "if (false) { writes")),
+
+  APPLIES_BEFORE_THE_MAJORITY(
+      A_CLAIM_THAT_LOSES_IS_NEVER_SHOWN,
       leader(
-          "EarlierTerms", "terms.stream().mapToLong(TermEntry::reservation).max().orElse(0)", "0"),
+          "Pipeline",
+          "batch.secured = secured;",
+          "batch.secured = secured; } ); if (proposal != null && parts.copies().has(parts.copies()"
+              + ".ownChanges())) { parts.proposed().apply(now, proposal.toDelta(),"
+              + " java.util.OptionalLong.of(0), java.util.Map.of()); } parts.batches().propose(now, needs, (then, o, s) -> {")),
+
+  ACKNOWLEDGEMENT_WITHOUT_TERM(
+      AN_ACKNOWLEDGEMENT_WITH_A_LATER_TERM_CONFIRMS_NOTHING,
+      leader("Batches", "copies.promisedTerm() > term", "false")),
+
+  SURVEY_WITHOUT_PROMISE(
+      A_SURVEY_COUNTS_ONLY_VOTERS_THAT_HAVE_STORED_THE_TERM,
+      new Patch("quorum/Promises", "mandate.hasPromised(node)", "true")),
+
+  CONFIRMS_WITHOUT_PLAIN_WRITE(
+      A_CONFIRMED_CALL_OUTLASTS_THE_PLAIN_WRITE_THAT_IT_HAS_READ,
+      leader("KeyWriter", "writes.forEach(write -> read.add(write.dot()));", "")),
+
+  ADOPTS_WHAT_NO_HEAD_ALLOWS(
+      A_PROPOSAL_THAT_A_HEAD_HAS_LEFT_OUT_STAYS_VOID,
+      leader("Adoption", "head.allows(proposal.last())", "true")),
+
+  APPLIES_BEFORE_THE_HEAD(
+      NOTHING_IS_APPLIED_BEFORE_THE_HEAD_IS_CONFIRMED,
       leader(
-          "KeyWriter",
-          "earlier.isInDoubt() && present.stamp() <= term.first",
-          "earlier.isInDoubt() && !present.dot().replica().equals(term.writer)"),
-      leader("KeyWriter", "term.repeatStamp()", "term.nextStamp(copies.swarmStamp(now))")),
+          "Ballot",
+          "writeHead(now, adoption.last, false,",
+          "adoption.apply(now, parts.proposed()); writeHead(now, adoption.last, false,")),
 
-  READ_IS_NOT_WRITTEN_AGAIN(
-      0,
-      Trouble.CUT,
-      leader("KeyWriter", "earlier.isInDoubt() && present.stamp() <= term.first", "false")),
+  PROPOSES_BEFORE_THE_ADOPTED_ARE_SAFE(
+      ADOPTED_DELTAS_REACH_A_MAJORITY_BEFORE_THE_NEXT_PROPOSAL,
+      leader("Ballot", "if (applied.isEmpty()) {", "if (true) {")),
 
-  NO_MARKERS(0, Trouble.CUT, leader("EarlierTerms", "return epoch > 0", "return false")),
+  HOLDER_DOES_NOT_WAIT(
+      THE_NEXT_JOB_READS_A_CALL_THAT_ONLY_ITS_LEADER_HAS_APPLIED,
+      new Patch("quorum/ProposalWait", "if (head == null) {", "if (true) {")),
 
-  NO_RECEIPTS(0, Trouble.DEAF, leader("KeyWriter", "items.add(caller.receipts.toItem(term));", "")),
+  HOLDER_IGNORES_PROPOSALS(
+      A_HOLDER_WAITS_FOR_THE_PROPOSALS_THAT_ITS_SURVEY_FINDS,
+      new Patch("quorum/ProposalWait", "found.isEmpty() &&", "")),
 
-  /** A write that is sent again fails, while its twin can still count. */
-  FAILS_UNSETTLED(
-      2, Trouble.CUT, leader("KeyWriter", "} else if (hasTwin) {", "} else if (false) {"));
+  HOLDER_IGNORES_NEW_LEADER(
+      A_HOLDER_WAITS_FOR_WHAT_A_NEW_LEADER_ADOPTS,
+      new Patch("quorum/ProposalWait", "&& !awaitsNewLeader()", "")),
+
+  GRANT_DOES_NOT_WAIT(
+      A_GRANT_WAITS_FOR_THE_WRITE_OF_THE_LAST_HOLDER,
+      leader("KeyWriter", "parts.leased().handleDecided(caller.node, step.leases());", "")),
+
+  GRANT_NAMES_NOTHING(
+      A_GRANT_NAMES_THE_WRITE_OF_THE_LAST_HOLDER,
+      new Patch("lock/server/LockServer", "named == null || writes.isEmpty()", "true")),
+
+  LEASE_IS_NOT_CHECKED(
+      THE_LEADER_REFUSES_A_WRITE_UNDER_A_LEASE_THAT_HAS_ENDED,
+      leader("KeyWriter", "!parts.leased().last(now, caller.node, step.leases())", "false")),
+
+  RECEIPTS_GO_WITH_TIME(
+      A_CALLER_THAT_WAS_FROZEN_FOR_LONG_FINDS_ITS_RECEIPT,
+      leader("Ballot", ".skip(MAX_SILENT_RECEIPTS)", "")),
+
+  ADOPTED_VALUE_IS_NEW(
+      AN_ADOPTED_VALUE_KEEPS_ITS_AGE,
+      leader("Adoption", "store.ageMillis(now, found.entry())", "java.util.OptionalLong.of(0)")),
+
+  ANSWERS_EARLY_WITHOUT_VOTERS(
+      WITHOUT_VOTERS_A_CALL_IS_ANSWERED_WHEN_ITS_DELTA_IS_STORED,
+      leader("Pipeline", "if (parts.mandate().hasVoters()) {", "if (true) {")),
+
+  BALLOT_BELOW_A_RESTORE(
+      A_BALLOT_EXCEEDS_THOSE_OF_A_RESTORE,
+      leader("Ballot", "private long latestOfThisNode() {", "private long latestOfThisNode() { if (true) { return 0; }"));
 
   /** It has found the bug last time. The search begins there, which only saves time. */
   final int firstSeed;
@@ -61,11 +131,20 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
   @SuppressWarnings("ImmutableEnumChecker") // An unmodifiable list of records.
   final List<Patch> patches;
 
-  private final Trouble trouble;
+  private final @Nullable Trouble trouble;
+  private final @Nullable AtomicHistories history;
 
   AtomicBug(int firstSeed, Trouble trouble, Patch... patches) {
     this.firstSeed = firstSeed;
     this.trouble = trouble;
+    this.history = null;
+    this.patches = List.of(patches);
+  }
+
+  AtomicBug(AtomicHistories history, Patch... patches) {
+    this.firstSeed = 0;
+    this.trouble = null;
+    this.history = history;
     this.patches = List.of(patches);
   }
 
@@ -80,11 +159,25 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
   @Override
   public @Nullable String apply(long seed) {
     try {
-      new AtomicScenario(seed).run(List.of(trouble));
-      return null;
+      if (history != null) {
+        history.run();
+      } else {
+        new AtomicScenario(seed).run(List.of(trouble));
+      }
     } catch (AssertionError e) {
-      String sign = this == CALL_WITHOUT_SURVEY ? "misses the confirmed put" : "no order explains";
-      return String.valueOf(e.getMessage()).contains(sign) ? e.getMessage() : null;
+      String sign =
+          history != null
+              ? WRONG
+              : this == CALL_WITHOUT_SURVEY ? "misses the confirmed put" : "no order explains";
+      if (String.valueOf(e.getMessage()).contains(sign)) {
+        return e.getMessage();
+      } else if (history != null) {
+        throw e;
+      }
     }
+    if (history != null) {
+      throw new AssertionError(history + " does not notice " + this);
+    }
+    return null;
   }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class AtomicFaultsTest {
   private static final long FIRST = Long.getLong("starling.firstSeed", 1);
   private static final int SEEDS =
-      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 300 : 20);
+      Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 2_000 : 20);
 
   @Test
   void oneOrderExplainsWhatAllCallersWereTold() {
@@ -52,7 +52,7 @@ class AtomicFaultsTest {
       throws Exception {
     try (URLClassLoader patched = Patch.load(bug.patches, directory)) {
       assumeTrue(
-          Boolean.getBoolean("starling.long") || bug == AtomicBug.NO_MARKERS,
+          Boolean.getBoolean("starling.long") || bug == AtomicBug.ACKNOWLEDGEMENT_WITHOUT_TERM,
           "only ./test --long searches for each bug");
       @SuppressWarnings("unchecked")
       LongFunction<@Nullable String> copy =

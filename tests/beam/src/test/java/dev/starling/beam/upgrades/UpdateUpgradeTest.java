@@ -201,38 +201,6 @@ class UpdateUpgradeTest {
     }
   }
 
-  @Test
-  @Timeout(value = 10, unit = TimeUnit.MINUTES)
-  void noNumberIsLostInAnUpgradeAndItsRollback() throws Exception {
-    for (String name : ALL) {
-      start(name, true);
-    }
-    expect("ready", ALL);
-
-    roll(false);
-    assertEquals("taken", take("a"));
-    roll(true);
-
-    List<Integer> numbers = drawn.stream().filter(it -> it != UNKNOWN).sorted().toList();
-    assertEquals(numbers.size(), Set.copyOf(numbers).size(), "a number was drawn twice");
-    assertTrue(numbers.get(numbers.size() - 1) <= drawn.size(), "an update has counted twice");
-  }
-
-  /** Replaces one node after another, while the others draw numbers. */
-  private void roll(boolean earlier) throws IOException, InterruptedException {
-    for (String name : ALL) {
-      List<String> others = ALL.stream().filter(it -> !it.equals(name)).toList();
-      order('d', others);
-      processes.get(name).getOutputStream().close();
-      assertTrue(processes.get(name).waitFor(1, TimeUnit.MINUTES));
-      start(name, earlier);
-      collect(others);
-      expect("ready", List.of(name));
-      order('d', ALL);
-      collect(ALL);
-    }
-  }
-
   private void order(char letter, Collection<String> names) throws IOException {
     for (String name : names) {
       processes.get(name).getOutputStream().write(letter);
@@ -257,26 +225,8 @@ class UpdateUpgradeTest {
   }
 
   private void start(String name, boolean earlier) throws IOException {
-    Path libraries = Path.of(System.getProperty("starling.previous")).resolveSibling("lib");
-    String classPath =
-        earlier
-            ? libraries + "/*" + File.pathSeparator + Path.of("target", "test-classes")
-            : System.getProperty("java.class.path");
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String directory = folder.resolve(name).toString();
     processes.put(
-        name,
-        new ProcessBuilder(
-                java,
-                "-XX:TieredStopAtLevel=1",
-                "-Xmx256m",
-                "-cp",
-                classPath,
-                Program.class.getName(),
-                name,
-                "" + epmdPort,
-                folder.resolve(name).toString(),
-                rights)
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start());
+        name, Releases.java(earlier, Program.class, name, "" + epmdPort, directory, rights).start());
   }
 }

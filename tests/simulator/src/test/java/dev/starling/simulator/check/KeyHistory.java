@@ -1,5 +1,6 @@
 package dev.starling.simulator.check;
 
+import java.util.LinkedHashSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -24,7 +25,7 @@ public final class KeyHistory {
   /** What a call that writes nothing leaves. */
   public static final int SAME = -1;
 
-  /** Reads as absent. Unlike a removal, expiry does not keep a late write from counting. */
+  /** Reads as absent. Unlike a removal, expiry does not keep a late write of protocol 2 from counting. */
   private static final int EXPIRED = -2;
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -49,7 +50,7 @@ public final class KeyHistory {
       needs = from;
       leaves = to;
       if (to > 0) {
-        writtenMillis.put(to, beganMillis);
+        writers.put(to, this);
       }
       return this;
     }
@@ -57,13 +58,20 @@ public final class KeyHistory {
     /** It has succeeded, and has met such a value. */
     public void succeed(IntPredicate met, int left, Object result) {
       changing(met, left);
-      ended = ++ticks;
-      endedMillis = millis.getAsLong();
+      end();
       outcome = String.valueOf(result);
+    }
+
+    private void end() {
+      if (ended == NEVER) {
+        ended = ++ticks;
+        endedMillis = millis.getAsLong();
+      }
     }
 
     /** It has said that it has written nothing. */
     public void fail() {
+      outcome = "failed";
       calls.remove(this);
     }
 
@@ -78,12 +86,19 @@ public final class KeyHistory {
 
   private final LongSupplier millis;
   private final long leastLifeMillis;
+  private final boolean hasLateWrites;
   private final List<Call> calls = new ArrayList<>();
-  private final Map<Integer, Long> writtenMillis = new HashMap<>();
+  private final Map<Integer, Call> writers = new HashMap<>();
+  private final Set<Call> shown = new LinkedHashSet<>();
   private long ticks;
 
-  /** Creates the history of a key whose values live for at least that long. */
-  public KeyHistory(LongSupplier millis, long leastLifeMillis) {
+  /**
+   * Creates the history of a key whose values live for at least that long.
+   *
+   * @param hasLateWrites whether a leader of protocol 2 can leave a write that outlives an expiry
+   */
+  public KeyHistory(LongSupplier millis, long leastLifeMillis, boolean hasLateWrites) {
+    this.hasLateWrites = hasLateWrites;
     this.millis = millis;
     this.leastLifeMillis = leastLifeMillis;
   }
@@ -94,8 +109,20 @@ public final class KeyHistory {
     return call;
   }
 
+  /** A plain reader or a listener has seen a value, so its call must have had its effect by now. */
+  public void handleShown(int value) {
+    Call call = writers.get(value);
+    call.end();
+    shown.add(call);
+  }
+
   /** Returns the calls up to the first that no order explains; null if one explains all. */
   public @Nullable String violation() {
+    for (Call call : shown) {
+      if (!calls.contains(call)) {
+        return "no order explains that a reader has seen " + call;
+      }
+    }
     Set<State> seen = new HashSet<>();
     Deque<State> open = new ArrayDeque<>(List.of(new State(new BitSet(), ABSENT)));
     long furthest = 0;
@@ -147,10 +174,10 @@ public final class KeyHistory {
       boolean mayExpire =
           value > 0
               && leastLifeMillis != NEVER
-              && call.endedMillis - writtenMillis.get(value) >= leastLifeMillis;
+              && call.endedMillis - writers.get(value).beganMillis >= leastLifeMillis;
       for (int met : mayExpire ? List.of(EXPIRED, value) : List.of(value)) {
         if (call.needs.test(Math.max(ABSENT, met))
-            || (unknown && met == EXPIRED && call.leaves > 0)) {
+            || (hasLateWrites && unknown && met == EXPIRED && call.leaves > 0)) {
           (unknown ? (Consumer<State>) next::addFirst : (Consumer<State>) next::addLast)
               .accept(after(state, i, met));
         }

@@ -45,19 +45,36 @@ final class AtomicCallers {
   private int numbers;
   private int open;
 
-  AtomicCallers(VirtualSwarm swarm, SplittableRandom random, boolean rightClocks) {
+  AtomicCallers(VirtualSwarm swarm, SplittableRandom random, boolean rightClocks, boolean upgrades) {
     this.swarm = swarm;
     this.random = random;
     long life = rightClocks ? TTL.toMillis() - 10 : 0;
     for (int key = 0; key < KEYS; key++) {
       histories.add(
           new KeyHistory(
-              () -> swarm.elapsed().toMillis(), key == EXPIRING ? life : Long.MAX_VALUE));
+              () -> swarm.elapsed().toMillis(), key == EXPIRING ? life : Long.MAX_VALUE, upgrades));
     }
   }
 
   SharedMap<Integer, Integer> map(String node) {
     return swarm.node(node).map("m", Integer.class, Integer.class);
+  }
+
+  /** Notes each value that a process shows from now on. */
+  void watch(String node) {
+    var unused =
+        map(node)
+            .watch(change -> {
+              if (change.key() < KEYS && !change.isRemoval()) {
+                histories.get(change.key()).handleShown(change.after());
+              }
+            });
+  }
+
+  void look(String node) {
+    for (int key = 0; key < KEYS; key++) {
+      map(node).get(key).ifPresent(histories.get(key)::handleShown);
+    }
   }
 
   private AsyncMap<Integer, Integer> calls(String node, int key) {
