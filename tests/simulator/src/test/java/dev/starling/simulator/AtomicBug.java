@@ -51,12 +51,16 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
 
   APPLIES_BEFORE_THE_MAJORITY(
       A_CLAIM_THAT_LOSES_IS_NEVER_SHOWN,
+      leader("Pipeline", "unapplied.apply(now, proposal);", ""),
       leader(
           "Pipeline",
-          "batch.secured = secured;",
-          "batch.secured = secured; } ); if (proposal != null && parts.copies().has(parts.copies()"
-              + ".ownChanges())) { parts.proposed().apply(now, proposal.toDelta(),"
-              + " java.util.OptionalLong.of(0), java.util.Map.of()); } parts.batches().propose(now, needs, (then, o, s) -> {")),
+          "end(then, waiting.remove()); } });",
+          """
+          end(then, waiting.remove()); } });
+          parts.proposed().awaitDisk(now, new dev.starling.core.overlay.Durability.Callback() {
+            public void stored(Now then) { if (proposal != null) unapplied.apply(then, proposal); }
+            public void refused(Now then, String why) {}
+          });""")),
 
   ACKNOWLEDGEMENT_WITHOUT_TERM(
       AN_ACKNOWLEDGEMENT_WITH_A_LATER_TERM_CONFIRMS_NOTHING,

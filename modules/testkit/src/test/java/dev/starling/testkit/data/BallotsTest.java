@@ -106,10 +106,10 @@ class BallotsTest extends ThreeVoters {
                   && message instanceof OverlayMessage.Changes changes
                   && !ids.add(changes.delta().entries().size()));
     }
-    IntStream.range(0, 20).forEach(i -> map("b").update("n", old -> i));
+    IntStream.range(0, 60).forEach(i -> map("b").update("n", old -> i));
     swarm.advance(ofSeconds(35));
-    assertEquals(19, read("leaf"));
-    assertTrue(ids.stream().mapToInt(it -> it).sum() <= 12, ids.toString());
+    assertEquals(59, read("leaf"));
+    assertTrue(ids.stream().mapToInt(it -> it).sum() < 30, ids.toString());
   }
 
   @Test

@@ -314,12 +314,12 @@ class MapUpdateTest extends ThreeVoters {
   }
 
   @Test
-  void anUnknownCreationCanAppearAfterARead() {
+  void anUnknownCreationOnAReplacedLeaderNeverAppears() {
     map("a").update("other", MapUpdateTest::plusOne);
     updateAndGetCutOff("a", 100);
     assertEquals(Optional.empty(), map("c").getLatest("n"));
     heal();
-    assertEquals(100, read("c"));
+    swarm.nodes().forEach(node -> assertEquals(0, read(node), node));
   }
 
   @Test
