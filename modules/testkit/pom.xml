@@ -17,7 +17,7 @@
     <test.classes>concurrent</test.classes>
     <test.forks>1</test.forks>
     <!-- These tests compute for long enough to gain from the second compiler. -->
-    <test.jvm>-XX:+UseSerialGC -Xms1g</test.jvm>
+    <test.jvm>-XX:+UseSerialGC -Xms1g ${test.compiler}</test.jvm>
   </properties>
 
   <dependencies>
