@@ -37,7 +37,7 @@ queue_tests() {
   # A simulation can get no processor time for many minutes.
   printf %s "$computing" |
     plan_jobs "$2" -v "options=$3 -Djunit.jupiter.execution.timeout.default=1h" -v size=100000 -v kind=-computing >>$queues/computing
-  printf %s "$others" | plan_jobs "$2" -v "options=$3" -v size=70 -v pages=1 >>$queues/real-time
+  printf %s "$others" | plan_jobs "$2" -v "options=$3" -v pages=1 >>$queues/real-time
 }
 
 # run_queue NAME AT_ONCE PREFIX...
@@ -58,7 +58,7 @@ repetition() {
 run_queues() {
   local queue job
   run_queue computing "$processors" nice -n 19 &
-  run_queue real-time $((${TESTS_AT_ONCE:-2 * processors})) env
+  run_queue real-time $((${TESTS_AT_ONCE:-2 * processors + 1})) env
   wait
 
   : >$failed_jobs
