@@ -7,9 +7,11 @@ import dev.starling.swarm.internal.text.ReadableText;
 import dev.starling.swarm.internal.wire.BundleReader;
 import dev.starling.swarm.internal.wire.BundleWriter;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +100,7 @@ final class VirtualWriter implements LinkWriter {
             @Override
             public void received(Lane lane, ByteBuf message) {
               Codec.Frame frame = written.getOrDefault(lane, new ArrayDeque<>(0)).remove();
-              if (!message.equals(Unpooled.wrappedBuffer(frame.bytes()))) {
+              if (!Arrays.equals(ByteBufUtil.getBytes(message), frame.bytes())) {
                 throw new AssertionError(
                     "a bundle has changed " + ReadableText.of(frame.message()));
               }
