@@ -1,6 +1,6 @@
 # Reads the seconds, path and name of test classes, longest first. Prints jobs, each after its seconds, that run them.
 # A job is one JVM with classes of one module. Each JVM has to warm up, and a long job may leave the cores idle at the end. So unless
-# "size" gives the seconds at which a job is closed, they grow with the root of the total: 2 minutes of 15, and 5 of 90.
+# "size" gives the seconds at which a job is closed, they grow with the total: 2 minutes of 15, and 5 of 90.
 # "kind" becomes part of its name. Pages are changed most often, so with "pages" their tests get jobs of their own, which count as the longest.
 function add(time, module, class,    group, job) {
   sub("/src/test/java/.*", "", module)
@@ -20,7 +20,7 @@ function add(time, module, class,    group, job) {
   lines[NR] = $0
 }
 END {
-  if (!size) size = 4 * sqrt(total)
+  if (!size) size = 90 + total / 25
   for (i = 1; i <= NR; i++) {
     split(lines[i], field, " ")
     add(field[1], field[2], field[3])
