@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 
-/** Waits for a condition for up to a minute, checking it every 5 ms at first, and later less often. */
+/** Waits for a condition for up to a minute, checking it every 5 to 100 ms. */
 public final class Await {
   private static final Duration BOUND = Duration.ofSeconds(60);
   private static final long POLL_NANOS = 5_000_000;
