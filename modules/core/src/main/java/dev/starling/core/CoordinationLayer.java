@@ -121,7 +121,8 @@ final class CoordinationLayer {
             start.incarnation(),
             topology::mandate,
             locks::quorum,
-            new AtomicManager.Locks(locks::floor, locks::isPassingCommand, locks::knowsLeases, locks::lasts),
+            new AtomicManager.Locks(
+                locks::floor, locks::isPassingCommand, locks::knowsLeases, locks::lasts),
             data.overlay,
             network.peers,
             config.health().forgetAfter(),

@@ -60,7 +60,8 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
           parts.proposed().awaitDisk(now, new dev.starling.core.overlay.Durability.Callback() {
             public void stored(Now then) { if (proposal != null) unapplied.apply(then, proposal); }
             public void refused(Now then, String why) {}
-          });""")),
+          });\
+          """)),
 
   ACKNOWLEDGEMENT_WITHOUT_TERM(
       AN_ACKNOWLEDGEMENT_WITH_A_LATER_TERM_CONFIRMS_NOTHING,
@@ -127,7 +128,10 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
 
   BALLOT_BELOW_A_RESTORE(
       A_BALLOT_EXCEEDS_THOSE_OF_A_RESTORE,
-      leader("Ballot", "private long latestOfThisNode() {", "private long latestOfThisNode() { if (true) { return 0; }"));
+      leader(
+          "Ballot",
+          "private long latestOfThisNode() {",
+          "private long latestOfThisNode() { if (true) { return 0; }"));
 
   /** It has found the bug last time. The search begins there, which only saves time. */
   final int firstSeed;

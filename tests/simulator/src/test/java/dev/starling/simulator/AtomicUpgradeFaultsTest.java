@@ -29,7 +29,8 @@ public class AtomicUpgradeFaultsTest {
   private static final int SEEDS =
       Integer.getInteger("starling.seeds", Boolean.getBoolean("starling.long") ? 200 : 2);
 
-  private static final String IS_OLDER = "dev.starling.simulator.AtomicUpgradeFaultsTest.Roll.OLDER.contains(%s)";
+  private static final String IS_OLDER =
+      "dev.starling.simulator.AtomicUpgradeFaultsTest.Roll.OLDER.contains(%s)";
   private static final String SWITCH = "atomic/upgrade/EngineSwitch";
   private static final String SELF_IS_OLDER = IS_OLDER.formatted("store.self().node()");
 
@@ -42,9 +43,13 @@ public class AtomicUpgradeFaultsTest {
           new Patch(
               SWITCH, "return head != null &&", "return !" + SELF_IS_OLDER + " && head != null &&"),
           new Patch(
-              SWITCH, "return (!older.isEmpty()", "return " + SELF_IS_OLDER + " || (!older.isEmpty()"),
+              SWITCH,
+              "return (!older.isEmpty()",
+              "return " + SELF_IS_OLDER + " || (!older.isEmpty()"),
           new Patch(
-              SWITCH, "return !older.contains(node)", "return " + SELF_IS_OLDER + " || !older.contains(node)"),
+              SWITCH,
+              "return !older.contains(node)",
+              "return " + SELF_IS_OLDER + " || !older.contains(node)"),
           new Patch(
               SWITCH,
               "return Ballot.isNeeded(now, entries, mandate)",
@@ -72,7 +77,11 @@ public class AtomicUpgradeFaultsTest {
         new Patch("atomic/leader/Ballot", "&& older.mayFollow(now)) {", "&& false) {"),
         new Patch("topology/VoteRules", "!electorate.locks.mayLead(now, candidate.node)", "false")),
     OLD_ENGINE_UNDER_AN_OPEN_HEAD(
-        0, new Patch(SWITCH, "private boolean isHeadOpen(Now now) {", "private boolean isHeadOpen(Now now) { if (true) { return false; }"));
+        0,
+        new Patch(
+            SWITCH,
+            "private boolean isHeadOpen(Now now) {",
+            "private boolean isHeadOpen(Now now) { if (true) { return false; }"));
 
     final int firstSeed;
 

@@ -1,6 +1,5 @@
 package dev.starling.core.overlay;
 
-import java.util.Optional;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
@@ -14,6 +13,7 @@ import dev.starling.crdt.Write;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Lets a leader check changes long before they enter the store, and apply them in the end. */

@@ -1,6 +1,5 @@
 package dev.starling.core.overlay;
 
-import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
@@ -21,6 +20,7 @@ import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.overlay.peer.OverlayOutput;
 import dev.starling.core.overlay.peer.SyncPeers;
 import dev.starling.core.overlay.store.Expiry;
+import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.overlay.store.StoreLimits;
 import dev.starling.core.overlay.store.WriteGuard;

@@ -1,11 +1,11 @@
 package dev.starling.core.quorum;
 
-import dev.starling.core.message.ProtocolNumber;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Right;
 import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Request;
+import dev.starling.core.message.ProtocolNumber;
 import dev.starling.core.message.Stamps;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.PeerView;

@@ -63,7 +63,8 @@ final class DataQuorum {
     boolean self = copies.isKeptHere(writes);
     // Without voters, this node alone is a quorum. Another copy can stand in for its failed disk.
     return isQuorum(self || (!mandate.hasVoters() && connected().stream().anyMatch(has)), has)
-        && (isMajority(now, self, has) || (isAllHeard(self ? has.or(this::isExcused) : has) && isKnownToGrantor(has)));
+        && (isMajority(now, self, has)
+            || (isAllHeard(self ? has.or(this::isExcused) : has) && isKnownToGrantor(has)));
   }
 
   /** Without voters, one node goes on without the others, and so also without their disks. */

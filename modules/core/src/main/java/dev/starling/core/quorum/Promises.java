@@ -1,11 +1,11 @@
 package dev.starling.core.quorum;
 
-import java.util.List;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.Survey;
 import dev.starling.core.port.Now;
 import dev.starling.core.time.Alarm;
 import dev.starling.core.topology.Mandate;
+import java.util.List;
 
 /**
  * The first phase of Paxos: a survey that asks a voter only after it has stored the term of this

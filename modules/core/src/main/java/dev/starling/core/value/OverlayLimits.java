@@ -2,9 +2,9 @@ package dev.starling.core.value;
 
 import static dev.starling.core.value.Values.VALUES;
 
-import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayException.Reason;
+import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.mapping.Texts;
 import dev.starling.core.mapping.ValueAccess;

@@ -1,12 +1,10 @@
 package dev.starling.server.backup;
 
-import java.util.concurrent.TimeUnit;
-import java.util.Optional;
-import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
+import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.CausalStore;
@@ -28,8 +26,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import tools.jackson.core.JsonGenerator;

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.concurrent.CompletionStage;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Role;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.OverlayMessage;
@@ -21,6 +21,7 @@ import dev.starling.core.overlay.store.Head;
 import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.crdt.VersionVector;
 import dev.starling.swarm.SharedMap;
+import dev.starling.swarm.SwarmBuilder;
 import dev.starling.testkit.VirtualSwarm;
 import dev.starling.testkit.support.ThreeVoters;
 import dev.starling.testkit.world.CoreInput;
@@ -30,10 +31,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
-import dev.starling.swarm.SwarmBuilder;
-import dev.starling.core.api.Role;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -123,8 +123,11 @@ class BallotsTest extends ThreeVoters {
         .requireProcess("a")
         .lose((to, message) ->
             message instanceof OverlayMessage.Changes changes
-                && changes.delta().spans().stream().anyMatch(it -> LeaderWriters.includes(it.replica())));
-    values.forEach(swarm.node("a").map("v", String.class, Value.class).expireAfterWrite(ofMinutes(9))::putIfAbsent);
+                && changes.delta().spans().stream()
+                    .anyMatch(it -> LeaderWriters.includes(it.replica())));
+    values.forEach(
+        swarm.node("a").map("v", String.class, Value.class).expireAfterWrite(ofMinutes(9))
+            ::putIfAbsent);
     swarm.kill("a");
     assertEquals(Map.of(), swarm.node("c").map("v", String.class, Value.class).entries());
     swarm.advance(ofSeconds(15));
@@ -140,7 +143,9 @@ class BallotsTest extends ThreeVoters {
     }
     swarm.nodes().forEach(node -> swarm.link(node).roundTrip(ofMillis(20)));
     List<CompletableFuture<Optional<Integer>>> claims =
-        keys.stream().map(key -> map("b").async().putIfAbsent(key, 1).toCompletableFuture()).toList();
+        keys.stream()
+            .map(key -> map("b").async().putIfAbsent(key, 1).toCompletableFuture())
+            .toList();
     swarm.advance(ofSeconds(2));
     long confirmed = claims.stream().filter(it -> it.state() == Future.State.SUCCESS).count();
     assertTrue(claims.getLast().exceptionNow() instanceof OverlayException);
@@ -179,7 +184,14 @@ class BallotsTest extends ThreeVoters {
       assertEquals(before + 1, map("b").update("n", old -> old.orElseThrow() + 1));
     }
     swarm.advance(ofSeconds(2));
-    assertFalse(worldOf(swarm).requireProcess("c").core().overlay().stamped().atomicEntries().hasProposals());
+    assertFalse(
+        worldOf(swarm)
+            .requireProcess("c")
+            .core()
+            .overlay()
+            .stamped()
+            .atomicEntries()
+            .hasProposals());
   }
 
   private void plant(OverlayKey key, Value.Dictionary value) {
@@ -188,7 +200,9 @@ class BallotsTest extends ThreeVoters {
         .input(
             CoreInput.of(CoreInput.Kind.WRITE, "c"),
             (core, now) ->
-                core.overlay().stamped().write(now, new Item(key, 1, value, 0, null), false, WriteCallback.IGNORED));
+                core.overlay()
+                    .stamped()
+                    .write(now, new Item(key, 1, value, 0, null), false, WriteCallback.IGNORED));
   }
 
   @ParameterizedTest
@@ -226,7 +240,13 @@ class BallotsTest extends ThreeVoters {
       await(swarm.node("b").topology().promote(leader().equals("a") ? "c" : "a", Role.COMMANDER));
       assertTrue(
           swarm.advanceUntil(
-              () -> swarm.node("b").topology().commander().filter(it -> it.token().term() > term).isPresent(),
+              () ->
+                  swarm
+                      .node("b")
+                      .topology()
+                      .commander()
+                      .filter(it -> it.token().term() > term)
+                      .isPresent(),
               ofSeconds(10)));
       assertEquals(i, map("b").update("n", old -> old.orElse(0) + 1));
     }

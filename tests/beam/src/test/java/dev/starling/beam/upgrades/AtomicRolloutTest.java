@@ -3,16 +3,14 @@ package dev.starling.beam.upgrades;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.concurrent.locks.LockSupport;
+import dev.starling.beam.support.Await;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.Quorum;
+import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
-import dev.starling.beam.support.Await;
-import dev.starling.erldist.support.Ports;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -28,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -216,7 +215,8 @@ class AtomicRolloutTest {
       }
     });
     int unknown = open.values().stream().mapToInt(it -> it).sum();
-    System.out.printf("rollout: %d updates, %d other wins, %d open%n", numbers.size(), won.size(), unknown);
+    System.out.printf(
+        "rollout: %d updates, %d other wins, %d open%n", numbers.size(), won.size(), unknown);
   }
 
   /** Waits for further confirmed updates of a node, and returns the leader that it then knows. */
@@ -230,7 +230,10 @@ class AtomicRolloutTest {
         () -> {
           news.clear();
           linesOf(record).skip(before).forEach(news::add);
-          return news.stream().filter(it -> it.outcome().equals("won") && it.key().equals("n")).count() >= 5;
+          return news.stream()
+                  .filter(it -> it.outcome().equals("won") && it.key().equals("n"))
+                  .count()
+              >= 5;
         });
     return news.reversed().stream()
         .filter(it -> it.outcome().equals("leader") && ALL.contains(it.value()))
@@ -258,7 +261,12 @@ class AtomicRolloutTest {
     recordOf.put(name, record);
     processes.put(
         name,
-        Releases.java(earlier.contains(name), Program.class, name, "" + epmdPort, folder.resolve(name).toString())
+        Releases.java(
+                earlier.contains(name),
+                Program.class,
+                name,
+                "" + epmdPort,
+                folder.resolve(name).toString())
             .redirectOutput(record.toFile())
             .start());
   }

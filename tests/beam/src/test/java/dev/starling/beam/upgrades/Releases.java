@@ -18,7 +18,8 @@ final class Releases {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     List<String> command =
         new ArrayList<>(
-            List.of(java, "-XX:TieredStopAtLevel=1", "-Xmx256m", "-cp", classPath, program.getName()));
+            List.of(
+                java, "-XX:TieredStopAtLevel=1", "-Xmx256m", "-cp", classPath, program.getName()));
     command.addAll(List.of(arguments));
     return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
   }

@@ -12,7 +12,6 @@ import dev.starling.core.api.Role;
 import dev.starling.erldist.support.Ports;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -21,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +29,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -227,6 +224,7 @@ class UpdateUpgradeTest {
   private void start(String name, boolean earlier) throws IOException {
     String directory = folder.resolve(name).toString();
     processes.put(
-        name, Releases.java(earlier, Program.class, name, "" + epmdPort, directory, rights).start());
+        name,
+        Releases.java(earlier, Program.class, name, "" + epmdPort, directory, rights).start());
   }
 }

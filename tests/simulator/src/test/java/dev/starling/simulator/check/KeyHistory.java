@@ -1,12 +1,12 @@
 package dev.starling.simulator.check;
 
-import java.util.LinkedHashSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,7 +25,10 @@ public final class KeyHistory {
   /** What a call that writes nothing leaves. */
   public static final int SAME = -1;
 
-  /** Reads as absent. Unlike a removal, expiry does not keep a late write of protocol 2 from counting. */
+  /**
+   * Reads as absent. Unlike a removal, expiry does not keep a late write of protocol 2 from
+   * counting.
+   */
   private static final int EXPIRED = -2;
 
   private static final long NEVER = Long.MAX_VALUE;

@@ -45,7 +45,8 @@ final class AtomicCallers {
   private int numbers;
   private int open;
 
-  AtomicCallers(VirtualSwarm swarm, SplittableRandom random, boolean rightClocks, boolean upgrades) {
+  AtomicCallers(
+      VirtualSwarm swarm, SplittableRandom random, boolean rightClocks, boolean upgrades) {
     this.swarm = swarm;
     this.random = random;
     long life = rightClocks ? TTL.toMillis() - 10 : 0;

@@ -5,20 +5,17 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.message.AtomicMessage;
 import dev.starling.core.message.LockMessage;
-import dev.starling.core.message.TopologyMessage;
-import dev.starling.core.message.VoteMessage;
 import dev.starling.swarm.Lease;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -233,7 +230,9 @@ public enum AtomicHistories {
     }
   },
 
-  /** The holder's machine is frozen, so it still believes in its lease when it repeats the write. */
+  /**
+   * The holder's machine is frozen, so it still believes in its lease when it repeats the write.
+   */
   THE_LEADER_REFUSES_A_WRITE_UNDER_A_LEASE_THAT_HAS_ENDED {
     @Override
     void play(ScriptedSwarm swarm) {
@@ -242,7 +241,8 @@ public enum AtomicHistories {
       Lease lease = swarm.await(swarm.lock("c").acquireAsync(ofSeconds(5)));
       swarm.lose("a", (to, message) -> to.equals("c") && message instanceof LockMessage);
       swarm.lose("c", message -> message instanceof AtomicMessage);
-      var late = swarm.map("c").guardedBy(lease).async().replace(KEY, 100, 70).toCompletableFuture();
+      var late =
+          swarm.map("c").guardedBy(lease).async().replace(KEY, 100, 70).toCompletableFuture();
       swarm.advance(ofMillis(50));
       swarm.freeze("c", () -> swarm.await(swarm.lock("b").acquireAsync(ofSeconds(30))));
       swarm.lose("c", message -> false);

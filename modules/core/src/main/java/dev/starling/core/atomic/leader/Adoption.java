@@ -1,6 +1,5 @@
 package dev.starling.core.atomic.leader;
 
-import java.util.Map;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.ProposedWrites;
@@ -16,6 +15,7 @@ import dev.starling.crdt.Write;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -138,7 +138,11 @@ public final class Ballot implements Engine {
 
   /** A restore can bring later ballots of this name, beside which this one would retire. */
   private long latestOfThisNode() {
-    return store.staged().vector().latestIncarnation(LeaderWriters.nameOf(process.node())).orElse(0);
+    return store
+        .staged()
+        .vector()
+        .latestIncarnation(LeaderWriters.nameOf(process.node()))
+        .orElse(0);
   }
 
   private void writeHead(

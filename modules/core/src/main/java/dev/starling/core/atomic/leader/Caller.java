@@ -1,12 +1,12 @@
 package dev.starling.core.atomic.leader;
 
-import dev.starling.core.message.AtomicMessage.Result;
-import dev.starling.core.message.AtomicMessage.Ask;
-import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.message.AtomicMessage;
+import dev.starling.core.message.AtomicMessage.Ask;
 import dev.starling.core.message.AtomicMessage.Reply;
+import dev.starling.core.message.AtomicMessage.Result;
 import dev.starling.core.message.AtomicMessage.Step;
+import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.crdt.VersionVector;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

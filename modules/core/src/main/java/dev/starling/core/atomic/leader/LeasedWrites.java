@@ -1,12 +1,12 @@
 package dev.starling.core.atomic.leader;
 
-import java.util.function.BooleanSupplier;
 import dev.starling.core.message.LeaseId;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.VersionVector;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -6,7 +6,6 @@ import dev.starling.crdt.Dot;
 import dev.starling.crdt.VersionVector;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,8 +129,7 @@ final class Pipeline {
             applied,
             (then, outcome, written) -> {
               failed |= outcome != Outcome.CONFIRMED;
-              batch.waiter.ended(
-                  then, failed ? Outcome.UNKNOWN : outcome, batch.secured, applied);
+              batch.waiter.ended(then, failed ? Outcome.UNKNOWN : outcome, batch.secured, applied);
             });
   }
 }

@@ -1,11 +1,11 @@
 package dev.starling.core.atomic.leader;
 
-import dev.starling.core.port.Now;
-import dev.starling.core.overlay.Copies;
 import dev.starling.core.message.AtomicMessage;
 import dev.starling.core.message.AtomicMessage.Reply;
 import dev.starling.core.message.AtomicMessage.Result;
 import dev.starling.core.message.AtomicMessage.Step;
+import dev.starling.core.overlay.Copies;
+import dev.starling.core.port.Now;
 import dev.starling.crdt.VersionVector;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,5 @@
 package dev.starling.core.atomic.leader;
 
-import dev.starling.crdt.Write;
-import dev.starling.core.value.SharedEntry;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.AtomicMessage;
@@ -10,6 +8,8 @@ import dev.starling.core.message.AtomicMessage.Result;
 import dev.starling.core.message.AtomicMessage.Step;
 import dev.starling.core.port.Now;
 import dev.starling.core.time.Alarm;
+import dev.starling.core.value.SharedEntry;
+import dev.starling.crdt.Write;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;

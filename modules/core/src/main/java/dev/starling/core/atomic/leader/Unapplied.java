@@ -1,7 +1,5 @@
 package dev.starling.core.atomic.leader;
 
-import java.util.OptionalLong;
-import java.util.Optional;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
@@ -21,6 +19,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** The changes that a ballot has decided and not applied. It decides on the store plus these. */

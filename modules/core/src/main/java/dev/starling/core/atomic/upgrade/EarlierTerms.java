@@ -1,9 +1,9 @@
 package dev.starling.core.atomic.upgrade;
 
-import dev.starling.core.atomic.leader.Batches;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.atomic.leader.Batches;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.StampedWrites;

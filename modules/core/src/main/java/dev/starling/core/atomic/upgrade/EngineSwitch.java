@@ -79,8 +79,7 @@ public final class EngineSwitch implements Engine.Source {
    * be the only one here that has this head, so its data must have arrived.
    */
   public boolean mayLead(Now now, String node) {
-    return !older.contains(node)
-        || (!isHeadOpen(now) && older.stream().allMatch(this::hasDataOf));
+    return !older.contains(node) || (!isHeadOpen(now) && older.stream().allMatch(this::hasDataOf));
   }
 
   private boolean hasDataOf(String node) {
@@ -121,9 +120,7 @@ public final class EngineSwitch implements Engine.Source {
 
   @Override
   public boolean needsLeader(Now now, Mandate mandate) {
-    return Ballot.isNeeded(now, entries, mandate)
-        || expectsLateWrites(null)
-        || mustClose(now);
+    return Ballot.isNeeded(now, entries, mandate) || expectsLateWrites(null) || mustClose(now);
   }
 
   /** Returns whether a leader has yet to close the head, so that an older one may follow it. */

@@ -1,8 +1,8 @@
 package dev.starling.core.lock.client;
 
-import dev.starling.core.message.LeaseId;
 import dev.starling.core.api.Token;
 import dev.starling.core.lock.data.GrantData;
+import dev.starling.core.message.LeaseId;
 import dev.starling.core.message.ShardSet;
 import dev.starling.core.overlay.store.Allowance;
 import dev.starling.core.overlay.store.WriteGuard;
@@ -197,7 +197,8 @@ public final class ShardClaim {
         String what = "shard " + shard + " of \"" + name + "\"";
         LeaseId lease = new LeaseId(LeaseId.Kind.SHARD, id, shard);
         WriteGuard writeGuard =
-            data.beginWriteGuard(now, what, lease, stamps, then -> stampsOf(then, shard), overtaken);
+            data.beginWriteGuard(
+                now, what, lease, stamps, then -> stampsOf(then, shard), overtaken);
         if (writeGuard != null) {
           writeGuards.put(shard, writeGuard);
         }

@@ -1,7 +1,7 @@
 package dev.starling.core.lock.data;
 
-import dev.starling.core.message.LeaseId;
 import dev.starling.core.lock.table.LockProblems;
+import dev.starling.core.message.LeaseId;
 import dev.starling.core.overlay.Copies;
 import dev.starling.core.overlay.store.Allowance;
 import dev.starling.core.overlay.store.WriteGuard;

@@ -2,10 +2,6 @@ package dev.starling.core.lock.server;
 
 import static dev.starling.core.lock.table.LockTable.NANOS_PER_MILLI;
 
-import java.util.function.Function;
-import java.util.Map;
-import dev.starling.crdt.VersionVector;
-import dev.starling.core.message.NamedWrites;
 import dev.starling.core.api.Token;
 import dev.starling.core.lock.data.JobStamps;
 import dev.starling.core.lock.data.LeaseStamps;
@@ -20,14 +16,18 @@ import dev.starling.core.message.LockMessage.Action;
 import dev.starling.core.message.LockMessage.Answer;
 import dev.starling.core.message.LockMessage.Request;
 import dev.starling.core.message.LockMessage.Result;
+import dev.starling.core.message.NamedWrites;
 import dev.starling.core.message.ShardSet;
 import dev.starling.core.message.Stamps;
 import dev.starling.core.port.Now;
 import dev.starling.core.time.Alarm;
+import dev.starling.crdt.VersionVector;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -134,7 +134,8 @@ public final class LockServer {
   }
 
   private void receive(String from, long term, LockMessage request) {
-    if (term == replication.term && received.size() + decided.size() + grants.size() < MAX_PENDING) {
+    if (term == replication.term
+        && received.size() + decided.size() + grants.size() < MAX_PENDING) {
       received.add(new Received(from, request));
     }
   }

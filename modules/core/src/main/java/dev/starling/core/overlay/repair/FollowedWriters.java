@@ -1,12 +1,12 @@
 package dev.starling.core.overlay.repair;
 
-import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.catchup.SnapshotTransfer;
 import dev.starling.core.overlay.peer.OverlayMembers;
 import dev.starling.core.overlay.peer.OverlayOutput;
 import dev.starling.core.overlay.peer.SyncPeer;
 import dev.starling.core.overlay.sending.Fanout;
+import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Delta;

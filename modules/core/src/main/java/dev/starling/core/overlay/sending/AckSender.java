@@ -1,6 +1,5 @@
 package dev.starling.core.overlay.sending;
 
-import java.util.function.ToLongFunction;
 import dev.starling.core.message.OverlayMessage;
 import dev.starling.core.overlay.peer.OverlayOutput;
 import dev.starling.core.overlay.peer.SyncPeer;
@@ -13,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**

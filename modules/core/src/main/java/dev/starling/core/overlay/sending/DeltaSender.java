@@ -1,6 +1,5 @@
 package dev.starling.core.overlay.sending;
 
-import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.OverlayMessage;
@@ -9,6 +8,7 @@ import dev.starling.core.overlay.peer.SyncPeer;
 import dev.starling.core.overlay.peer.SyncPeers;
 import dev.starling.core.overlay.peer.Vectors;
 import dev.starling.core.overlay.store.DeltaLog;
+import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Delta;

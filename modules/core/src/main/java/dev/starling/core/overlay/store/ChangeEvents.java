@@ -1,19 +1,19 @@
 package dev.starling.core.overlay.store;
 
-import java.util.Optional;
-import java.util.Objects;
-import java.util.Map;
-import java.util.List;
-import java.util.ArrayList;
-import dev.starling.core.port.EventSink;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Value;
+import dev.starling.core.port.EventSink;
 import dev.starling.core.port.Now;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.Write;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package dev.starling.core.overlay.store;
 
-import dev.starling.core.message.LeaseId;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
+import dev.starling.core.message.LeaseId;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Write;
 import java.util.HashMap;

@@ -92,7 +92,8 @@ class DurableAnswersTest implements OverlayOutput, StateJournal {
 
       assertEquals(List.of(), answersAfterStoring(awaited - 1));
       assertEquals(
-          List.of(new Ack(first, true), new Ack(first + 1, true), new Ack(first + 2, true, true, 0)),
+          List.of(
+              new Ack(first, true), new Ack(first + 1, true), new Ack(first + 2, true, true, 0)),
           answersAfterStoring(awaited));
     }
   }

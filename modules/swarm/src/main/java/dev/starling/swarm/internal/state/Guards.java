@@ -1,8 +1,7 @@
 package dev.starling.swarm.internal.state;
 
-import java.util.stream.Stream;
-import dev.starling.core.message.LeaseId;
 import dev.starling.core.api.OverlayKey;
+import dev.starling.core.message.LeaseId;
 import dev.starling.core.overlay.store.GuardGroup;
 import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.port.Now;
@@ -15,6 +14,7 @@ import dev.starling.swarm.internal.loop.SharedIndex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,5 @@
 package dev.starling.swarm.internal.wire;
 
-import dev.starling.core.message.LeaseId;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Value;
@@ -9,6 +8,7 @@ import dev.starling.core.message.AtomicMessage.Ask;
 import dev.starling.core.message.AtomicMessage.Reply;
 import dev.starling.core.message.AtomicMessage.Result;
 import dev.starling.core.message.AtomicMessage.Step;
+import dev.starling.core.message.LeaseId;
 import dev.starling.core.value.OverlayLimits;
 import dev.starling.crdt.Replica;
 import dev.starling.crdt.VersionVector;

@@ -125,7 +125,7 @@ final class OverlayCodec {
                       in.integer("seq"),
                       in.bool("go_on"),
                       in.get("dropped") != null && in.bool("dropped"),
- in.get("term") == null ? 0 : in.integer("term"))),
+                      in.get("term") == null ? 0 : in.integer("term"))),
           MessageType.of(
               OverlayMessage.Nack.class,
               "overlay_nack",
