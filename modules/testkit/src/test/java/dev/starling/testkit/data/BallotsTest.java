@@ -58,7 +58,7 @@ class BallotsTest extends ThreeVoters {
     swarm.nodes().forEach(node -> swarm.link(node).roundTrip(ofMillis(10)));
     for (int i = 1; i <= 40; i++) {
       assertEquals(i, map("b").update("n", old -> old.orElse(0) + 1));
-      swarm.advance(ofMillis(1));
+      swarm.advance(ofMillis(3)); // The jitter of the links.
       assertEquals(i, read("c"));
     }
   }
