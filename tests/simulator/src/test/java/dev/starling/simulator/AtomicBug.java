@@ -42,9 +42,9 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
       withoutSurveyOfCalls(),
       leader("AtomicServer", "promises.advance(now) && surveys.isComplete(opening)", "true")),
 
-  NOTHING_IS_ADOPTED(0, Trouble.CRASH, leader("Adoption", "head.allows(proposal.last())", "false")),
+  NOTHING_IS_ADOPTED(A_CONFIRMED_CALL_OUTLASTS_THE_PLAIN_WRITE_THAT_IT_HAS_READ, leader("Adoption", "head.allows(proposal.last())", "false")),
 
-  NO_RECEIPTS(0, Trouble.DEAF, leader("KeyWriter", "own.set(step.id(), true);", "")),
+  NO_RECEIPTS(A_CALLER_THAT_WAS_FROZEN_FOR_LONG_FINDS_ITS_RECEIPT, leader("KeyWriter", "own.set(step.id(), true);", "")),
 
   DECIDES_ON_THE_STORE_ALONE(
       0, Trouble.CUT, leader("Unapplied", "if (latest != null) { writes", "if (false) { writes")),

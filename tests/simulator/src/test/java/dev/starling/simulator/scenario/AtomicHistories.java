@@ -42,20 +42,24 @@ public enum AtomicHistories {
     }
   },
 
+  /** The proposal is late, and so is all else from which a could learn of its successor. */
   AN_ACKNOWLEDGEMENT_WITH_A_LATER_TERM_CONFIRMS_NOTHING {
     @Override
     void play(ScriptedSwarm swarm) {
       swarm.start(3);
-      swarm.lose("a", ScriptedSwarm::carriesData);
+      for (String node : List.of("b", "c")) {
+        swarm.lose(node, (to, message) -> to.equals("a") && ScriptedSwarm.tellsOfLeader(message));
+      }
+      swarm.lose("a", (to, message) -> {
+        if (ScriptedSwarm.carriesData(message)) {
+          swarm.nodes.cutOneWay("a", to);
+        }
+        return false;
+      });
       var first = swarm.claim("a", 1);
-      swarm.isolate("a");
-      swarm.freeze(
-          "a",
-          () -> {
-            assertEquals(Optional.empty(), swarm.map("b").putIfAbsent(KEY, 2));
-            swarm.restartBeside("a", swarm.leaderOf("b").equals("b") ? "c" : "b");
-          });
+      swarm.freeze("a", () -> assertEquals(Optional.empty(), swarm.map("b").putIfAbsent(KEY, 2)));
       swarm.lose("a", message -> false);
+      swarm.nodes.healAll();
       swarm.advance(ofSeconds(4));
       swarm.recover();
       assertNotEquals(Optional.of(Optional.empty()), ScriptedSwarm.resultOf(first), WRONG);
@@ -129,7 +133,7 @@ public enum AtomicHistories {
       swarm.start(3);
       swarm.lose("a", ScriptedSwarm::carriesData);
       swarm.claim("a", 1);
-      swarm.advance(ofSeconds(70));
+      swarm.advance(ofSeconds(130));
       Optional<Integer> shown = swarm.map("a").get(KEY);
       swarm.nodes.kill("a");
       assertEquals(swarm.map("b").getLatest(KEY), shown, WRONG);
@@ -276,8 +280,9 @@ public enum AtomicHistories {
     void play(ScriptedSwarm swarm) {
       swarm.start(3);
       swarm.lose("a", ScriptedSwarm::carriesAppliedDelta);
-      swarm.map("a").expireAfterWrite(ofSeconds(30)).putIfAbsent(KEY, 1);
+      var first = swarm.map("a").expireAfterWrite(ofSeconds(30)).async().putIfAbsent(KEY, 1);
       swarm.map("a").expireAfterWrite(ofMinutes(5)).putIfAbsent("longer", 1);
+      swarm.await(first);
       swarm.nodes.cutPower("a");
       swarm.isolate("b");
       swarm.advance(ofSeconds(40));
@@ -307,9 +312,8 @@ public enum AtomicHistories {
     @Override
     void play(ScriptedSwarm swarm) {
       ScriptedSwarm earlier = new ScriptedSwarm();
+      earlier.advance(ofDays(30));
       earlier.start(3);
-      earlier.running().forEach(node -> earlier.nodes.stepClock(node, ofDays(30)));
-      earlier.advance(ofSeconds(5));
       earlier.map("a").putIfAbsent(KEY, 1);
       OverlaySnapshot backup = earlier.nodes.node("a").overlay().snapshot();
       earlier.end();

@@ -6,6 +6,8 @@ import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.core.message.LockMessage;
+import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Quorum;
 import dev.starling.core.message.Message;
@@ -134,7 +136,18 @@ final class ScriptedSwarm {
   }
 
   static boolean carriesData(Message message) {
-    return message instanceof OverlayMessage.Changes || message instanceof OverlayMessage.Offer;
+    return message instanceof OverlayMessage.Changes
+        || message instanceof OverlayMessage.Offer
+        || message instanceof OverlayMessage.Range
+        || message instanceof OverlayMessage.News
+        || (message instanceof OverlayMessage.Abridged abridged && carriesData(abridged.message()));
+  }
+
+  static boolean tellsOfLeader(Message message) {
+    return message instanceof TopologyMessage
+        || message instanceof VoteMessage
+        || message instanceof LockMessage
+        || carriesData(message);
   }
 
   static boolean carriesAppliedDelta(Message message) {
