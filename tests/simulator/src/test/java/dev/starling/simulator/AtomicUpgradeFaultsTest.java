@@ -2,6 +2,7 @@ package dev.starling.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.starling.simulator.scenario.RollbackHistory;
 import dev.starling.simulator.scenario.AtomicScenario;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Upgrades and rolls back in virtual time, with many moments for a kill. A node of protocol 2 is
- * one that says so, and knows no head. {@code UpdateUpgradeTest} has the real release.
+ * one that says so, and knows no head. {@code AtomicRolloutTest} has the real release.
  */
 @Tag("full")
 public class AtomicUpgradeFaultsTest {
@@ -56,7 +57,7 @@ public class AtomicUpgradeFaultsTest {
               "return (!" + SELF_IS_OLDER + " && Ballot.isNeeded(now, entries, mandate))"));
 
   /** Runs in the patched copy, and returns the violation of a seed, or null. */
-  public static final class Roll implements LongFunction<@Nullable String> {
+  public static final class Roll implements LongFunction<@Nullable String>, Runnable {
     public static final Set<String> OLDER = new HashSet<>();
 
     @Override
@@ -67,6 +68,11 @@ public class AtomicUpgradeFaultsTest {
       } catch (AssertionError e) {
         return "-Dstarling.firstSeed=" + seed + ": " + e;
       }
+    }
+
+    @Override
+    public void run() {
+      RollbackHistory.run(OLDER);
     }
   }
 
@@ -104,6 +110,13 @@ public class AtomicUpgradeFaultsTest {
       LongStream.range(FIRST, FIRST + SEEDS)
           .forEach(seed -> Stream.ofNullable(roll.apply(seed)).forEach(failures::add));
       assertEquals("", String.join("\n", failures));
+    }
+  }
+
+  @Test
+  void aFollowerLeavesOnlyWhenTheHeadIsClosed() throws Exception {
+    try (URLClassLoader patched = Patch.load(OLDER_NODES, directory)) {
+      ((Runnable) rollOf(patched)).run();
     }
   }
 

@@ -120,12 +120,12 @@ public final class EngineSwitch implements Engine.Source {
 
   @Override
   public boolean needsLeader(Now now, Mandate mandate) {
-    return Ballot.isNeeded(now, entries, mandate) || expectsLateWrites(null) || mustClose(now);
+    return Ballot.isNeeded(now, entries, mandate) || expectsLateWrites(null) || (isHeadOpen(now) && needsProtocol2(now, null));
   }
 
-  /** Returns whether a leader has yet to close the head, so that an older one may follow it. */
-  public boolean mustClose(Now now) {
-    return isHeadOpen(now) && needsProtocol2(now, null);
+  /** Returns whether this node denies its vote to an older one, which it cannot do once rolled back. */
+  public boolean holdsOlderBack(Now now) {
+    return older.stream().anyMatch(it -> mandates.apply(now).mayCommand(it) && !mayLead(now, it));
   }
 
   /** Called after each input, also on a node that leads no more. */
