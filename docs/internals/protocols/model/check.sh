@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Checks voters.pml with Spin: it must hold with all rules, and fail without any one of them.
+# Checks the models with Spin: each must hold with all its rules, and fail without any one of them.
 set -euo pipefail
 
 here=$(CDPATH='' cd -P "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -7,31 +7,65 @@ here=$(CDPATH='' cd -P "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 . "$here/../../../../scripts/toolchain.sh"
 
 usage="usage: docs/internals/protocols/model/check.sh [--long | --without RULE]
-  --long          also searches within larger bounds
+  --long          also checks the upgrade, and searches within larger bounds
   --without RULE  prints a shortest counterexample of the model without that rule"
 
-# Bounds: nodes, first voters (0: the nodes found the set), terms, changes of the voters.
-three="3 3 3 3"
-founding="3 0 2 2"
-bounds=("$three" "$founding" "4 3 2 1")
-long_bounds=("3 3 4 4" "3 0 3 3" "4 3 2 3" "4 3 3 2" "4 4 3 1" "4 0 2 2" "5 5 2 1")
+models=(voters ballots upgrade)
 
-numbered_rules() { awk '/^#define RULE\(/ { exit } /^#define/ { print $2, $3 }' "$here/voters.pml"; }
-number() { numbered_rules | awk -v rule="$1" '$1 == rule { print $2 }'; }
+# Each search: the model, when it runs, and the bounds, which the model reads from its environment. A missing one is 0.
+searches="voters short NODES=3 SEATS=3 TERMS=3 CHANGES=3
+voters short NODES=3 SEATS=0 TERMS=2 CHANGES=2
+voters short NODES=4 SEATS=3 TERMS=2 CHANGES=1
+voters long NODES=3 SEATS=3 TERMS=4 CHANGES=4
+voters long NODES=3 SEATS=0 TERMS=3 CHANGES=3
+voters long NODES=4 SEATS=3 TERMS=2 CHANGES=3
+voters long NODES=4 SEATS=3 TERMS=3 CHANGES=2
+voters long NODES=4 SEATS=4 TERMS=3 CHANGES=1
+voters long NODES=4 SEATS=0 TERMS=2 CHANGES=2
+voters long NODES=5 SEATS=5 TERMS=2 CHANGES=1
+ballots short NODES=3 SEATS=3 BALLOTS=4 PROPOSALS=1
+ballots short NODES=3 SEATS=3 BALLOTS=3 PROPOSALS=2
+ballots short NODES=3 SEATS=3 BALLOTS=3 PROPOSALS=1 PLAIN=1
+ballots long NODES=3 SEATS=3 BALLOTS=4 PROPOSALS=2
+ballots long NODES=3 SEATS=3 BALLOTS=4 PROPOSALS=1 PLAIN=1
+ballots long NODES=3 SEATS=3 BALLOTS=3 PROPOSALS=2 PLAIN=1
+ballots long NODES=5 SEATS=5 BALLOTS=4 PROPOSALS=1
+ballots long NODES=5 SEATS=5 BALLOTS=3 PROPOSALS=2
+ballots long NODES=3 SEATS=3 BALLOTS=3 PROPOSALS=1 CHANGES=2
+ballots long NODES=4 SEATS=3 BALLOTS=2 PROPOSALS=1 CHANGES=3
+upgrade long BALLOTS=4
+upgrade long BALLOTS=3 TOGETHER=1"
 
-rules=()
-while read -r rule _; do rules+=("$rule"); done < <(numbered_rules)
+# bounds_without MODEL RULE: bounds within which the model fails without that rule.
+bounds_without() {
+  case $1:$2 in
+    voters:OTHER_VOTERS) echo NODES=3 SEATS=0 TERMS=2 CHANGES=2 ;;
+    voters:*) echo NODES=3 SEATS=3 TERMS=3 CHANGES=3 ;;
+    ballots:SURVEY_AGAIN | ballots:CUTS) echo NODES=4 SEATS=3 BALLOTS=2 PROPOSALS=1 CHANGES=2 ;;
+    ballots:PLAIN_* | ballots:IN_ORDER | ballots:NO_GAP) echo NODES=3 SEATS=3 BALLOTS=2 PROPOSALS=2 PLAIN=1 ;;
+    ballots:HEAD_PLAIN) echo NODES=3 SEATS=3 BALLOTS=3 PROPOSALS=1 PLAIN=1 ;;
+    ballots:*) echo NODES=3 SEATS=3 BALLOTS=4 PROPOSALS=1 ;;
+    upgrade:HEAD_HAS_TERM | upgrade:HIGHER_EPOCH | upgrade:ALL_MEET | upgrade:CALL_FIRST) echo BALLOTS=3 TOGETHER=1 ;;
+    upgrade:*) echo BALLOTS=2 ;;
+  esac
+}
 
+# Prints the name and the number of each rule of a model.
+rules_of() { awk '/^#define RULE\(/ { exit } /^#define/ { print $2, $3 }' "$here/$1.pml"; }
+
+all_rules() { for model in "${models[@]}"; do rules_of "$model" | sed "s/^/$model /"; done; }
+
+form=short
 traced=
 flags=(-O1)
 hash_bits=21
 case "$#:${1:-}" in
   0:) ;;
-  1:--long) bounds+=("${long_bounds[@]}"); flags=(-O2); hash_bits=26 ;;
+  1:--long) form=long; flags=(-O2); hash_bits=26 ;;
   2:--without)
-    traced=$2
+    traced=$(all_rules | awk -v rule="$2" '$2 == rule')
     flags+=(-DREACH)
-    [ -n "$(number "$traced")" ] || { say "there is no rule '$traced'; accepted: ${rules[*]}"; exit 2; }
+    [ -n "$traced" ] || { say "there is no rule '$2'; accepted:$(all_rules | awk '{ printf " %s", $2 }')"; exit 2; }
     ;;
   1:--help) printf '%s\n' "$usage"; exit 0 ;;
   *) say "$usage"; exit 2 ;;
@@ -46,62 +80,72 @@ work=$here/../../../../target/model-$$
 mkdir -p "$work"
 trap 'rm -rf "$work"' EXIT
 cd "$work"
-cp "$here/voters.pml" .
-spin -a voters.pml
-gcc "${flags[@]}" -w -DSAFETY -DNOREDUCE -DNOFAIR -DMEMLIM=8192 -o pan pan.c
+
+# build MODEL: makes its verifier.
+build() {
+  cp "$here/$1.pml" .
+  spin -a "$1.pml"
+  gcc "${flags[@]}" -w -DSAFETY -DNOREDUCE -DNOFAIR -DMEMLIM=8192 -o pan pan.c
+}
 
 # search RULE_NUMBER BOUNDS OPTION...: writes the report of the verifier to the file "report".
 search() {
-  local nodes seats terms changes
-  read -r nodes seats terms changes <<<"$2"
-  WITHOUT=$1 NODES=$nodes SEATS=$seats TERMS=$terms CHANGES=$changes ./pan -E -n "-w$hash_bits" "${@:3}" >report 2>&1 || true
+  local settings
+  read -r -a settings <<<"WITHOUT=$1 $2"
+  env "${settings[@]}" ./pan -E -n "${@:3}" >report 2>&1 </dev/null || true
 }
-
-bounds_without() { if [ "$1" = OTHER_VOTERS ]; then echo "$founding"; else echo "$three"; fi; }
 
 # Prints the property that the last search has found violated, or fails.
 violation() {
-  if grep -q 'assertion violated.*commands' report; then
-    echo "two commanders"
-  elif grep -q 'assertion violated.*lastWon' report; then
-    echo "a token that does not rise"
-  else
-    return 1
-  fi
+  case $(grep 'assertion violated' report | tail -n 1) in
+    *commands*) echo "two commanders" ;;
+    *lastWon*) echo "a token that does not rise" ;;
+    *oneChain*) echo "applied deltas that form no chain" ;;
+    *noneLost*) echo "a confirmed proposal is lost" ;;
+    *noneDropped*) echo "a confirmed proposal is dropped" ;;
+    *readStays*) echo "a plain write that a call has read is lost" ;;
+    *noneMissed*) echo "the old engine misses a confirmed call" ;;
+    *noneOutdated*) echo "a proposal is applied after the old engine has changed its key" ;;
+    *) return 1 ;;
+  esac
 }
 
 if [ -n "$traced" ]; then
-  export TRACES=1
-  search "$(number "$traced")" "$(bounds_without "$traced")" -i -m80
+  read -r model rule number <<<"$traced"
+  bounds="$(bounds_without "$model" "$rule") TRACES=1"
+  if [ "$model" = voters ]; then depth=80; else depth=250; fi
+  build "$model"
+  search "$number" "$bounds" "-w$hash_bits" -i "-m$depth"
   found=$(violation) || { cat report; exit 1; }
-  search "$(number "$traced")" "$(bounds_without "$traced")" -S
-  grep -E '^ *[0-9] [a-z]' report
+  search "$number" "$bounds" -S
+  grep -E '^ *(ballot )?[0-9] [a-z]' report
   violation || echo "$found"
   exit 0
 fi
 
 status=0
-for bound in "${bounds[@]}"; do
-  read -r nodes seats terms changes <<<"$bound"
-  search 0 "$bound"
-  name="all rules, $nodes nodes, $seats first voters, $terms terms, $changes changes"
-  # A search that has run out of memory or depth reports no error either.
-  if grep -q 'errors: 0$' report && ! grep -qE 'not completed|too small|MEMLIM|out of memory' report; then
-    echo "$name: holds in $(awk '/states, stored/ { print $1 }' report) states"
-  else
-    echo "FAILED: $name"
-    cat report
-    status=1
-  fi
-done
-hash_bits=18
-for rule in "${rules[@]}"; do
-  search "$(number "$rule")" "$(bounds_without "$rule")"
-  if found=$(violation); then
-    echo "without $rule: $found"
-  else
-    echo "FAILED: no counterexample without $rule"
-    status=1
-  fi
+for model in "${models[@]}"; do
+  chosen=$(grep -E "^$model (short|$form) " <<<"$searches") || continue
+  build "$model"
+  while read -r _ _ bounds; do
+    search 0 "$bounds" "-w$hash_bits"
+    # A search that has run out of memory or depth reports no error either.
+    if grep -q 'errors: 0$' report && ! grep -qE 'not completed|too small|MEMLIM|out of memory' report; then
+      echo "$model, all rules, $bounds: holds in $(awk '/states, stored/ { print $1 }' report) states"
+    else
+      echo "FAILED: $model, all rules, $bounds"
+      cat report
+      status=1
+    fi
+  done <<<"$chosen"
+  while read -r rule number; do
+    search "$number" "$(bounds_without "$model" "$rule")" -w18
+    if found=$(violation); then
+      echo "$model without $rule: $found"
+    else
+      echo "FAILED: no counterexample of $model without $rule"
+      status=1
+    fi
+  done < <(rules_of "$model")
 done
 exit $status
