@@ -22,6 +22,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
@@ -62,6 +63,35 @@ final class PropertyCheck {
           "starling.quorum-size", "starling.voters",
           "starling.http.token-file", "starling.http.token",
           "starling.http.read-token-file", "starling.http.read-token");
+
+  /** The options of {@code starling node} that are not the name of a property. */
+  static final Set<String> NODE_OPTIONS =
+      Set.of(
+          "broadcast-only",
+          "data-dir",
+          "gossip-port",
+          "gossip-secret",
+          "gossip-secret-file",
+          "hosts",
+          "http",
+          "inbox",
+          "log-format",
+          "log-level",
+          "multicast-addr",
+          "multicast-if",
+          "multicast-ttl",
+          "node-basename",
+          "poll-interval",
+          "preset",
+          "query",
+          "raw-topology",
+          "resolver",
+          "strategy",
+          "tag",
+          "tag-filter",
+          "tailscale-cli",
+          "trace",
+          "use-dns-names");
 
   private static final String ADDRESS = "starling.http.address";
 
@@ -122,6 +152,7 @@ final class PropertyCheck {
         names.stream()
             .filter(name -> ROOT.isAncestorOf(name) && !isKnown(name, isVariable))
             .filter(name -> !foreign.includes(name, isVariable))
+            .filter(name -> !isVariable || isMeantForNode(name))
             // Spring drops a part without Latin letters or digits, except from the text.
             .filter(name -> !name.toString().startsWith(TagSettings.PROPERTY + "."))
             .forEach(
@@ -140,6 +171,30 @@ final class PropertyCheck {
             each.getKey().equals(whole)
                 || (each.getValue() && each.getKey().isAncestorOf(name))
                 || (isVariable && letters(each.getKey()).equals(letters(whole))));
+  }
+
+  /**
+   * All programs of a machine share its variables, and images set such as {@code STARLING_VERSION}.
+   * So one counts only if it is an option of {@code starling node}, or near a property.
+   */
+  private boolean isMeantForNode(ConfigurationPropertyName variable) {
+    String typed = letters(variable.subName(1));
+    return NODE_OPTIONS.stream().anyMatch(option -> letters(option).equals(typed))
+        || known.keySet().stream().anyMatch(property -> isNear(variable, property));
+  }
+
+  /** The same first word, as in STARLING_TLS_FILE; an abbreviation; or a slip. */
+  private static boolean isNear(
+      ConfigurationPropertyName variable, ConfigurationPropertyName property) {
+    String typed = letters(variable.subName(1));
+    String meant = letters(property.subName(1));
+    String firstWord = property.getElement(1, Form.DASHED).replaceFirst("-.*", "");
+    // Two letters tell "home" from "name", and "release" from "lease".
+    int slips = meant.regionMatches(0, typed, 0, 1) ? Math.max(2, meant.length() / 4) : 1;
+    return (variable.getNumberOfElements() > 2
+            && variable.getElement(1, Form.UNIFORM).equals(firstWord))
+        || meant.startsWith(typed)
+        || distance(typed, meant) <= slips;
   }
 
   /** Returns a warning for each property that has no effect with the others. */

@@ -36,9 +36,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -166,6 +168,42 @@ class PropertiesTest {
   }
 
   @Test
+  void aVariableIsRefusedOnlyIfItIsNearAProperty() throws IOException {
+    for (String foreign : List.of("VERSION", "HOME", "RELEASE", "NAMESPACE", "IMAGE_TAG", "OPTS")) {
+      assertEquals(
+          Set.of(), check(environment(Map.of("STARLING_" + foreign, "x"))).unknown(), foreign);
+    }
+    for (String slip :
+        List.of("VOTER", "NMAE", "TLS_FILE", "COOKIE_PATH", "QUORUM", "RIGHT_FILE")) {
+      assertEquals(1, check(environment(Map.of("STARLING_" + slip, "x"))).unknown().size(), slip);
+    }
+    assertEquals(1, check(environment(Map.of(), "starling.version: 1")).unknown().size());
+  }
+
+  @Test
+  void eachOptionOfTheNodeCommandIsAPropertyOrRefusedAsAVariable() throws IOException {
+    String page = Files.readString(Path.of("../../docs/reference/cli.md"));
+    String section =
+        page.substring(page.indexOf("## `starling node`"), page.indexOf("## `starling demo`"));
+    Set<String> properties = check(environment(Map.of())).names();
+    Set<String> options = new TreeSet<>();
+    Pattern.compile("(?m)^ {6}--([a-z-]+)")
+        .matcher(section)
+        .results()
+        .map(option -> option.group(1))
+        .filter(option -> !properties.contains("starling." + option))
+        .filter(option -> !properties.contains("starling." + option.replaceFirst("-", ".")))
+        .forEach(options::add);
+
+    assertEquals(options, PropertyCheck.NODE_OPTIONS);
+    options.remove("http"); // Spring itself refuses a text in place of that group.
+    for (String option : options) {
+      String variable = "STARLING_" + option.toUpperCase(Locale.ROOT).replace('-', '_');
+      assertEquals(1, check(environment(Map.of(variable, "x"))).unknown().size(), variable);
+    }
+  }
+
+  @Test
   void namesForOtherReadersAreNotUnknown() throws IOException {
     Map<String, Object> variables = new HashMap<>();
     for (String service : List.of("STARLING", "STARLING_HTTP", "STARLING_NODE_2")) {
@@ -186,7 +224,7 @@ class PropertiesTest {
         List.of("starling.service.host: a", "starling.data-dir: ${STARLING_DATA_DIR}")) {
       assertEquals(1, check(environment(Map.of(), wrong)).unknown().size(), wrong);
     }
-    assertEquals(1, check(environment(Map.of("STARLING_PORT", "4040"))).unknown().size());
+    assertEquals(1, check(environment(Map.of("STARLING_HTTP_PORT", "4040"))).unknown().size());
   }
 
   @Test
