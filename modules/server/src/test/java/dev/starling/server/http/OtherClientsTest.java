@@ -107,11 +107,12 @@ class OtherClientsTest {
   @Tag("slow")
   void healthChecksAreNotBlockedByOtherClients() throws Exception {
     List<Socket> slow = new ArrayList<>();
-    try (Api api = Api.started()) {
+    // While its node starts, each request waits, and keeps its place.
+    try (Api api = Api.starting(Duration.ofMinutes(2))) {
       for (String request :
           List.of(
-              "POST /api/v1/messages HTTP/1.1\r\nHost: localhost\r\nContent-Length: 9\r\n\r\n{",
-              "GET /api/v1/events HTTP/1.1\r\nHost: localhost\r\n\r\n",
+              "POST /api/v1/messages HTTP/1.1\r\nHost: localhost\r\nContent-Length: 99999\r\n\r\n{",
+              "GET /api/v1/nodes HTTP/1.1\r\nHost: localhost\r\n\r\n",
               "GET /api/v1/nodes HTTP/1.1\r\nHost:")) {
         for (int i = 0; i < 150; i++) {
           Socket socket = api.connect();
@@ -119,10 +120,10 @@ class OtherClientsTest {
           slow.add(socket);
         }
       }
-      Await.until(
-          "the limit of connections is reached", () -> api.get("/api/v1/node").statusCode() == 503);
+      assertEquals(503, api.get("/api/v1/node").statusCode());
 
       assertEquals(200, api.get("/health/live").statusCode());
+      api.handle.started(api.swarm);
       assertEquals(200, api.get("/health/ready").statusCode());
       for (Socket socket : slow) {
         socket.close();

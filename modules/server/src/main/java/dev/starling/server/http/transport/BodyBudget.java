@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A body grows while it arrives, so requests that each hold a part could wait for each other for
  * ever. Therefore one request at a time may exceed the budget, and so finish. The others wait for
- * room. Small bodies never wait, so that large ones delay no renewal of a lock.
+ * room. Small bodies never wait, so that large ones delay no renewal of a lock. A body whose client
+ * has stalled {@linkplain RequestBody gives way} to those that wait.
  */
 public final class BodyBudget {
   private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
@@ -20,10 +21,14 @@ public final class BodyBudget {
   /** What each request has beside the budget. The number of requests bounds the sum. */
   static final int FREE_BYTES = 1 << 14;
 
+  /** The same for a small body that has arrived whole. No client can make it keep that for long. */
+  static final int FREE_BYTES_OF_SMALL = 8 * RequestBody.SMALL_BYTES;
+
   private final long limitBytes;
   private final long maxShareBytes;
   private final Duration patience;
   private long usedBytes;
+  private int waiters;
   private @Nullable Share exceeding;
 
   BodyBudget(long limitBytes, long maxShareBytes, Duration patience) {
@@ -45,12 +50,21 @@ public final class BodyBudget {
             HttpStatus.SERVICE_UNAVAILABLE,
             "Other large requests take all memory for bodies; try again. Nothing was changed.");
       }
-      TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
+      waiters++;
+      try {
+        TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
+      } finally {
+        waiters--;
+      }
     }
     usedBytes += bytes;
     if (usedBytes > limitBytes) {
       exceeding = share;
     }
+  }
+
+  private synchronized boolean hasWaiters() {
+    return waiters > 0;
   }
 
   private synchronized void giveBack(long bytes) {
@@ -63,9 +77,20 @@ public final class BodyBudget {
 
   /** The part of one request. Used by one thread at a time. */
   public final class Share {
+    private long freeBytes = FREE_BYTES;
     private long chargedBytes;
 
     private Share() {}
+
+    /** The body is small, and has arrived. Call it before all else. */
+    void markAsSmall() {
+      freeBytes = FREE_BYTES_OF_SMALL;
+    }
+
+    /** Returns whether others wait for room, of which this share has some. */
+    boolean isInTheWay() {
+      return chargedBytes > 0 && hasWaiters();
+    }
 
     /**
      * Makes room for this many bytes in all. Blocks while other bodies have it.
@@ -78,7 +103,7 @@ public final class BodyBudget {
             HttpStatus.CONTENT_TOO_LARGE,
             "The body has too many values for the memory of this node; send fewer, or give the node more heap (-Xmx).");
       }
-      long more = bytes - FREE_BYTES - chargedBytes;
+      long more = bytes - freeBytes - chargedBytes;
       if (more > 0) {
         take(this, more);
         chargedBytes += more;
@@ -87,7 +112,7 @@ public final class BodyBudget {
 
     /** Gives back all but this many bytes. */
     public void reduceTo(long bytes) {
-      long less = chargedBytes - Math.max(0, bytes - FREE_BYTES);
+      long less = chargedBytes - Math.max(0, bytes - freeBytes);
       if (less > 0) {
         chargedBytes -= less;
         giveBack(less);

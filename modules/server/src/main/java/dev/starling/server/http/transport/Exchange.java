@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -54,7 +55,7 @@ public final class Exchange {
 
   private final HttpConnection connection;
   private final HttpRequest request;
-  private final InputStream body;
+  private final RequestBody body;
   private final Target target;
 
   private final BodyBudget.Share memory = BodyBudget.OF_PROCESS.newShare();
@@ -62,6 +63,10 @@ public final class Exchange {
   private final List<String> warnings = new ArrayList<>();
   private Parameters parameters = Parameters.NONE;
   private boolean ignoresBody;
+
+  /** The length of a small body that has arrived whole; otherwise -1. */
+  private int smallBytes = -1;
+
   private boolean mayChange = true;
   private boolean mayWait = true;
   private boolean privileged;
@@ -79,7 +84,7 @@ public final class Exchange {
 
   private record Later(CompletableFuture<?> call, Step answer) {}
 
-  Exchange(HttpConnection connection, HttpRequest request, InputStream body) {
+  Exchange(HttpConnection connection, HttpRequest request, RequestBody body) {
     this.connection = connection;
     this.request = request;
     this.body = body;
@@ -208,8 +213,30 @@ public final class Exchange {
     connection.markAsCall();
   }
 
+  /** Takes what has arrived of the body before the request is handled. */
+  void beginBody(byte[] bytes, boolean whole) {
+    body.begin(bytes, whole);
+    if (whole) {
+      smallBytes = bytes.length;
+      memory.markAsSmall();
+    }
+  }
+
+  /** Returns whether a thread that reads the body may have to wait for the client. */
+  boolean isUpload() {
+    return bodyBytes(1) > 0 && smallBytes < 0;
+  }
+
+  /** Ends an upload that has stalled if others wait for its memory, or this test says so. */
+  void giveWayIf(BooleanSupplier isCrowded) {
+    body.giveWayIf(() -> memory.isInTheWay() || isCrowded.getAsBoolean());
+  }
+
   /** Returns the length of the body, but at most {@code max}, which stands for an unknown one. */
   int bodyBytes(int max) {
+    if (smallBytes >= 0) {
+      return Math.min(max, smallBytes);
+    }
     return HttpUtil.isTransferEncodingChunked(request)
         ? max
         : (int) Math.min(max, HttpUtil.getContentLength(request, 0L));
@@ -409,6 +436,9 @@ public final class Exchange {
       return abort();
     }
     ApiError error = explanation.apply(cause);
+    if (cause.status() == HttpStatus.REQUEST_TIMEOUT) {
+      connection.closeAfterResponse();
+    }
     return status(error.status())
         .json(ProblemJson.of(error.status(), error.detail(), path()))
         .contentType(ProblemJson.MEDIA_TYPE)

@@ -65,6 +65,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   // Used on the event loop only.
   private @Nullable RequestBody body;
+
+  /** Null unless the request waits for its body. */
+  private @Nullable SmallBody collecting;
+
   private boolean waiting;
   private boolean received;
   private boolean answered;
@@ -198,13 +202,55 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     ignoredBytes = 0;
     RequestBody next = new RequestBody(this::receive);
     body = next;
+    Exchange exchange = new Exchange(this, request, next);
+    if (SmallBody.mayFollow(request)) {
+      collecting = new SmallBody(exchange);
+      receive();
+    } else {
+      dispatch(exchange);
+    }
+  }
+
+  private void dispatch(Exchange exchange) {
     busy = true;
-    workers.accept(new Exchange(this, request, next));
+    workers.accept(exchange);
+  }
+
+  private void collect(SmallBody small, HttpContent content) {
+    if (small.add(content)) {
+      collecting = null;
+      dispatch(small.finish());
+    } else if (small.isLate()) {
+      collecting = null;
+      small.refuse(
+          HttpStatus.REQUEST_TIMEOUT,
+          "The body took longer than %s s.".formatted(SmallBody.TIMEOUT.toSeconds()));
+    } else {
+      // Not at once: thousands of tiny chunks would nest as many calls.
+      channel.eventLoop().execute(this::receive);
+    }
+  }
+
+  /** The server ends. A client whose request has not begun is told that it may repeat it. */
+  void refuseUnfinishedRequest() {
+    SmallBody small = collecting;
+    if (small != null) {
+      collecting = null;
+      small.refuse(HttpStatus.SERVICE_UNAVAILABLE, "This node is ending.");
+    }
+  }
+
+  /** The rest of the body is not expected, so no further request can follow. */
+  void closeAfterResponse() {
+    keepAlive = false;
   }
 
   private void handleContent(HttpContent content) {
     received = content instanceof LastHttpContent;
-    if (!answered && body != null) {
+    if (collecting != null) {
+      collect(collecting, content);
+      return;
+    } else if (!answered && body != null) {
       body.add(ByteBufUtil.getBytes(content.content()), received);
       return;
     }
@@ -228,6 +274,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private void handleMalformed(Throwable cause) {
     malformed = true;
     keepAlive = false;
+    if (collecting != null) {
+      collecting.refuse(HttpStatus.BAD_REQUEST, "The body is incomplete.");
+      collecting = null;
+      return;
+    }
     if (body != null && !answered) {
       body.fail();
       return;

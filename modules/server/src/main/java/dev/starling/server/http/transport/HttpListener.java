@@ -33,6 +33,7 @@ public final class HttpListener implements AutoCloseable {
           1, new DefaultThreadFactory("http-io", true), NioIoHandler.newFactory());
 
   private final Channel channel;
+  private final OpenConnections open;
 
   /**
    * Starts to accept connections.
@@ -49,7 +50,7 @@ public final class HttpListener implements AutoCloseable {
       Consumer<Exchange> workers) {
     LogLimiter log =
         new LogLimiter(BackgroundLogger.of(HttpListener.class.getName()), System::nanoTime);
-    OpenConnections open = new OpenConnections(log, limits);
+    this.open = new OpenConnections(log, limits);
     ChannelInitializer<SocketChannel> connections =
         new ChannelInitializer<>() {
           @Override
@@ -104,6 +105,9 @@ public final class HttpListener implements AutoCloseable {
   @Override
   public void close() {
     stopAccepting();
+    if (!loop.isShuttingDown()) {
+      loop.submit(open::refuseUnfinishedRequests).syncUninterruptibly();
+    }
     loop.shutdownGracefully(0, MAX_SHUTDOWN_MILLIS, TimeUnit.MILLISECONDS).syncUninterruptibly();
   }
 }

@@ -5,6 +5,7 @@ import dev.starling.erldist.internal.LogLimiter;
 import dev.starling.server.http.transport.LimitCounters.Limit;
 import java.lang.System.Logger.Level;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -23,6 +24,11 @@ final class OpenConnections {
   OpenConnections(LogLimiter log, LimitCounters limits) {
     this.log = log;
     this.limits = limits;
+  }
+
+  /** The server ends. */
+  void refuseUnfinishedRequests() {
+    List.copyOf(open).forEach(HttpConnection::refuseUnfinishedRequest);
   }
 
   /**

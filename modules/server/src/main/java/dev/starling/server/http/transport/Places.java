@@ -31,6 +31,11 @@ public final class Places {
     takenByProgram -= exchange.mayUseReservedPlaces() ? 1 : 0;
   }
 
+  /** Returns whether a burst of further requests could be refused. */
+  synchronized boolean isCrowded() {
+    return taken > size / 2;
+  }
+
   public synchronized int taken() {
     return taken;
   }

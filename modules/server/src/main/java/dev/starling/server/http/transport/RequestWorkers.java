@@ -4,6 +4,7 @@ import dev.starling.server.http.transport.LimitCounters.Limit;
 import dev.starling.swarm.internal.host.FairPlaces;
 import io.netty.channel.ChannelFuture;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * The threads that handle requests. A slow client can occupy a thread or the memory of a response
  * for long. So the number of requests whose response was not received yet is limited, further ones
  * are refused, and some threads are reserved for health checks.
+ *
+ * <p>An upload is a request whose body is not {@linkplain SmallBody small}, so that its thread
+ * waits for the client. Uploads have places and threads of their own, and delay no other request.
  */
 public final class RequestWorkers {
   private static final int RESERVED_THREADS = 16;
@@ -30,8 +34,8 @@ public final class RequestWorkers {
   private static final int WAITING_KINDS = 2;
 
   /**
-   * Atomic calls and requests for locks wait without a thread. They need one only until their body
-   * has arrived, and queue for it, so that a burst is not refused.
+   * Atomic calls and requests for locks wait without a thread. They need one only to read their
+   * body, and queue for it, so that a burst is not refused.
    */
   private static final int PLACES_OF_CALLS = 1_024;
 
@@ -47,6 +51,7 @@ public final class RequestWorkers {
   private final LimitCounters limits;
   private final Function<Exchange, ChannelFuture> handler;
   private final Places places;
+  private final Places uploadPlaces;
   private final Places outcomePlaces = new Places(MAX_WAITING_OF_A_KIND);
   private final Places inboxPlaces = new Places(MAX_WAITING_OF_A_KIND);
   private final FairPlaces<String> lockCalls = new FairPlaces<>(PLACES_OF_CALLS);
@@ -55,15 +60,11 @@ public final class RequestWorkers {
   /** For reads that may come with the token for reading, which must not lock out the program. */
   private final FairPlaces<String> readCalls = new FairPlaces<>(PLACES_OF_CALLS);
 
+  private final FairPlaces<String> uploadCalls = new FairPlaces<>(PLACES_OF_CALLS);
+
   private final ThreadPoolExecutor threads;
-  private final ThreadPoolExecutor callThreads =
-      new ThreadPoolExecutor(
-          THREADS_OF_CALLS,
-          THREADS_OF_CALLS,
-          IDLE_SECONDS,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          new DefaultThreadFactory("http-calls", true));
+  private final ThreadPoolExecutor callThreads = threadsOfCalls("http-calls");
+  private final ThreadPoolExecutor uploadThreads = threadsOfCalls("http-uploads");
 
   /**
    * Creates the threads when they are needed.
@@ -77,18 +78,31 @@ public final class RequestWorkers {
     this.limits = limits;
     this.handler = handler;
     this.places = new Places(maxRequests);
+    this.uploadPlaces = new Places(maxRequests);
     this.threads =
         new ThreadPoolExecutor(
             0,
-            maxRequests
+            2 * maxRequests
                 + WAITING_KINDS * MAX_WAITING_OF_A_KIND
-                + (1 + WAITING_KINDS) * Places.RESERVED
+                + (2 + WAITING_KINDS) * Places.RESERVED
                 + RESERVED_THREADS,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             new DefaultThreadFactory("http", true));
-    callThreads.allowCoreThreadTimeOut(true);
+  }
+
+  private static ThreadPoolExecutor threadsOfCalls(String name) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            THREADS_OF_CALLS,
+            THREADS_OF_CALLS,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            new DefaultThreadFactory(name, true));
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
   }
 
   /** Handles a request on a worker thread, or refuses it. Does not block. */
@@ -96,17 +110,20 @@ public final class RequestWorkers {
     FairPlaces<String> calls = callsFor(exchange);
     if (calls == null) {
       handle(exchange, placesFor(exchange));
+    } else if (exchange.isUpload() && !exchange.onlyReads()) {
+      exchange.giveWayIf(() -> !uploadThreads.getQueue().isEmpty());
+      handleCall(exchange, uploadCalls, uploadThreads);
     } else {
-      handleCall(exchange, calls);
+      handleCall(exchange, calls, callThreads);
     }
   }
 
-  private void handleCall(Exchange exchange, FairPlaces<String> free) {
+  private void handleCall(Exchange exchange, FairPlaces<String> free, Executor executor) {
     String queue = exchange.path();
     int bytes = exchange.bodyBytes(MAX_VALUE_BYTES);
     if (free.tryTake(queue, bytes)) {
       exchange.markAsCall();
-      run(exchange, callThreads, () -> free.release(queue, bytes));
+      run(exchange, executor, () -> free.release(queue, bytes));
     } else {
       refuse(exchange, "Too many requests wait for this key or lock, or on this node; try again.");
     }
@@ -118,11 +135,14 @@ public final class RequestWorkers {
       if (free.equals(outcomePlaces)) {
         // Those who wait for an absent node must not keep messages from the others.
         exchange.forbidWaiting();
-        handle(exchange, places);
+        handle(exchange, usualPlacesFor(exchange));
       } else {
         refuse(exchange, BUSY);
       }
       return;
+    }
+    if (exchange.isUpload()) {
+      exchange.giveWayIf(free::isCrowded);
     }
     run(exchange, threads, limited ? () -> free.release(exchange) : () -> {});
   }
@@ -157,7 +177,11 @@ public final class RequestWorkers {
     if (path.equals("/api/v1/messages") && exchange.mentions("waitMs")) {
       return outcomePlaces;
     }
-    return path.equals("/api/v1/inbox") ? inboxPlaces : places;
+    return path.equals("/api/v1/inbox") ? inboxPlaces : usualPlacesFor(exchange);
+  }
+
+  private Places usualPlacesFor(Exchange exchange) {
+    return exchange.isUpload() ? uploadPlaces : places;
   }
 
   private void refuse(Exchange exchange, String why) {
@@ -177,11 +201,12 @@ public final class RequestWorkers {
 
   /** Interrupts all requests, and waits until their threads have ended. */
   public void close() {
-    threads.shutdownNow();
-    callThreads.shutdownNow();
+    List<ThreadPoolExecutor> pools = List.of(threads, callThreads, uploadThreads);
+    pools.forEach(ThreadPoolExecutor::shutdownNow);
     try {
-      var unused = threads.awaitTermination(MAX_END_SECONDS, TimeUnit.SECONDS);
-      unused = callThreads.awaitTermination(MAX_END_SECONDS, TimeUnit.SECONDS);
+      for (ThreadPoolExecutor pool : pools) {
+        var _ = pool.awaitTermination(MAX_END_SECONDS, TimeUnit.SECONDS);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

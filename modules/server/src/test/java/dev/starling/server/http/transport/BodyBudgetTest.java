@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.starling.testkit.support.Await;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -46,6 +47,28 @@ final class BodyBudgetTest {
     assertFalse(second.isDone());
     first.reduceTo(0);
     second.get(30, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void aSmallBodyNeverWaitsAndAShareIsInTheWayOnlyOfThoseThatDo() throws Exception {
+    BodyBudget budget = new BodyBudget(MEBIBYTE, 4 * MEBIBYTE, Duration.ofMinutes(1));
+    BodyBudget.Share stalled = budget.newShare();
+    stalled.growTo(2 * MEBIBYTE);
+    BodyBudget.Share small = budget.newShare();
+    small.markAsSmall();
+    small.growTo(BodyBudget.FREE_BYTES_OF_SMALL);
+    assertFalse(stalled.isInTheWay());
+
+    FutureTask<Boolean> large =
+        new FutureTask<>(() -> {
+          budget.newShare().growTo(MEBIBYTE);
+          return true;
+        });
+    new Thread(large).start();
+    Await.until("the large body waits", stalled::isInTheWay);
+    assertFalse(small.isInTheWay());
+    stalled.reduceTo(0);
+    large.get(30, TimeUnit.SECONDS);
   }
 
   private static HttpStatus refusal(BodyBudget.Share share, long bytes) {

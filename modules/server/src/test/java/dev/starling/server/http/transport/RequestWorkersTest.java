@@ -31,8 +31,8 @@ class RequestWorkersTest {
     end.countDown();
     workers.close();
     assertEquals(
-        193,
+        210,
         runs.get(),
-        "one thread for requests, 64 for each kind of waiting, 3 * 16 reserved and 16 for health checks");
+        "one thread each for requests and uploads, 64 for each kind of waiting, 4 * 16 reserved and 16 for health checks");
   }
 }
