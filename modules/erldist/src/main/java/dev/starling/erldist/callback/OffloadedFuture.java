@@ -1,5 +1,6 @@
 package dev.starling.erldist.callback;
 
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -12,6 +13,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,31 +75,76 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
   /**
    * Other implementations of {@link CompletionStage} attach to this future through this method.
    * They must not be completed on the event loop, so they get a copy that the executor completes.
+   *
+   * <p>The caller may wait for a combination of copies, as with {@code allOf}, which tells nobody.
+   * So it leaves its seat here.
    */
   @Override
   public CompletableFuture<T> toCompletableFuture() {
     if (executor instanceof Driver driver && !isDone()) {
       driver.handOut(this);
     }
+    leaveSeat();
     return isDone() ? this : new AsyncCopy<>(this);
   }
 
   @Override
   public T join() {
     drive(Long.MAX_VALUE);
-    return super.join();
+    PoolSeat seat = leaveSeat();
+    try {
+      return super.join();
+    } finally {
+      seat.retake();
+    }
   }
 
   @Override
   public T get() throws InterruptedException, ExecutionException {
     drive(Long.MAX_VALUE);
-    return super.get();
+    PoolSeat seat = leaveSeat();
+    try {
+      return super.get();
+    } finally {
+      seat.retake();
+    }
   }
 
   @Override
   public T get(long timeout, TimeUnit unit)
       throws InterruptedException, ExecutionException, TimeoutException {
-    return super.get(drive(unit.toNanos(timeout)) ? 0 : timeout, unit);
+    long left = drive(unit.toNanos(timeout)) ? 0 : timeout;
+    PoolSeat seat = leaveSeat();
+    try {
+      return super.get(left, unit);
+    } finally {
+      seat.retake();
+    }
+  }
+
+  private PoolSeat leaveSeat() {
+    PoolSeat seat = isDone() ? PoolSeat.NONE : PoolSeat.CURRENT.orElse(PoolSeat.NONE);
+    seat.leave();
+    return seat;
+  }
+
+  /** The JDK would bypass {@link #complete}, through which subclasses learn of the end. */
+  @Override
+  public CompletableFuture<T> completeAsync(Supplier<? extends T> supplier, Executor runner) {
+    Objects.requireNonNull(supplier);
+    var _ =
+        CompletableFuture.runAsync(
+                () -> {
+                  if (!isDone()) {
+                    complete(supplier.get());
+                  }
+                },
+                runner)
+            .exceptionally(failure -> {
+              completeExceptionally(failure);
+              return null;
+            });
+    return this;
   }
 
   private boolean drive(long timeoutNanos) {
@@ -199,10 +246,24 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
     private final OffloadedFuture<T> original;
     private final AtomicInteger waiting = new AtomicInteger();
 
+    /** The dependent of the original that completes this copy. */
+    private final CompletableFuture<T> link;
+
     AsyncCopy(OffloadedFuture<T> original) {
       super(original.executor);
       this.original = original;
-      var unused = original.whenCompleteAsync(this::completeLike, this::executeUnlessAwaited);
+      this.link = original.whenCompleteAsync(this::completeLike, this::executeUnlessAwaited);
+    }
+
+    /** So that the original can tell when the program gives up a stage that depends on its copy. */
+    @Override
+    public <U extends @Nullable Object> CompletableFuture<U> newIncompleteFuture() {
+      return link.newIncompleteFuture();
+    }
+
+    @Override
+    public CompletableFuture<T> copy() {
+      return of(this, original.executor);
     }
 
     private void executeUnlessAwaited(Runnable completion) {

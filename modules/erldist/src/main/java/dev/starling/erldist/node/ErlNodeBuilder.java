@@ -8,8 +8,8 @@ import dev.starling.erldist.epmd.EpmdPolicy;
 import dev.starling.erldist.epmd.EpmdService;
 import dev.starling.erldist.epmd.FixedPorts;
 import dev.starling.erldist.internal.ThisHost;
+import dev.starling.erldist.support.Daemons;
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Instant;
@@ -32,7 +32,7 @@ public final class ErlNodeBuilder {
 
   /** Uses as many threads as there are running callbacks, so that a slow one delays no other. */
   private static final Executor CALLBACKS =
-      Executors.newCachedThreadPool(new DefaultThreadFactory("erl-callback", true));
+      Executors.newCachedThreadPool(Daemons.named("erl-callback"));
 
   /** Smaller creations were used by old nodes, whose creations had two bits. */
   private static final long MIN_DEFAULT_CREATION = 4;

@@ -2,15 +2,16 @@ package dev.starling.erldist.support;
 
 import java.util.concurrent.ThreadFactory;
 
-/** Creates threads that do not keep the JVM alive. */
+/**
+ * Creates threads that do not keep the JVM alive. They inherit no thread-locals, such as the user
+ * of the request that happens to need a thread.
+ */
 public final class Daemons {
   private Daemons() {}
 
-  /** Returns a thread that has not started. */
+  /** Returns a thread that has not started, with the context class loader of the present one. */
   public static Thread create(String name, Runnable work) {
-    Thread thread = new Thread(work, name);
-    thread.setDaemon(true);
-    return thread;
+    return named(name).newThread(work);
   }
 
   public static Thread start(String name, Runnable work) {
@@ -19,8 +20,15 @@ public final class Daemons {
     return thread;
   }
 
-  /** Returns a factory that gives all its threads this name. */
+  /** Returns a factory whose threads have this name, and the present context class loader. */
   public static ThreadFactory named(String name) {
-    return work -> create(name, work);
+    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    ThreadFactory threads =
+        Thread.ofPlatform().name(name).daemon().inheritInheritableThreadLocals(false).factory();
+    return work -> {
+      Thread thread = threads.newThread(work);
+      thread.setContextClassLoader(loader);
+      return thread;
+    };
   }
 }

@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.events;
 
+import dev.starling.erldist.callback.PoolSeat;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -17,13 +18,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
  *
  * <p>Waking a thread takes longer than most tasks. So a thread runs many tasks in a row, and while
  * tasks wait, only one further thread is woken at a time.
+ *
+ * <p>A thread that waits for a stage of the node {@linkplain PoolSeat does not count}. Otherwise 64
+ * functions that wait for a further stage would keep that stage from running.
  */
 final class TaskPool implements Executor {
+  /** So many threads can wait without counting. Further ones count. */
+  static final int MAX_AWAY = 1_024;
+
   private final ThreadPoolExecutor threads;
   private final Executor spare;
 
   /** One for each further thread that may run tasks. */
-  private final Semaphore permits;
+  private final Permits permits;
+
+  /** One for each further thread that may leave its seat. */
+  private final Semaphore leaves = new Semaphore(MAX_AWAY);
 
   private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
@@ -35,7 +45,7 @@ final class TaskPool implements Executor {
    */
   TaskPool(int maxThreads, ThreadFactory factory, Executor spare) {
     this.spare = spare;
-    this.permits = new Semaphore(maxThreads);
+    this.permits = new Permits(maxThreads);
     this.threads =
         new ThreadPoolExecutor(
             0, Integer.MAX_VALUE, 60, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
@@ -86,27 +96,70 @@ final class TaskPool implements Executor {
     } catch (OutOfMemoryError e) {
       woken.set(false);
       permits.release();
-      spare.execute(this::runAll);
+      spare.execute(() -> runAll(PoolSeat.NONE));
     }
   }
 
   private void runWaiting() {
     woken.set(false);
+    Seat seat = new Seat();
     try {
-      runAll();
+      ScopedValue.where(PoolSeat.CURRENT, seat).run(() -> runAll(seat));
     } finally {
+      seat.retake();
       permits.release();
       wakeIfNeeded();
     }
   }
 
-  private void runAll() {
+  private void runAll(PoolSeat seat) {
     for (Runnable task = waiting.poll(); task != null; task = waiting.poll()) {
       // This task may block, or throw.
       wakeIfNeeded();
       task.run();
       // The next task must not see an interrupt of this one.
       var unused = Thread.interrupted();
+      seat.retake();
+      if (seat instanceof Seat && permits.availablePermits() < 0) {
+        return; // Threads have returned from their waits, so too many run.
+      }
+    }
+  }
+
+  private final class Seat implements PoolSeat {
+    /** A structured scope passes the seat on to its threads, which have none. */
+    private final Thread owner = Thread.currentThread();
+
+    private boolean away;
+
+    @Override
+    public void leave() {
+      if (!away && owner.equals(Thread.currentThread()) && leaves.tryAcquire()) {
+        away = true;
+        permits.release();
+        wakeIfNeeded();
+      }
+    }
+
+    @Override
+    public void retake() {
+      if (away && owner.equals(Thread.currentThread())) {
+        away = false;
+        permits.overdraw();
+        leaves.release();
+      }
+    }
+  }
+
+  @SuppressWarnings("serial") // It belongs to a running node.
+  private static final class Permits extends Semaphore {
+    Permits(int count) {
+      super(count);
+    }
+
+    /** Takes a permit, even if none is free. */
+    void overdraw() {
+      reducePermits(1);
     }
   }
 

@@ -28,6 +28,8 @@ public final class CommanderWatch {
   private static final Logger LOG = BackgroundLogger.of("dev.starling.swarm");
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  private final @Nullable ClassLoader loaderOfStart =
+      Thread.currentThread().getContextClassLoader();
   private final String node;
   private final CommanderTasks tasks;
   private volatile @Nullable Thread thread;
@@ -57,7 +59,9 @@ public final class CommanderWatch {
   }
 
   private Thread thread(Runnable work, String purpose) {
-    return Daemons.create("starling-commander-" + purpose + "-" + node, work);
+    Thread thread = Daemons.create("starling-commander-" + purpose + "-" + node, work);
+    thread.setContextClassLoader(loaderOfStart);
+    return thread;
   }
 
   public CommanderTasks tasks() {

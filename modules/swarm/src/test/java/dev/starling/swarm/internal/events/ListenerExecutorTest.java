@@ -3,6 +3,8 @@ package dev.starling.swarm.internal.events;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.erldist.callback.OffloadedFuture;
+import dev.starling.erldist.connection.Await;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.Set;
@@ -16,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ListenerExecutorTest {
@@ -41,6 +44,33 @@ class ListenerExecutorTest {
     executor.execute(ran::countDown);
 
     assertTrue(ran.await(10, TimeUnit.SECONDS));
+    executor.close();
+  }
+
+  @Test
+  @Tag("slow")
+  void threadsThatWaitForAStageDoNotCountUpToALimit() {
+    ListenerExecutor executor = new ListenerExecutor(null, "a@127.0.0.1");
+    CompletableFuture<Boolean> stage = new OffloadedFuture<>(executor);
+    int most = ListenerExecutor.MAX_THREADS + TaskPool.MAX_AWAY;
+    Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    AtomicInteger ended = new AtomicInteger();
+    for (int i = 0; i < most + 50; i++) {
+      executor.execute(() -> {
+        threads.add(Thread.currentThread());
+        stage.join();
+        ended.incrementAndGet();
+      });
+    }
+    Await.until(
+        "all threads wait",
+        () ->
+            threads.size() >= most
+                && threads.stream().allMatch(it -> it.getState() == Thread.State.WAITING));
+    assertEquals(most, threads.size());
+
+    stage.complete(true);
+    Await.until("all tasks have run", () -> ended.get() == most + 50);
     executor.close();
   }
 
