@@ -29,6 +29,7 @@ public enum ProblemCause {
           + " lists the largest maps"),
   STATE_WRITES(Kind.STATE, "state"),
   STATE_COLLECTION(Kind.STATE, "state", "replace or remove it, or update this program"),
+  STATE_WATCH(Kind.STATE, "state", "find the exception in the log, and remove its cause"),
   STATE_NODE(Kind.STATE, "state"),
   STATE_WRITERS(
       Kind.STATE,

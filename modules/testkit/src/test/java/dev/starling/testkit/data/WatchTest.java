@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Ack;
+import dev.starling.core.api.Problem;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SharedMap.Change;
 import dev.starling.swarm.SharedSet;
@@ -26,6 +27,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -196,6 +199,42 @@ class WatchTest {
     swarm.advance(ofMinutes(2));
     assertEquals(List.of(change(null, 1)), changes);
     watch.loaded().toCompletableFuture().join();
+  }
+
+  @Test
+  void aListenerThatKeepsThrowingIsAProblemThatNamesMapAndKey() {
+    settle(map("a").put("bad\nkey", 1));
+    AtomicBoolean away = new AtomicBoolean(true);
+    Watch watch = watchRefusing(change -> away.get());
+    String named = "the listener of a watch of map m throws for the key \"bad?key\"";
+
+    TimeoutException late =
+        assertThrows(
+            TimeoutException.class,
+            () -> watch.loaded().toCompletableFuture().get(5, TimeUnit.MINUTES));
+    assertEquals("not loaded, because " + named, late.getMessage());
+    assertEquals(1, problemsOfWatch().size());
+    assertTrue(problemsOfWatch().getFirst().startsWith(named + ", so loaded() does not complete"));
+
+    away.set(false);
+    swarm.advance(ofSeconds(31));
+    assertEquals(List.of(), problemsOfWatch());
+  }
+
+  @Test
+  void aFailureThatTheFirstRepeatMendsIsNoProblem() {
+    AtomicBoolean away = new AtomicBoolean(true);
+    settle(watchRefusing(change -> away.getAndSet(false)).loaded());
+    settle(map("a").put("k", 1));
+    assertEquals(2, changes.size());
+    assertEquals(List.of(), problemsOfWatch());
+  }
+
+  private List<String> problemsOfWatch() {
+    return swarm.node("a").problems().stream()
+        .filter(problem -> problem.about().equals("watch of map m"))
+        .map(Problem::text)
+        .toList();
   }
 
   @Test

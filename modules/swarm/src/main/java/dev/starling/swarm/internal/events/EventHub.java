@@ -50,6 +50,11 @@ public final class EventHub {
     return dropped.sum();
   }
 
+  /** Returns the memory that may wait for one listener. */
+  public long maxBytes() {
+    return maxBytes;
+  }
+
   /** Returns how often a listener threw. */
   public long failed() {
     return failures.failureCount();

@@ -1,6 +1,7 @@
 package dev.starling.swarm.internal.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Rights;
@@ -15,10 +16,15 @@ import dev.starling.swarm.internal.loop.LoneCore;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -83,6 +89,46 @@ class CollectionWatchTest {
     put("later", 1);
     assertEquals(0, watch.waiting());
     assertTrue(events.watches.isEmpty());
+  }
+
+  @Test
+  void newKeysWaitWhileFailedRemovalsFillTheirMemoryAndNoneIsLost() throws InterruptedException {
+    Map<String, Value> copy = new HashMap<>();
+    AtomicBoolean away = new AtomicBoolean(true);
+    put("gone", 0);
+    put("stays", 0);
+    CollectionWatch watch =
+        CollectionWatch.begin(
+            data,
+            (key, value) -> {
+              changes.add(key);
+              if (value == null && away.get()) {
+                throw new IllegalStateException("the database is away");
+              }
+              copy.compute(key, (same, old) -> value);
+            });
+    runUntil(() -> copy.size() == 2);
+    remove("gone");
+    runUntil(() -> changes.size() > 2);
+
+    put("passing", 1);
+    put("new", 1);
+    put("stays", 1);
+    runUntil(() -> Value.of(1).equals(copy.get("stays")));
+    assertEquals(Set.of("gone", "stays"), copy.keySet());
+
+    remove("passing");
+    away.set(false);
+    runUntil(() -> copy.containsKey("new"));
+    assertEquals(Map.of("stays", Value.of(1), "new", Value.of(1)), copy);
+    assertFalse(changes.contains("passing"));
+    watch.close();
+  }
+
+  private void runUntil(BooleanSupplier done) throws InterruptedException {
+    while (!done.getAsBoolean()) {
+      runs.take().run();
+    }
   }
 
   @Test
