@@ -237,7 +237,8 @@ defmodule Starling.Client do
   @spec handle_info(term(), map()) :: {:noreply, map()}
   def handle_info(:tick, state) do
     Process.send_after(self(), :tick, @tick_ms)
-    state = %{state | tick: state.tick + 1}
+    peers = Map.new(state.peers, fn {node, p} -> {node, Peer.count_replies(p, state.tick)} end)
+    state = %{state | tick: state.tick + 1, peers: peers}
     {:noreply, state |> drop_silent() |> meet_strangers() |> dial(&due?/2) |> publish()}
   end
 

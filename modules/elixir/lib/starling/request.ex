@@ -269,8 +269,12 @@ defmodule Starling.Request do
     case Process.alive?(route.watcher) && post(route, id, request) do
       :ok ->
         receive do
-          {[:alias | ^id], answer} -> answer
-          {:DOWN, ^id, _, _, _} -> unanswered(route, id, "it is gone or silent")
+          {[:alias | ^id], answer} ->
+            Peer.replied(route)
+            answer
+
+          {:DOWN, ^id, _, _, _} ->
+            unanswered(route, id, "it is gone or silent")
         after
           Wire.left(deadline) -> unanswered(route, id, "timeout")
         end

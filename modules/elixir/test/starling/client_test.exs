@@ -165,6 +165,16 @@ defmodule Starling.ClientTest do
     for event <- [{:missed, :unknown}, :fresh], do: assert(next_event() == event)
   end
 
+  test "a node that answers requests is not silent, however late its status is", %{a: a, b: b} do
+    start_client([a, b], 2)
+    Fake.answer(a, :status, :silence)
+
+    for _ <- 1..45 do
+      assert Starling.Map.fetch(Swarm, "m", "k") == {:ok, a}
+      Process.sleep(100)
+    end
+  end
+
   defp next_event, do: with({_, event} <- assert_receive({:starling, _}), do: event)
 
   test "messages come only from the node that was named", %{a: a, b: b} do

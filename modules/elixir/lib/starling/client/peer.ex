@@ -10,15 +10,33 @@ defmodule Starling.Client.Peer do
 
   # `place` is the position in the user's list. A `stranger` is connected, but no member names it.
   # `status` is nil until the watcher has an answer, `heard` the tick of the last one.
-  defstruct [:place, :watcher, :status, :error, stranger: false, heard: 0, retry: 0]
+  # `replies` is a flag that callers set when the node answers their requests.
+  defstruct [:place, :watcher, :status, :error, :replies, stranger: false, heard: 0, retry: 0]
 
   @type t :: %__MODULE__{}
   @type state :: :ready | :unready | :leaving | :joining | :silent
-  @type route :: %{node: node(), watcher: pid(), state: state()}
+  @type route :: %{node: node(), watcher: pid(), state: state(), replies: :atomics.atomics_ref()}
 
   @doc "Takes note of an answer."
   @spec answered(t(), Starling.Client.Watcher.status(), integer()) :: t()
-  def answered(peer, status, tick), do: %{peer | status: status, error: nil, heard: tick}
+  def answered(peer, status, tick) do
+    replies = peer.replies || :atomics.new(1, [])
+    %{peer | status: status, error: nil, heard: tick, replies: replies}
+  end
+
+  @doc "Takes note, in a caller's process, that the node has answered a request."
+  @spec replied(route()) :: :ok
+  def replied(route), do: :atomics.put(route.replies, 1, 1)
+
+  @doc """
+  Counts those answers as a sign of life. The watcher's question can wait for seconds behind a
+  flood of requests, whose outcome would all be unknown if the client gave the node up.
+  """
+  @spec count_replies(t(), integer()) :: t()
+  def count_replies(%{status: nil} = peer, _tick), do: peer
+
+  def count_replies(peer, tick),
+    do: if(:atomics.exchange(peer.replies, 1, 0) == 1, do: %{peer | heard: tick}, else: peer)
 
   @doc "Returns whether its watcher runs and has no answer yet."
   @spec pending?(t()) :: boolean()
@@ -42,6 +60,8 @@ defmodule Starling.Client.Peer do
       # Each number is less than `nil`.
       {@ranks[state], apart?, peer.place, node != current, lot}
     end)
-    |> Enum.map(fn {node, peer, state} -> %{node: node, watcher: peer.watcher, state: state} end)
+    |> Enum.map(fn {node, peer, state} ->
+      %{node: node, watcher: peer.watcher, state: state, replies: peer.replies}
+    end)
   end
 end
