@@ -13,7 +13,6 @@ import io.github.bucket4j.distributed.remote.Request;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
@@ -80,14 +79,8 @@ final class BucketStore {
   <R> CompletableFuture<R> callAsync(
       String bucket, Function<Optional<byte[]>, Verdict<byte[], R>> rule) {
     long startNanos = System.nanoTime();
-    return map.decideAsync(MapKeys.of(bucket), timeout, rule)
-        .handle((result, failure) -> {
-          if (failure != null) {
-            throw new CompletionException(
-                failure instanceof RuntimeException e ? translate(e, startNanos) : failure);
-          }
-          return result;
-        });
+    return map.decideAsync(
+        MapKeys.of(bucket), timeout, 0, rule, failure -> translate(failure, startNanos));
   }
 
   /** Returns the exception by which users of Bucket4j know a timeout, if no answer has come. */

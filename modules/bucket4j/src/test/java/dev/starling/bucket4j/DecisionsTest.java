@@ -16,6 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** What the buckets of three voters admit and store, also under faults. */
@@ -38,6 +39,35 @@ class DecisionsTest extends SimulatedBuckets {
     }
     assertEquals(20, admitted);
     assertTrue(bucket("b", "other").tryConsume(20));
+  }
+
+  @Test
+  void aCallThatIsGivenUpDuringAnElectionSpendsNoToken() {
+    assertTrue(bucket("b", "acme").tryConsume(1));
+    swarm.kill("a");
+    swarm.advance(Duration.ofMillis(500));
+    CompletableFuture<Boolean> admitted =
+        builder("b")
+            .build()
+            .asAsync()
+            .builder()
+            .build("acme", () -> CompletableFuture.completedFuture(limit(20, ofDays(100))))
+            .tryConsume(5);
+    assertTrue(admitted.complete(false));
+    swarm.advance(ofSeconds(15));
+    assertEquals(19, bucket("c", "acme").getAvailableTokens());
+  }
+
+  @Test
+  void anInterruptedThreadGivesItsTokensBack() {
+    assertTrue(bucket("b", "acme").tryConsume(20));
+    Thread.currentThread().interrupt();
+    try {
+      bucket("b", "acme").addTokens(20);
+    } finally {
+      assertTrue(Thread.interrupted());
+    }
+    assertEquals(20, bucket("c", "acme").getAvailableTokens());
   }
 
   @Test

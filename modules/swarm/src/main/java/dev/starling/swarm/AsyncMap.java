@@ -17,11 +17,19 @@ import java.util.function.Function;
  * usable, such as a key that is too long, is thrown at once. Functions and stages run on the
  * threads of listeners, which {@link Swarm} describes. A failure that nobody reads is logged.
  *
- * <p>To cancel a stage ends its call only while that still waits. So a canceled call may count.
+ * <p><b>Order.</b> The calls that one node makes for one key take effect in the order in which they
+ * were made, unless their outcome is unknown. One that fails does not stop those after it. The
+ * functions that depend on their stages may run in any order.
  *
- * <p>A node keeps about 4,000 unfinished calls of one key, and 32,000 in all; fewer if their values
- * are large. A further one fails with a {@link dev.starling.core.api.LockException} whose reason is
- * {@code FULL}.
+ * <p><b>Giving up.</b> To complete a stage yourself, as by {@code cancel}, {@code orTimeout} or
+ * {@code completeOnTimeout}, withdraws its call unless the write has left this node. So such a call
+ * may count. The same holds for a dependent stage, unless another one still wants the result. To
+ * complete a {@code copy()} has no effect on the call.
+ *
+ * <p><b>Limits.</b> A node keeps about 4,000 unfinished calls of one key, and 32,000 in all; fewer
+ * if their values are large, or the heap is below 256 MB. A further one fails at once with a {@link
+ * dev.starling.core.api.LockException} whose reason is {@code FULL}. What a function captures is
+ * not counted.
  */
 public interface AsyncMap<K, V> {
   /** See {@link SharedMap#update(Object, Duration, Function)}. */

@@ -51,7 +51,9 @@ import java.util.function.Consumer;
  * <p><b>Completion stages</b> run dependent functions on the same executor, or on the calling
  * thread if the stage is already complete. User code never runs on the event loop of the node, so
  * it may block. With the default executor, functions of different stages may run concurrently and
- * in any order.
+ * in any order. Its threads have the context class loader of the node's start, and inherit no
+ * thread-locals. It runs 64 functions at a time, besides up to 1,024 that wait for a stage of this
+ * node.
  *
  * <p><b>Calls</b> that read never wait, with one exception in {@link Outbox}. Those that return a
  * stage wait only if the thread writes or sends faster than the node or its disk can follow. These
@@ -62,8 +64,8 @@ import java.util.function.Consumer;
  * <p><b>Failures</b> of the swarm are a {@link dev.starling.core.api.StarlingException}. A refused
  * write is an {@link dev.starling.core.api.OverlayException}.
  *
- * <p>After {@link #close}, pending and new asynchronous requests fail with a {@link
- * SwarmException}.
+ * <p>{@link #close} lets accepted atomic calls finish. Afterwards, pending and new asynchronous
+ * requests fail with a {@link SwarmException}.
  */
 public interface Swarm extends AutoCloseable {
   /** Returns a builder with default settings. */

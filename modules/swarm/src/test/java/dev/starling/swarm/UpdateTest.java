@@ -3,13 +3,13 @@ package dev.starling.swarm;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.Quorum;
+import dev.starling.core.lifecycle.Lifecycle;
 import dev.starling.erldist.connection.Await;
 import dev.starling.erldist.support.Ports;
 import java.nio.file.Path;
@@ -23,7 +23,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -167,10 +166,10 @@ class UpdateTest {
           waiter.interrupt();
           return true;
         });
-    for (int i = 0; i < 2; i++) {
-      LockException e = assertThrows(LockException.class, () -> map(node).update("n", old -> 100));
-      assertEquals("cannot update maps/m/n: this thread is interrupted", e.getMessage());
-    }
+    LockException e = assertThrows(LockException.class, () -> map(node).update("n", old -> 100));
+    assertEquals("cannot update maps/m/n: this thread is interrupted", e.getMessage());
+    e = assertThrows(LockException.class, () -> map(node).update("n", old -> 100));
+    assertEquals(LockException.Reason.TAKEN, e.reason());
     assertTrue(Thread.interrupted());
     interrupter.get();
     holder.complete(1);
@@ -194,28 +193,29 @@ class UpdateTest {
   }
 
   @Test
-  void aNodeThatLeavesRefusesTheWaiterAndLetsTheHolderFinish(@TempDir Path directory)
-      throws Exception {
+  void aNodeThatLeavesFinishesTheCallsThatItHasAccepted(@TempDir Path directory) throws Exception {
     Swarm node = start(builder("a").dataDirectory(directory));
     CompletableFuture<Integer> holder = hold(node);
-    CompletableFuture<Integer> waiter =
-        map(node).async().update("n", old -> 100).toCompletableFuture();
+    List<CompletableFuture<Integer>> waiters =
+        Stream.generate(
+                () -> map(node).async().update("n", UpdateTest::plusOne).toCompletableFuture())
+            .limit(300)
+            .toList();
     Future<?> stop = threads.submit(node::close);
-    LockException refused =
-        assertInstanceOf(
-            LockException.class, assertThrows(ExecutionException.class, waiter::get).getCause());
-    assertEquals(LockException.Reason.UNAVAILABLE, refused.reason());
+    Await.until("the node leaves", () -> node.readiness().equals(Lifecycle.LEAVING));
+    assertEquals(Optional.empty(), map(node).putIfAbsent("other", 1));
     holder.complete(1);
     stop.get();
 
+    assertEquals(301, waiters.getLast().getNow(0));
     assertThrows(SwarmException.class, () -> map(node).update("n", old -> 100));
     assertEquals(
-        2, map(start(builder("a").dataDirectory(directory))).update("n", UpdateTest::plusOne));
+        302, map(start(builder("a").dataDirectory(directory))).update("n", UpdateTest::plusOne));
   }
 
   @Test
   void aFunctionThatOutlastsItsNodeWritesNothing(@TempDir Path directory) {
-    Swarm node = start(builder("a").dataDirectory(directory));
+    Swarm node = start(builder("a").dataDirectory(directory).leaveTimeout(ofSeconds(1)));
     assertThrows(
         LockException.class,
         () ->

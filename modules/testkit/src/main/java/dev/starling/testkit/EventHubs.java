@@ -15,6 +15,7 @@ import dev.starling.swarm.internal.label.Labels;
 import dev.starling.swarm.internal.leader.CommanderTasks;
 import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.lock.ShardGroups;
+import dev.starling.swarm.internal.loop.CallMemory;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import dev.starling.swarm.internal.messaging.InboxClient;
@@ -58,6 +59,10 @@ final class EventHubs {
     final VirtualWaits waits;
     final VirtualCalls calls;
     final SharedIndex shared = new SharedIndex();
+
+    /** A fixed heap, so that a history is the same in each JVM. */
+    final CallMemory callMemory = new CallMemory(1 << 30);
+
     final PendingCalls writes;
     final SplittableRandom ids;
     final CommanderTasks tasks;
@@ -277,6 +282,10 @@ final class EventHubs {
 
   SharedIndex sharedOf(SimulatedProcess process) {
     return listeners(process).shared;
+  }
+
+  CallMemory callMemoryOf(SimulatedProcess process) {
+    return listeners(process).callMemory;
   }
 
   PendingCalls writesOf(SimulatedProcess process) {

@@ -8,6 +8,7 @@ import dev.starling.core.api.Priority;
 import dev.starling.core.port.Now;
 import dev.starling.core.topology.TopologySnapshot;
 import dev.starling.swarm.internal.loop.Backlog;
+import dev.starling.swarm.internal.loop.CallMemory;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import dev.starling.testkit.world.CoreInput;
@@ -39,6 +40,16 @@ record ProcessAccess(SimulatedProcess process, EventHubs hubs, SharedIndex share
   @Override
   public Backlog backlog() {
     return Backlog.unlimited();
+  }
+
+  @Override
+  public CallMemory callMemory() {
+    return hubs.callMemoryOf(process);
+  }
+
+  @Override
+  public boolean isLeaf() {
+    return process.config().leaf();
   }
 
   @Override

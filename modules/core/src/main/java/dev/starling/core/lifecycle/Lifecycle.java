@@ -7,6 +7,7 @@ import dev.starling.core.api.Readiness;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.atomic.AtomicManager;
+import dev.starling.core.atomic.client.AtomicClient;
 import dev.starling.core.dial.Connector;
 import dev.starling.core.dial.Refusal;
 import dev.starling.core.label.LabelExchange;
@@ -24,6 +25,7 @@ import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.problem.Problems;
 import dev.starling.core.session.Session;
 import dev.starling.core.session.Sessions;
+import dev.starling.core.topology.Mandate;
 import dev.starling.core.topology.Participation;
 import dev.starling.core.topology.TopologyConfig;
 import dev.starling.core.topology.TopologyManager;
@@ -47,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A node leaves in this order: {@link #handleLeaving}; once {@link #mayEndTasks}, it ends its
  * tasks and calls {@link #handleTasksEnded}; after its last write, {@link #handleLastWrite}; once
  * {@link #isHandoverOver} or at its deadline, {@link #finish}. Each step may be repeated.
+ *
+ * <p>Atomic calls go on meanwhile, and need a leader. So a commander to which nobody could succeed
+ * keeps the command until its program makes no more calls.
  */
 public final class Lifecycle implements Protocol {
   /** How long a node may take to leave, unless its user sets another time. */
@@ -101,6 +106,25 @@ public final class Lifecycle implements Protocol {
 
   /** This node's part in the elections once it leaves; null before. */
   private @Nullable Participation leaving;
+
+  /** How far the command is from passing on, once this node leaves. */
+  private enum Command {
+    /** Its tasks still run. */
+    IN_USE,
+    /** They have ended, but the program writes. */
+    FREE,
+    /** The last write has come, and only atomic calls may follow. */
+    FINISHING,
+    PASSED
+  }
+
+  private Command command = Command.IN_USE;
+
+  /** Whether the program can make calls until its process ends. */
+  private boolean staysOpen;
+
+  /** Null if no atomic call was unfinished at the last step of leaving. */
+  private @Nullable AtomicClient awaitedCalls;
 
   private Consumer<Now> lastWrites = now -> {};
 
@@ -165,6 +189,12 @@ public final class Lifecycle implements Protocol {
     if (decided != decisions) {
       decisions = decided;
       followElection(now);
+    }
+    if (leaving != null) {
+      passCommandIfDue(now);
+      if (!atomics.isIdle() && expectsNoLeader(now)) {
+        atomics.client(now).giveUpCalls(now);
+      }
     }
   }
 
@@ -433,34 +463,101 @@ public final class Lifecycle implements Protocol {
     leaving.beginLeaving(now, Collections.min(List.of(PATIENCE, timeout.dividedBy(8))));
     locks.handleLeaving(now);
     atomics.handleLeaving(now);
+    markCalls(now);
     stranded.handleLeaving(now);
     messages.setPatience(timeout.dividedBy(8));
   }
 
+  /** Sets whether the program can make calls after {@link #finish}, as in a shutdown hook. */
+  public void setStaysOpen(boolean open) {
+    staysOpen = open;
+  }
+
+  private void markCalls(Now now) {
+    awaitedCalls = atomics.isIdle() ? null : atomics.client(now);
+    if (awaitedCalls != null) {
+      awaitedCalls.markCalls();
+    }
+  }
+
+  private boolean awaitsCalls() {
+    return awaitedCalls != null && awaitedCalls.hasMarkedCalls();
+  }
+
   /**
-   * Returns whether locks and shards are back, atomic calls have ended, and another node could
-   * command at once or none will.
+   * Returns whether locks and shards are back, the atomic calls from before have ended, and another
+   * node could command at once or none will.
    */
   public boolean mayEndTasks() {
-    return leaving != null && !leaving.preparesSuccessor() && locks.isIdle() && atomics.isIdle();
+    return leaving != null && !leaving.preparesSuccessor() && locks.isIdle() && !awaitsCalls();
   }
 
   /**
    * The tasks of the commander have ended, so another node may command once their writes are safe.
    */
   public void handleTasksEnded(Now now) {
-    locks.secureCommand(now, then -> topology.participation(then).resign(then));
+    command = command == Command.IN_USE ? Command.FREE : command;
+    passCommandIfDue(now);
   }
 
   /** The program has written for the last time. */
   public void handleLastWrite(Now now) {
+    command = command == Command.FREE ? Command.FINISHING : command;
+    markCalls(now);
+    passCommandIfDue(now);
     overlay.markForHandover(now);
     messages.beginWaiting(now);
   }
 
-  /** Returns whether everything is handed over that can be. */
+  private boolean keepsCommand() {
+    return command == Command.FREE || command == Command.FINISHING;
+  }
+
+  private void passCommandIfDue(Now now) {
+    if (!keepsCommand()) {
+      return;
+    }
+    boolean isNeeded = staysOpen || command == Command.FREE || awaitsCalls();
+    if (!isNeeded || !commandsAlone(now)) {
+      command = Command.PASSED;
+      locks.secureCommand(now, then -> topology.participation(then).resign(then));
+    }
+  }
+
+  /** With voters, even a leaf or a node that leaves waits to hear that the term is over. */
+  private boolean commandsAlone(Now now) {
+    Mandate mandate = topology.mandate(now);
+    Participation own = topology.participation(now);
+    if (mandate.ownTerm(now) == 0 || mandate.hasStore() || mayAnotherLead(now)) {
+      return false;
+    }
+    return !mandate.hasLease()
+        || sessions.all().stream()
+            .map(Session::node)
+            .noneMatch(node -> sessions.isLeaf(node) || own.stageOf(node) != null);
+  }
+
+  private boolean mayAnotherLead(Now now) {
+    Mandate mandate = topology.mandate(now);
+    Participation own = topology.participation(now);
+    return own.isAnyoneAway()
+        || sessions.unrestricted().stream()
+            .anyMatch(each -> mandate.mayCommand(each.node()) && !own.isLeaving(each.node()));
+  }
+
+  /** Without voters, this node can still take the command itself. */
+  private boolean expectsNoLeader(Now now) {
+    Mandate mandate = topology.mandate(now);
+    return mandate.commander() == null
+        && (command == Command.PASSED || mandate.usesSeats())
+        && !mayAnotherLead(now);
+  }
+
+  /** Returns whether everything is handed over that can be, and the accepted calls have ended. */
   public boolean isHandoverOver() {
-    return leaving != null && unfinished(leaving).stream().noneMatch(Unfinished::worthWaiting);
+    return leaving != null
+        && !awaitsCalls()
+        && unfinished(leaving).stream().noneMatch(Unfinished::worthWaiting);
   }
 
   /** Ends the handover, and returns what it has missed, each in one line. */
@@ -474,13 +571,19 @@ public final class Lifecycle implements Protocol {
               .formatted(held.size(), held.get(0)));
     }
     messages.finish(now, problems);
-    own.enter(now, Stage.GONE);
+    // That stage would release the term. Nobody is there to hear of it.
+    if (!keepsCommand() || !topology.mandate(now).hasLease()) {
+      own.enter(now, Stage.GONE);
+    }
     return missed;
   }
 
   private List<Unfinished> unfinished(Participation own) {
     return Stream.of(
-            unfinishedData(own), own.unfinished(), locks.unfinishedShards(), messages.unfinished())
+            unfinishedData(own),
+            keepsCommand() ? null : own.unfinished(),
+            locks.unfinishedShards(),
+            messages.unfinished())
         .filter(Objects::nonNull)
         .toList();
   }

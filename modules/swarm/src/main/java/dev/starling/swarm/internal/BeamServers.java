@@ -18,6 +18,7 @@ import dev.starling.swarm.internal.beam.StarlingRequests;
 import dev.starling.swarm.internal.beam.StatusRequests;
 import dev.starling.swarm.internal.beam.Subscribers;
 import dev.starling.swarm.internal.beam.UpdateRequests;
+import dev.starling.swarm.internal.events.BufferMemory;
 import dev.starling.swarm.internal.loop.CoreLoop;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.raxol.RaxolServers;
@@ -48,7 +49,12 @@ public final class BeamServers {
    * @param calls those of {@code swarm}
    */
   BeamServers(
-      ErlNode node, Supplier<Self> self, LocalSwarm swarm, CoreLoop loop, PendingCalls calls) {
+      ErlNode node,
+      Supplier<Self> self,
+      LocalSwarm swarm,
+      CoreLoop loop,
+      PendingCalls calls,
+      BufferMemory memory) {
     Subscribers subscribers = new Subscribers(node);
     Executor reads = new BoundedExecutor(swarm.executor(), MAX_READS);
     RaxolServers.start(node, swarm, subscribers, reads);
@@ -59,7 +65,7 @@ public final class BeamServers {
     GuardedRequests guarded = new GuardedRequests();
     locks = new LockRequests(node, swarm.locks(), guarded);
     locks.addTo(requests);
-    OpenCalls open = new OpenCalls(node, swarm);
+    OpenCalls open = new OpenCalls(node, swarm, memory);
     UpdateRequests updates = new UpdateRequests(swarm, open);
     updates.addTo(requests);
     new AtomicRequests(node, swarm, updates, open).addTo(requests);

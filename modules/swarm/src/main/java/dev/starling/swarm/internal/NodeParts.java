@@ -207,7 +207,7 @@ final class NodeParts {
             loop::besideFleet,
             named -> loop.input((core, now) -> core.connector().handleReported(now, named)));
     LocalSwarm local = beamViews.toLocalSwarm(node.name(), permissions, executor.beam());
-    this.beamServers = new BeamServers(node, this::self, local, loop, beamViews.calls);
+    this.beamServers = new BeamServers(node, this::self, local, loop, beamViews.calls, memory);
     this.counters = startServers();
     if (settings.security().rights() != Rights.ALL) {
       addDoor();

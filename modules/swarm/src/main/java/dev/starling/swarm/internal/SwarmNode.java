@@ -424,6 +424,7 @@ public final class SwarmNode implements Swarm, HostedNode {
   /** Comes before the handover, in which handlers get no locks. Returns the time spent. */
   private long beginLeaving() {
     leaving = true;
+    loop.input((core, now) -> core.lifecycle().setStaysOpen(!closed.get()));
     drain.expectLeaving();
     drain.begin(topic -> false);
     parts.inbox.beginLeaving();

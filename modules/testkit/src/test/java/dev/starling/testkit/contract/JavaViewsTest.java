@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.collect.testing.MapTestSuiteBuilder;
+import com.google.common.collect.testing.ConcurrentMapTestSuiteBuilder;
 import com.google.common.collect.testing.SetTestSuiteBuilder;
 import com.google.common.collect.testing.TestStringMapGenerator;
 import com.google.common.collect.testing.TestStringSetGenerator;
@@ -23,7 +23,7 @@ import junit.framework.TestSuite;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Guava's suites for {@code Map} and {@code Set}, on a real node. */
+/** Guava's suites for {@code ConcurrentMap} and {@code Set}, on a real node. */
 class JavaViewsTest {
   private final Swarm node = RealContractTest.node("a", Ports.free()).start();
   private int collections;
@@ -42,7 +42,7 @@ class JavaViewsTest {
   }
 
   @Test
-  void asMapIsAMap() {
+  void asMapIsAConcurrentMap() {
     TestStringMapGenerator maps =
         new TestStringMapGenerator() {
           @Override
@@ -56,7 +56,7 @@ class JavaViewsTest {
           }
         };
     assertPasses(
-        MapTestSuiteBuilder.using(maps)
+        ConcurrentMapTestSuiteBuilder.using(maps)
             .named("asMap")
             .withFeatures(
                 MapFeature.GENERAL_PURPOSE,
@@ -64,7 +64,7 @@ class JavaViewsTest {
                 CollectionFeature.SUPPORTS_ITERATOR_REMOVE,
                 CollectionSize.ANY)
             .createTestSuite(),
-        800);
+        900);
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.starling.beam.support.Epmd;
 import dev.starling.beam.support.StarlingProcess;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Quorum;
+import dev.starling.core.api.Value;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmBuilder;
@@ -385,6 +386,29 @@ class MixUpdateBeamTest {
         "{:ok, 2}",
         "for pid <- waiters, do: Process.exit(pid, :kill); T.finish(holder, &(&1 + 1))");
     check("{:ok, 3}", "Task.await(late, 50_000)");
+  }
+
+  @Test
+  @Tag("full")
+  void aBurstOfCallsSucceedsAlsoIfItsAnswersExceedTheQueueOfTheConnection() {
+    try (Swarm small = alone("small").bufferMemory(32 << 20).start()) {
+      elixir.eval(
+          """
+          burst = fn count, key, value ->
+            put = fn i -> Starling.Map.put_new(:"small@127.0.0.1", "m", key.(i), value) end
+            1..count
+            |> Task.async_stream(put, max_concurrency: count, timeout: :infinity)
+            |> Enum.frequencies_by(fn {:ok, answer} -> with {:exists, _} <- answer, do: :exists end)
+            |> Enum.sort()
+          end
+          """);
+      check("[ok: 10000]", "burst.(10_000, &to_string/1, 1)");
+      check(
+          "[exists: 1, ok: 1]",
+          "burst.(2, fn _ -> \"large\" end, String.duplicate(\"x\", 50_000))");
+      check("[exists: 500]", "burst.(500, fn _ -> \"large\" end, 1)");
+      assertEquals(10_001, small.map("m", String.class, Value.class).size());
+    }
   }
 
   @Test

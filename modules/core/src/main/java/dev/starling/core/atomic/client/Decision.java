@@ -18,7 +18,8 @@ public record Decision(
     return value == null ? read : value.equals(AtomicMessage.REMOVAL) ? null : value;
   }
 
-  long heapBytes() {
+  /** Estimates the memory of both values. */
+  public long heapBytes() {
     return AtomicMessage.bytesOf(read) + AtomicMessage.bytesOf(value);
   }
 }

@@ -4,20 +4,42 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.AtomicMessage;
 import dev.starling.core.port.Now;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import java.util.Comparator;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** The unfinished calls of one key on this node. They share turns. */
+/**
+ * The unfinished calls of one key on this node. They share turns, and get them in their order.
+ *
+ * <p>The leader applies the writes of a turn in order. But a write without a valid turn can meet a
+ * conflict, and then decides again, while a later one passes. Two rules keep the order of calls
+ * that ask for it: nothing runs while such a write is open, and a call that a later one has
+ * overtaken does not decide again.
+ */
 final class Line {
   /** A turn serves at most so many calls, so that other nodes get theirs. */
   private static final int MAX_WRITES = AtomicMessage.MAX_STEPS;
 
+  private static final Comparator<AtomicCall> OLDEST_FIRST =
+      Comparator.comparingLong(call -> call.id);
+
   final OverlayKey key;
-  final Deque<AtomicCall> waiting = new ArrayDeque<>(2);
+  final Queue<AtomicCall> waiting = new PriorityQueue<>(2, OLDEST_FIRST);
   @Nullable AtomicCall running;
   int calls;
-  long bytes;
+
+  /** Whether an ordered call has been among the calls. */
+  boolean ordered;
+
+  /** The calls that run, or whose write has no answer. */
+  int open;
+
+  /** Whether the calls that wait must do so until none is open. */
+  boolean heldUp;
+
+  /** The id of the latest call that counts, or may. */
+  long lastCounted;
 
   /** Whether it has or awaits a turn at the leader. */
   boolean placed;
@@ -62,6 +84,20 @@ final class Line {
   void doubtTurn() {
     covered = 0;
     taken = false;
+    doubtWrites();
+  }
+
+  /** The open writes may meet a conflict. */
+  void doubtWrites() {
+    heldUp = ordered && open > 0;
+  }
+
+  boolean wouldOvertake(AtomicCall call) {
+    return ordered && !waiting.isEmpty() && waiting.element().id < call.id;
+  }
+
+  boolean isOvertaken(AtomicCall call) {
+    return call.mode == AtomicCall.Mode.ORDERED && call.id < lastCounted;
   }
 
   boolean trustsTurn() {
@@ -71,6 +107,7 @@ final class Line {
   /** Returns whether the first call that waits may run in this turn. */
   boolean servesNext(Now now) {
     return !waiting.isEmpty()
+        && !heldUp
         && waiting.element().id <= covered
         && writes < MAX_WRITES
         && (writes == 0 || endNanos - now.nanos() > 0);

@@ -3,6 +3,7 @@ package dev.starling.server.http.endpoint;
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.OutcomeUnknownException;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.ValueMemory;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.transport.HttpStatus;
@@ -33,11 +34,12 @@ record AtomicEntry(Exchange exchange, SharedMap<String, Value> map, String key) 
   private record Outcome(Optional<Value> found, @Nullable String objection) {}
 
   void read(Consumer<Optional<Value>> answer) {
-    call(old -> Verdict.keep(new Outcome(old, null)), answer);
+    call(0, old -> Verdict.keep(new Outcome(old, null)), answer);
   }
 
   void put(Conditions conditions, Value value, Consumer<Optional<Value>> answer) {
     call(
+        ValueMemory.bytes(value),
         old -> {
           Outcome outcome = new Outcome(old, conditions.objection(old.orElse(null)));
           return outcome.objection == null ? Verdict.put(value, outcome) : Verdict.keep(outcome);
@@ -48,6 +50,7 @@ record AtomicEntry(Exchange exchange, SharedMap<String, Value> map, String key) 
   /** The conditions do not apply to an absent entry (RFC 9110, section 13.2.1). */
   void remove(Conditions conditions, Consumer<Optional<Value>> answer) {
     call(
+        0,
         old -> {
           Outcome outcome = new Outcome(old, old.map(conditions::objection).orElse(null));
           return outcome.objection == null ? Verdict.remove(outcome) : Verdict.keep(outcome);
@@ -56,9 +59,11 @@ record AtomicEntry(Exchange exchange, SharedMap<String, Value> map, String key) 
   }
 
   private void call(
-      Function<Optional<Value>, Verdict<Value, Outcome>> rule, Consumer<Optional<Value>> answer) {
+      long valueBytes,
+      Function<Optional<Value>, Verdict<Value, Outcome>> rule,
+      Consumer<Optional<Value>> answer) {
     CompletableFuture<Outcome> call =
-        WriteRequests.checked(() -> AtomicMap.of(map).decideAsync(key, WAIT, rule));
+        WriteRequests.checked(() -> AtomicMap.of(map).decideAsync(key, WAIT, valueBytes, rule));
     exchange.answerAfter(call, () -> answer.accept(found(call)));
   }
 

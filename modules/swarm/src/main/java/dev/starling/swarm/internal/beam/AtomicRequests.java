@@ -112,7 +112,9 @@ public final class AtomicRequests {
         args.caller(),
         place,
         bytes,
-        call -> answer(call, AtomicMap.of(map).decideAsync(place.key(), options.turnWait(), rule)));
+        call ->
+            answer(
+                call, AtomicMap.of(map).decideAsync(place.key(), options.turnWait(), bytes, rule)));
   }
 
   private CompletionStage<Term> answer(OpenCalls.Call call, CompletableFuture<Term> decided) {

@@ -2,12 +2,17 @@ package dev.starling.swarm.internal.beam;
 
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.Right;
+import dev.starling.core.api.SharedKind;
+import dev.starling.core.api.Value;
+import dev.starling.core.value.ValueMemory;
+import dev.starling.erldist.connection.contract.Connection;
 import dev.starling.erldist.node.ErlNode;
 import dev.starling.erldist.node.LocalProcess;
 import dev.starling.erldist.node.ProcessHandler;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Reference;
 import dev.starling.erldist.term.Term;
+import dev.starling.swarm.internal.events.BufferMemory;
 import dev.starling.swarm.internal.host.FairPlaces;
 import java.util.HashMap;
 import java.util.List;
@@ -24,14 +29,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OpenCalls implements ProcessHandler {
   /** For updates; as many for other calls, and again for those of nodes that may only read. */
-  private static final int PLACES = 10_000;
+  private static final int MOST_PLACES = 10_000;
 
+  private final ErlNode node;
   private final LocalSwarm swarm;
   private final LocalProcess watcher;
-  private final FairPlaces<Place> ofUpdates = new FairPlaces<>(PLACES);
-  private final FairPlaces<Place> ofWriters = new FairPlaces<>(PLACES);
-  private final FairPlaces<Place> ofReaders = new FairPlaces<>(PLACES);
+  private final FairPlaces<Place> ofUpdates;
+  private final FairPlaces<Place> ofWriters;
+  private final FairPlaces<Place> ofReaders;
   private final Map<Reference, Call> byMonitor = new HashMap<>();
+
+  /**
+   * Calls end in bursts. A connection that cannot take their answers is closed, which leaves the
+   * outcome of all unknown. So the expected answers may fill only half of its queue.
+   */
+  private final long maxAnswerBytes;
+
+  private final Map<String, Long> answerBytesByNode = new HashMap<>();
 
   record Place(String map, String key) {}
 
@@ -66,7 +80,14 @@ public final class OpenCalls implements ProcessHandler {
     }
   }
 
-  public OpenCalls(ErlNode node, LocalSwarm swarm) {
+  public OpenCalls(ErlNode node, LocalSwarm swarm, BufferMemory memory) {
+    // Each call has a monitor, and would be canceled at their limit. Locks need some, too.
+    int places = Math.min(MOST_PLACES, memory.nodeLimits().maxRelationsPerConnection() / 5);
+    this.ofUpdates = new FairPlaces<>(places);
+    this.ofWriters = new FairPlaces<>(places);
+    this.ofReaders = new FairPlaces<>(places);
+    this.maxAnswerBytes = memory.largestMessageBytes();
+    this.node = node;
     this.swarm = swarm;
     this.watcher = node.spawn(this).permanent();
   }
@@ -89,20 +110,57 @@ public final class OpenCalls implements ProcessHandler {
       Place place,
       int bytes,
       Function<Call, CompletionStage<Term>> start) {
-    Reference monitor = watcher.monitor(caller);
-    if (!places.tryTake(place, bytes)) {
-      watcher.demonitor(monitor);
-      String why = "too many atomic calls of BEAM processes wait for that key, or on this node";
-      return CompletableFuture.completedFuture(
-          LockRequests.error(new LockException(LockException.Reason.FULL, why)));
+    String peer = caller.node().name();
+    long answerBytes = Math.max(bytes, presentBytes(place));
+    if (!hasRoomForAnswer(peer, answerBytes)) {
+      return full("the answers to the atomic calls of that BEAM node would take too much memory");
+    } else if (!places.tryTake(place, bytes)) {
+      return full("too many atomic calls of BEAM processes wait for that key, or on this node");
     }
-    Call call = new Call(caller, monitor, () -> places.release(place, bytes));
+    expectAnswer(peer, answerBytes);
+    Runnable release =
+        () -> {
+          places.release(place, bytes);
+          expectAnswer(peer, -answerBytes);
+        };
+    Reference monitor;
+    try {
+      monitor = watcher.monitor(caller);
+    } catch (RuntimeException e) {
+      release.run();
+      throw e;
+    }
+    Call call = new Call(caller, monitor, release);
     byMonitor.put(monitor, call);
     try {
       return start.apply(call);
     } catch (RuntimeException e) {
       call.close();
       throw e;
+    }
+  }
+
+  private static CompletionStage<Term> full(String why) {
+    return CompletableFuture.completedFuture(
+        LockRequests.error(new LockException(LockException.Reason.FULL, why)));
+  }
+
+  private long presentBytes(Place place) {
+    Value present = swarm.loop().shared().getToReplace(SharedKind.MAP, place.map(), place.key());
+    return present == null ? 0 : ValueMemory.bytes(present);
+  }
+
+  private boolean hasRoomForAnswer(String peer, long bytes) {
+    Connection connection = node.connection(peer);
+    long taken =
+        answerBytesByNode.getOrDefault(peer, 0L)
+            + (connection == null ? 0 : connection.pendingBytes());
+    return taken == 0 || taken + bytes <= maxAnswerBytes;
+  }
+
+  private void expectAnswer(String peer, long bytes) {
+    if (bytes != 0) {
+      answerBytesByNode.merge(peer, bytes, (had, more) -> had + more == 0 ? null : had + more);
     }
   }
 

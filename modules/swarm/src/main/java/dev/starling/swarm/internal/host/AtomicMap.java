@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Atomic calls for Starling's own adapters, whose rules may run several times. A rule first runs on
@@ -34,7 +35,26 @@ public interface AtomicMap<K, V> {
   /** Blocks until the verdict is confirmed, for about {@code wait} at most. */
   <R> R decide(K key, Duration wait, Function<Optional<V>, Verdict<V, R>> rule);
 
-  /** The same without blocking. To cancel the future ends the call, unless its write has left. */
+  /**
+   * The same without blocking. To cancel the future ends the call, unless its write has left.
+   *
+   * @param argumentBytes the memory of the values that the rule keeps
+   */
+  default <R> CompletableFuture<R> decideAsync(
+      K key, Duration wait, long argumentBytes, Function<Optional<V>, Verdict<V, R>> rule) {
+    return decideAsync(key, wait, argumentBytes, rule, UnaryOperator.identity());
+  }
+
+  /**
+   * The same with other exceptions. A dependent stage would need a free thread to tell of a
+   * timeout.
+   *
+   * @param translate may run on the event loop, and so must not block
+   */
   <R> CompletableFuture<R> decideAsync(
-      K key, Duration wait, Function<Optional<V>, Verdict<V, R>> rule);
+      K key,
+      Duration wait,
+      long argumentBytes,
+      Function<Optional<V>, Verdict<V, R>> rule,
+      UnaryOperator<RuntimeException> translate);
 }

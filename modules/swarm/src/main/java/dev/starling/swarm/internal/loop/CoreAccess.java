@@ -24,8 +24,22 @@ public interface CoreAccess {
    */
   boolean input(BiConsumer<SwarmCore, Now> input);
 
+  /**
+   * The same for an input that is {@linkplain InputQueue.Mergeable mergeable}. Even on the event
+   * loop it waits for the present task, so that the requests of one read share their work.
+   */
+  default boolean inputInBatch(BiConsumer<SwarmCore, Now> input) {
+    return input(input);
+  }
+
   /** Returns the writes and messages that are on their way to the core. */
   Backlog backlog();
+
+  /** Returns what the unfinished atomic calls hold. */
+  CallMemory callMemory();
+
+  /** Returns whether this node is a leaf, which may be without a base for long. */
+  boolean isLeaf();
 
   /**
    * Runs an action once readers can see the effects of the current input. Call only from an input.

@@ -77,6 +77,8 @@ public final class CoreLoop implements CoreAccess {
   private long wakeNanos;
 
   private final SharedIndex shared = new SharedIndex();
+  private final CallMemory callMemory = new CallMemory(Runtime.getRuntime().maxMemory());
+  private final boolean leaf;
   private final CoreSnapshots snapshots;
   private final ChangeLog changes;
 
@@ -103,6 +105,7 @@ public final class CoreLoop implements CoreAccess {
     this.fromOtherThreads = new InputQueue<>(eventLoop, this::handle);
     this.listeners = listeners;
     this.core = core.apply(this::handleEvent);
+    this.leaf = this.core.peers().isLeaf();
     shared.load(this.core.overlay());
     this.snapshots = new CoreSnapshots(self, this.core, now());
   }
@@ -140,6 +143,11 @@ public final class CoreLoop implements CoreAccess {
   public boolean isSlow(String node) {
     return !core.comms().isMeasured(node)
         || core.comms().quality(node).compareTo(LinkQuality.GOOD) > 0;
+  }
+
+  @Override
+  public boolean isLeaf() {
+    return leaf;
   }
 
   /** Returns whether a node, which may be this one, is known to be a leaf. */
@@ -261,6 +269,11 @@ public final class CoreLoop implements CoreAccess {
     return fromOtherThreads.add(input);
   }
 
+  @Override
+  public boolean inputInBatch(BiConsumer<SwarmCore, Now> input) {
+    return fromOtherThreads.add(input);
+  }
+
   /**
    * Takes an answer of the disk. It overtakes the queued writes of a fast writer, behind which it
    * would look as if the disk did not answer.
@@ -281,6 +294,11 @@ public final class CoreLoop implements CoreAccess {
   @Override
   public Backlog backlog() {
     return backlog;
+  }
+
+  @Override
+  public CallMemory callMemory() {
+    return callMemory;
   }
 
   @Override

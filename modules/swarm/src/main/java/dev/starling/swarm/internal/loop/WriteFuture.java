@@ -16,32 +16,103 @@ import org.jspecify.annotations.Nullable;
 public final class WriteFuture<T extends @Nullable Object> extends OffloadedFuture<T> {
   private final Executor callbacks;
   private final WriteFuture<?> origin;
+
+  /** The stage on which this one depends; null for the origin, and if that needs not know. */
+  private final @Nullable WriteFuture<?> source;
+
   private volatile boolean read;
-  private volatile @Nullable Runnable canceled;
+
+  /** Only of the origin; null if the write cannot be withdrawn. */
+  private final @Nullable Runnable withdraw;
+
+  /** The dependent stages that the program has not given up. Guarded by the origin. */
+  private int wanted;
+
+  private boolean givenUp;
 
   public WriteFuture(Executor callbacks) {
-    this(callbacks, null);
+    this(callbacks, null, null);
   }
 
-  private WriteFuture(Executor callbacks, @Nullable WriteFuture<?> origin) {
+  /**
+   * Creates the outcome of a call that can be withdrawn.
+   *
+   * @param withdraw runs once if the program completes this stage, as by {@code cancel} or {@code
+   *     orTimeout}, or does so with the end of each chain that depends on it
+   */
+  public WriteFuture(Executor callbacks, Runnable withdraw) {
+    this(callbacks, null, withdraw);
+  }
+
+  private WriteFuture(
+      Executor callbacks, @Nullable WriteFuture<?> source, @Nullable Runnable withdraw) {
     super(callbacks);
     this.callbacks = callbacks;
-    this.origin = origin == null ? this : origin;
+    this.origin = source == null ? this : source.origin;
+    this.withdraw = withdraw;
+    this.source = origin.withdraw == null ? null : source;
   }
 
-  /** Sets what runs if the program cancels this future. */
-  public void onCancel(Runnable action) {
-    canceled = action;
+  /** Completes this stage with the result of its call. */
+  public void succeed(T value) {
+    super.complete(value);
+  }
+
+  /** Completes this stage with the failure of its call. */
+  public void fail(Throwable why) {
+    super.completeExceptionally(why);
+  }
+
+  @Override
+  public boolean complete(T value) {
+    return giveUpIf(super.complete(value));
+  }
+
+  @Override
+  public boolean completeExceptionally(Throwable failure) {
+    return giveUpIf(super.completeExceptionally(failure));
   }
 
   @Override
   public boolean cancel(boolean mayInterruptIfRunning) {
-    boolean first = !isDone() && super.cancel(mayInterruptIfRunning);
-    Runnable action = canceled;
-    if (first && action != null) {
+    return giveUpIf(!isDone() && super.cancel(mayInterruptIfRunning)) || isCancelled();
+  }
+
+  private boolean giveUpIf(boolean completed) {
+    Runnable action = origin.withdraw;
+    if (completed && action != null && leavesOriginUnwanted()) {
       action.run();
     }
-    return isCancelled();
+    return completed;
+  }
+
+  private boolean leavesOriginUnwanted() {
+    synchronized (origin) {
+      for (WriteFuture<?> stage = this; !stage.givenUp; stage = stage.source) {
+        stage.givenUp = true;
+        if (stage.source == null) {
+          return true;
+        } else if (--stage.source.wanted > 0) {
+          return false;
+        }
+      }
+      return false;
+    }
+  }
+
+  /** The purpose of a copy is that its completion has no effect on this stage. */
+  @Override
+  public CompletableFuture<T> copy() {
+    countDependent();
+    return super.copy();
+  }
+
+  private void countDependent() {
+    if (origin.withdraw != null) {
+      synchronized (origin) {
+        wanted++;
+      }
+    }
   }
 
   boolean isRead() {
@@ -55,7 +126,8 @@ public final class WriteFuture<T extends @Nullable Object> extends OffloadedFutu
 
   @Override
   public <U extends @Nullable Object> CompletableFuture<U> newIncompleteFuture() {
-    return new WriteFuture<>(callbacks, origin);
+    countDependent();
+    return new WriteFuture<>(callbacks, this, null);
   }
 
   @Override

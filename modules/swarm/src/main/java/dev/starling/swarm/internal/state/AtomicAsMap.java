@@ -1,16 +1,22 @@
 package dev.starling.swarm.internal.state;
 
+import dev.starling.core.api.LockException;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.internal.host.Verdict;
 import dev.starling.swarm.internal.state.MapCalls.Rule;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Adds the atomic methods of a {@link ConcurrentMap} to the view of a map. */
+/**
+ * Makes each write of the view of a map an atomic call. The methods of a mere {@link Map} stay
+ * plain where the settings refuse such calls, and on a leaf, which must write without its base.
+ */
 @SuppressWarnings("unchecked") // Each cast of a key follows a check of its type.
 final class AtomicAsMap<K, V> extends JavaViews.AsMap<K, V> implements ConcurrentMap<K, V> {
   private final MapCalls<K, V> calls;
@@ -18,6 +24,70 @@ final class AtomicAsMap<K, V> extends JavaViews.AsMap<K, V> implements Concurren
   AtomicAsMap(SharedMap<K, V> map, MapCalls<K, V> calls, Class<?> keyType, Runnable clear) {
     super(map, keyType, clear);
     this.calls = calls;
+  }
+
+  /** A node that has just started may learn only from the call that it is not allowed. */
+  private <R extends @Nullable Object> R atomicOrPlain(Supplier<R> atomic, Supplier<R> plain) {
+    if (calls.areAllowed() && !calls.isOnLeaf()) {
+      try {
+        return atomic.get();
+      } catch (LockException e) {
+        if (e.reason() != LockException.Reason.NOT_ALLOWED) {
+          throw e;
+        }
+      }
+    }
+    return plain.get();
+  }
+
+  @Override
+  public @Nullable V put(K key, V value) {
+    Objects.requireNonNull(key, "key");
+    Objects.requireNonNull(value, "value");
+    return this.<@Nullable V>atomicOrPlain(
+        () -> calls.readable(key, calls.exchange(key, value)), () -> super.put(key, value));
+  }
+
+  @Override
+  public void putAll(Map<? extends K, ? extends V> entries) {
+    var _ =
+        atomicOrPlain(
+            () -> {
+              calls.putAll(entries);
+              return true;
+            },
+            () -> {
+              entries.forEach(super::put);
+              return true;
+            });
+  }
+
+  @Override
+  public @Nullable V remove(@Nullable Object key) {
+    return key == null || !isKey(key)
+        ? null
+        : this.<@Nullable V>atomicOrPlain(
+            () -> calls.readable((K) key, calls.exchange((K) key, null)), () -> super.remove(key));
+  }
+
+  @Override
+  boolean removeKey(@Nullable Object key) {
+    return key != null
+        && isKey(key)
+        && atomicOrPlain(
+            () -> calls.exchange((K) key, null).isPresent(), () -> super.removeKey(key));
+  }
+
+  @Override
+  boolean removeEntry(@Nullable Object key, @Nullable Object value) {
+    return atomicOrPlain(() -> remove(key, value), () -> super.removeEntry(key, value));
+  }
+
+  /** An object of another type could not be converted. */
+  @Override
+  boolean isSame(V present, Object other) {
+    return present.equals(other)
+        || (present.getClass().isInstance(other) && calls.areSame(present, (V) other));
   }
 
   @Override
@@ -30,30 +100,27 @@ final class AtomicAsMap<K, V> extends JavaViews.AsMap<K, V> implements Concurren
     if (key == null || value == null || !isKey(key)) {
       return false;
     }
-    // An object of another type could not be converted.
-    Function<Optional<V>, Verdict<V, Boolean>> same = calls.remove((V) value).verdict();
-    return calls.block(
-        (K) key,
+    Rule<V, Boolean> rule =
         new Rule<>(
             true,
+            calls.bytesOf((V) value),
             old ->
-                old.isPresent()
-                        && (old.get().equals(value) || old.get().getClass().isInstance(value))
-                    ? same.apply(old)
-                    : Verdict.keep(false)));
+                old.isPresent() && isSame(old.get(), value)
+                    ? Verdict.remove(true)
+                    : Verdict.keep(false));
+    return calls.block((K) key, rule);
   }
 
   @Override
-  public boolean replace(K key, @Nullable V expected, V next) {
-    return expected != null && calls.block(key, calls.replace(expected, next));
+  public boolean replace(@Nullable K key, @Nullable V expected, V next) {
+    Objects.requireNonNull(next, "next");
+    return key != null && expected != null && calls.block(key, calls.replace(expected, next));
   }
 
   @Override
-  public @Nullable V replace(K key, V value) {
-    Objects.requireNonNull(value, "value");
-    Rule<V, Optional<V>> rule =
-        new Rule<>(true, old -> old.isPresent() ? Verdict.put(value, old) : Verdict.keep(old));
-    return calls.block(key, rule).orElse(null);
+  public @Nullable V replace(@Nullable K key, V value) {
+    Rule<V, Optional<V>> rule = calls.replace(value);
+    return key == null ? null : calls.block(key, rule).orElse(null);
   }
 
   @Override
@@ -99,7 +166,7 @@ final class AtomicAsMap<K, V> extends JavaViews.AsMap<K, V> implements Concurren
 
   private @Nullable V once(K key, Function<Optional<V>, Verdict<V, Optional<V>>> verdict) {
     Objects.requireNonNull(key, "key");
-    return calls.block(key, new Rule<>(false, verdict)).orElse(null);
+    return calls.block(key, new Rule<>(false, 0, verdict)).orElse(null);
   }
 
   private Verdict<V, Optional<V>> setTo(@Nullable V next) {

@@ -21,6 +21,7 @@ import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Shows shared maps and sets as the collections of {@code java.util}. */
@@ -103,6 +104,7 @@ public final class JavaViews {
     }
   }
 
+  /** Each write of its keys, values and entries ends in a method that a subclass can replace. */
   @SuppressWarnings("unchecked") // Each cast follows a check of the type.
   abstract static class AsMap<K, V> extends AbstractMap<K, V> {
     private final SharedMap<K, V> map;
@@ -157,22 +159,49 @@ public final class JavaViews {
     @Override
     public @Nullable V remove(@Nullable Object key) {
       V before = readable(key);
-      if (key != null && (before != null || containsKey(key))) {
-        map.remove((K) key);
-      }
+      var _ = removeLocally(key);
       return before;
     }
+
+    private boolean removeLocally(@Nullable Object key) {
+      if (key == null || !containsKey(key)) {
+        return false;
+      }
+      map.remove((K) key);
+      return true;
+    }
+
+    /** Returns whether the key had a value, even one that cannot be read. */
+    boolean removeKey(@Nullable Object key) {
+      return removeLocally(key);
+    }
+
+    /** Removes an entry that the caller has seen, unless its value has changed since. */
+    boolean removeEntry(@Nullable Object key, @Nullable Object value) {
+      V present = readable(key);
+      return present != null && value != null && isSame(present, value) && removeLocally(key);
+    }
+
+    abstract boolean isSame(V present, Object other);
 
     @Override
     public void clear() {
       clear.run();
     }
 
-    private <T> Iterator<T> iterate(Function<Entry<K, V>, T> part) {
-      return new Paging<>(map::page, part, entry -> map.remove(entry.getKey()));
+    private boolean removeEntries(Predicate<Entry<K, V>> filter) {
+      boolean changed = false;
+      for (Entry<K, V> entry : entrySet()) {
+        changed |= filter.test(entry) && removeEntry(entry.getKey(), entry.getValue());
+      }
+      return changed;
     }
 
-    /** The keys or the entries. */
+    private <T> Iterator<T> iterate(Function<Entry<K, V>, T> part, Consumer<Entry<K, V>> remove) {
+      return new Paging<>(map::page, part, remove);
+    }
+
+    /** The keys or the entries. Their bulk methods tell whether they have removed anything. */
     private abstract class Part<T> extends LiveSet<T> {
       @Override
       public int size() {
@@ -183,6 +212,32 @@ public final class JavaViews {
       public void clear() {
         clear.run();
       }
+
+      /** Does not go by this node's copy, which may lack an entry so far. */
+      @Override
+      public boolean removeAll(Collection<?> others) {
+        boolean changed = false;
+        for (Object other : others) {
+          changed |= remove(other);
+        }
+        return changed;
+      }
+
+      @Override
+      public boolean retainAll(Collection<?> others) {
+        Objects.requireNonNull(others);
+        return removeIf(own -> !others.contains(own));
+      }
+
+      @Override
+      public boolean removeIf(Predicate<? super T> filter) {
+        Objects.requireNonNull(filter);
+        boolean changed = false;
+        for (T own : this) {
+          changed |= filter.test(own) && remove(own);
+        }
+        return changed;
+      }
     }
 
     @Override
@@ -190,7 +245,7 @@ public final class JavaViews {
       return new Part<>() {
         @Override
         public Iterator<K> iterator() {
-          return iterate(Entry::getKey);
+          return iterate(Entry::getKey, entry -> removeKey(entry.getKey()));
         }
 
         @Override
@@ -200,9 +255,7 @@ public final class JavaViews {
 
         @Override
         public boolean remove(@Nullable Object key) {
-          boolean present = containsKey(key);
-          AsMap.this.remove(key);
-          return present;
+          return removeKey(key);
         }
       };
     }
@@ -212,7 +265,7 @@ public final class JavaViews {
       return new Part<>() {
         @Override
         public Iterator<Entry<K, V>> iterator() {
-          return iterate(entry -> new WriteThrough<>(map, entry));
+          return new Paging<>(AsMap.this::writablePage, entry -> entry, this::remove);
         }
 
         @Override
@@ -225,43 +278,77 @@ public final class JavaViews {
         @Override
         public boolean remove(@Nullable Object other) {
           return other instanceof Entry<?, ?> entry
-              && contains(entry)
-              && AsMap.this.remove(entry.getKey()) != null;
+              && removeEntry(entry.getKey(), entry.getValue());
         }
       };
     }
 
+    private Page<Entry<K, V>> writablePage(PageQuery query) {
+      Page<Entry<K, V>> page = map.page(query);
+      return new Page<>(
+          page.items().stream().<Entry<K, V>>map(it -> new WriteThrough<>(this, it)).toList(),
+          page.next());
+    }
+
     @Override
     public Collection<V> values() {
-      return new AbstractCollection<>() {
-        @Override
-        public Iterator<V> iterator() {
-          return iterate(Entry::getValue);
-        }
+      return new Values();
+    }
 
-        @Override
-        public int size() {
-          return map.size();
-        }
+    private final class Values extends AbstractCollection<V> {
+      @Override
+      public Iterator<V> iterator() {
+        return iterate(Entry::getValue, entry -> removeEntry(entry.getKey(), entry.getValue()));
+      }
 
-        @Override
-        public void clear() {
-          clear.run();
-        }
+      @Override
+      public int size() {
+        return map.size();
+      }
 
-        @Override
-        public Spliterator<V> spliterator() {
-          return Spliterators.spliterator(this, LIVE);
+      @Override
+      public void clear() {
+        clear.run();
+      }
+
+      @Override
+      public boolean remove(@Nullable Object value) {
+        for (Entry<K, V> entry : entrySet()) {
+          if (entry.getValue().equals(value) && removeEntry(entry.getKey(), value)) {
+            return true;
+          }
         }
-      };
+        return false;
+      }
+
+      @Override
+      public boolean removeIf(Predicate<? super V> filter) {
+        Objects.requireNonNull(filter);
+        return removeEntries(entry -> filter.test(entry.getValue()));
+      }
+
+      @Override
+      public boolean removeAll(Collection<?> others) {
+        return removeIf(others::contains);
+      }
+
+      @Override
+      public boolean retainAll(Collection<?> others) {
+        return removeIf(Predicate.not(others::contains));
+      }
+
+      @Override
+      public Spliterator<V> spliterator() {
+        return Spliterators.spliterator(this, LIVE);
+      }
     }
   }
 
   @SuppressWarnings("serial") // It belongs to a running node.
   private static final class WriteThrough<K, V> extends AbstractMap.SimpleEntry<K, V> {
-    private final transient SharedMap<K, V> map;
+    private final transient Map<K, V> map;
 
-    WriteThrough(SharedMap<K, V> map, Map.Entry<K, V> entry) {
+    WriteThrough(Map<K, V> map, Map.Entry<K, V> entry) {
       super(entry);
       this.map = map;
     }

@@ -1,17 +1,23 @@
 package dev.starling.swarm.internal.state;
 
 import dev.starling.core.api.Value;
+import dev.starling.core.atomic.client.AtomicCall.Mode;
 import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.AsyncMap;
 import dev.starling.swarm.internal.host.AtomicMap;
 import dev.starling.swarm.internal.host.Verdict;
 import dev.starling.swarm.internal.lock.Locks;
+import dev.starling.swarm.internal.state.RuleCall.StoredRule;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The atomic calls of one view of a map, as rules that either block or do not. */
@@ -20,8 +26,15 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
    * How a call decides.
    *
    * @param repeatable whether it may do so more than once, since it has no function of the program
+   * @param argumentBytes what it keeps of the caller's values
    */
-  record Rule<V, R>(boolean repeatable, Function<Optional<V>, Verdict<V, R>> verdict) {}
+  record Rule<V, R>(
+      boolean repeatable, long argumentBytes, Function<Optional<V>, Verdict<V, R>> verdict) {}
+
+  /** How many calls of one {@link #putAll} overlap at most, and what their values may take. */
+  private static final int MAX_OVERLAPPING = 256;
+
+  private static final long MAX_OVERLAPPING_BYTES = 1 << 20;
 
   private final NamedCollection data;
   private final MapValues<V> values;
@@ -39,6 +52,7 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
     Objects.requireNonNull(change, "change");
     return new Rule<>(
         false,
+        0,
         old -> {
           V next =
               Objects.requireNonNull(
@@ -51,27 +65,51 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
 
   Rule<V, Optional<V>> putIfAbsent(V value) {
     Objects.requireNonNull(value, "value");
-    return new Rule<>(true, old -> old.isPresent() ? Verdict.keep(old) : Verdict.put(value, old));
+    return new Rule<>(
+        true,
+        values.bytesOf(value),
+        old -> old.isPresent() ? Verdict.keep(old) : Verdict.put(value, old));
   }
 
   Rule<V, Optional<V>> take() {
-    return new Rule<>(true, Verdict::remove);
+    return new Rule<>(true, 0, Verdict::remove);
   }
 
   Rule<V, Optional<V>> getLatest() {
-    return new Rule<>(true, Verdict::keep);
+    return new Rule<>(true, 0, Verdict::keep);
   }
 
   Rule<V, Boolean> replace(V expected, V next) {
     Objects.requireNonNull(expected, "expected");
     Objects.requireNonNull(next, "next");
     return new Rule<>(
-        true, old -> is(old, expected) ? Verdict.put(next, true) : Verdict.keep(false));
+        true,
+        values.bytesOf(expected) + values.bytesOf(next),
+        old -> is(old, expected) ? Verdict.put(next, true) : Verdict.keep(false));
   }
 
   Rule<V, Boolean> remove(V expected) {
     Objects.requireNonNull(expected, "expected");
-    return new Rule<>(true, old -> is(old, expected) ? Verdict.remove(true) : Verdict.keep(false));
+    return new Rule<>(
+        true,
+        values.bytesOf(expected),
+        old -> is(old, expected) ? Verdict.remove(true) : Verdict.keep(false));
+  }
+
+  Rule<V, Optional<V>> replace(V value) {
+    Objects.requireNonNull(value, "value");
+    return new Rule<>(
+        true,
+        values.bytesOf(value),
+        old -> old.isPresent() ? Verdict.put(value, old) : Verdict.keep(old));
+  }
+
+  boolean areSame(V one, V other) {
+    return values.areSame(one, other);
+  }
+
+  long bytesOf(V value) {
+    return values.bytesOf(value);
   }
 
   private boolean is(Optional<V> present, V expected) {
@@ -85,12 +123,99 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
 
   <R> R block(K key, Duration wait, Rule<V, R> rule) {
     SharedKey place = place(key);
-    return RuleCall.block(data, place, wait, rule.repeatable(), old -> apply(place, rule, old));
+    return RuleCall.beginOn(new WaitingThread(), data, place, wait, stored(place, rule)).await();
   }
 
+  /** Makes a call of {@link AsyncMap}. */
   private <R> CompletableFuture<R> begin(K key, Duration wait, Rule<V, R> rule) {
     SharedKey place = place(key);
-    return RuleCall.begin(data, place, wait, rule.repeatable(), old -> apply(place, rule, old));
+    return RuleCall.begin(
+        data, place, wait, Mode.ORDERED, stored(place, rule), UnaryOperator.identity());
+  }
+
+  private <R> StoredRule<R> stored(SharedKey place, Rule<V, R> rule) {
+    return new StoredRule<>(
+        rule.repeatable(), rule.argumentBytes(), old -> apply(place, rule, old));
+  }
+
+  /** Returns whether the settings of the swarm allow atomic calls, as far as this node knows. */
+  boolean areAllowed() {
+    return data.loop().lockRefusal() == null && !data.loop().followsStore();
+  }
+
+  boolean isOnLeaf() {
+    return data.loop().isLeaf();
+  }
+
+  /**
+   * Does atomically what a plain {@code put} or {@code remove} does. So it also replaces a value
+   * that cannot be read, and does not keep the old time to live.
+   *
+   * @param value null to remove the key
+   * @return the stored value that it has replaced
+   */
+  Optional<Value> exchange(K key, @Nullable V value) {
+    return beginExchange(new WaitingThread(), key, value).await();
+  }
+
+  private RuleCall<Optional<Value>> beginExchange(WaitingThread thread, K key, @Nullable V value) {
+    SharedKey place = place(key);
+    StoredRule<Optional<Value>> rule =
+        new StoredRule<>(
+            true,
+            value == null ? 0 : values.bytesOf(value),
+            old ->
+                value == null
+                    ? Verdict.remove(Optional.ofNullable(old))
+                    : Verdict.put(
+                        values.encodeForPut(place.key(), old, value),
+                        ttlMillis,
+                        Optional.ofNullable(old)));
+    return RuleCall.beginOn(thread, data, place, SharedData.UPDATE_WAIT, rule);
+  }
+
+  /** Returns null also for a value that does not fit the type. */
+  @Nullable V readable(K key, Optional<Value> stored) {
+    return stored.isEmpty()
+        ? null
+        : data.orReport(SharedKey.textOf(key), () -> values.decode(stored.get()));
+  }
+
+  /** Puts each entry with a call of its own. After a failure it begins no more, and throws that. */
+  void putAll(Map<? extends K, ? extends V> entries) {
+    WaitingThread thread = new WaitingThread();
+    Queue<RuleCall<?>> open = new ArrayDeque<>();
+    long openBytes = 0;
+    try {
+      for (Map.Entry<? extends K, ? extends V> entry : entries.entrySet()) {
+        K key = Objects.requireNonNull(entry.getKey(), "key");
+        RuleCall<?> call =
+            beginExchange(thread, key, Objects.requireNonNull(entry.getValue(), "value"));
+        open.add(call);
+        openBytes += call.argumentBytes();
+        while (open.size() >= MAX_OVERLAPPING || openBytes > MAX_OVERLAPPING_BYTES) {
+          openBytes -= open.element().argumentBytes();
+          var _ = open.remove().await();
+        }
+      }
+      while (!open.isEmpty()) {
+        var _ = open.remove().await();
+      }
+    } catch (RuntimeException | Error failure) {
+      open.forEach(call -> awaitAfter(failure, call));
+      throw failure;
+    }
+  }
+
+  /** No call outlasts its {@link #putAll}, since only this thread can run its rule. */
+  private static void awaitAfter(Throwable first, RuleCall<?> call) {
+    try {
+      var _ = call.await();
+    } catch (RuntimeException further) {
+      if (first.getSuppressed().length == 0) {
+        first.addSuppressed(further);
+      }
+    }
   }
 
   private SharedKey place(K key) {
@@ -111,13 +236,19 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
 
   @Override
   public <R> R decide(K key, Duration wait, Function<Optional<V>, Verdict<V, R>> rule) {
-    return block(key, wait, new Rule<>(true, rule));
+    return block(key, wait, new Rule<>(true, 0, rule));
   }
 
   @Override
   public <R> CompletableFuture<R> decideAsync(
-      K key, Duration wait, Function<Optional<V>, Verdict<V, R>> rule) {
-    return begin(key, wait, new Rule<>(true, rule));
+      K key,
+      Duration wait,
+      long argumentBytes,
+      Function<Optional<V>, Verdict<V, R>> rule,
+      UnaryOperator<RuntimeException> translate) {
+    SharedKey place = place(key);
+    StoredRule<R> stored = stored(place, new Rule<>(true, argumentBytes, rule));
+    return RuleCall.begin(data, place, wait, Mode.USUAL, stored, translate);
   }
 
   AsyncMap<K, V> async(Duration wait) {

@@ -4,12 +4,18 @@ import dev.starling.core.api.Codec;
 import dev.starling.core.api.TypeRef;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueException;
+import dev.starling.core.value.ValueMemory;
+import dev.starling.swarm.internal.host.Conversions;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the values of one map. */
-record MapValues<V>(NamedCollection data, Codec<V> codec) {
+/**
+ * Converts the values of one map.
+ *
+ * @param byClass whether a class declares them. Such maps take all that {@link Value#from} converts
+ */
+record MapValues<V>(NamedCollection data, Codec<V> codec, boolean byClass) {
   Optional<V> read(String key, @Nullable Value value) {
     try {
       return value == null ? Optional.empty() : Optional.of(decode(value));
@@ -34,6 +40,30 @@ record MapValues<V>(NamedCollection data, Codec<V> codec) {
       throw e;
     } catch (RuntimeException e) {
       throw new ValueException(e.toString(), e);
+    }
+  }
+
+  /** The same for a {@code put}, which may write what this program cannot read back. */
+  Value encodeForPut(String key, @Nullable Value old, V value) {
+    try {
+      return encodeOver(old, value);
+    } catch (ValueException e) {
+      if (!byClass) {
+        throw e;
+      }
+      // Programs write such values for readers with other types, or on BEAM nodes.
+      Value plain = Conversions.toValue(value, (Class<?>) ((TypeRef<V>) codec).type());
+      var _ = data.unreadable(key, e);
+      return plain;
+    }
+  }
+
+  /** Estimates what a call keeps of an argument. Its rule reports one that cannot be stored. */
+  long bytesOf(V value) {
+    try {
+      return ValueMemory.bytes(encodeOver(null, value));
+    } catch (ValueException e) {
+      return 0;
     }
   }
 

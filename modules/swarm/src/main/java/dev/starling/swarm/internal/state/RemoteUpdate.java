@@ -33,7 +33,7 @@ public final class RemoteUpdate extends KeyCall {
       Duration turnWait, @Nullable Long ttlMillis, Ack ack, Duration ackTimeout) {}
 
   private RemoteUpdate(NamedCollection data, SharedKey place, long ttlMillis) {
-    super(data, place, Runnable::run);
+    super(data, place, Runnable::run, Mode.USUAL);
     this.ttlMillis = ttlMillis;
   }
 
@@ -47,7 +47,10 @@ public final class RemoteUpdate extends KeyCall {
     var unused =
         update.ended.exceptionally(
             why -> update.granted.completeExceptionally(update.explain(why)));
-    update.request(waitNanos);
+    var _ = update.ownCopy();
+    if (update.admit(0) != null) {
+      update.request(waitNanos, false);
+    }
     return update;
   }
 

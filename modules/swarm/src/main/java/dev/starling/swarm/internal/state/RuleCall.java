@@ -8,6 +8,7 @@ import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.host.Verdict;
 import dev.starling.swarm.internal.lock.Locks;
+import dev.starling.swarm.internal.loop.CallMemory;
 import dev.starling.swarm.internal.loop.WriteFuture;
 import java.time.Duration;
 import java.util.Objects;
@@ -15,11 +16,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** An atomic call that a function of this JVM decides. */
 final class RuleCall<R> extends KeyCall {
-  private final Function<@Nullable Value, Verdict<Value, R>> rule;
+  /**
+   * How a call decides on the stored value of its key.
+   *
+   * @param repeatable whether it may do so more than once, since it has no function of the program
+   * @param argumentBytes what it keeps of the caller's values
+   */
+  record StoredRule<R>(
+      boolean repeatable,
+      long argumentBytes,
+      Function<@Nullable Value, Verdict<Value, R>> verdict) {}
+
+  private final StoredRule<R> rule;
 
   // Of the rule's last run. The end of the call publishes them.
   private @Nullable R result;
@@ -29,81 +42,96 @@ final class RuleCall<R> extends KeyCall {
   private volatile boolean broken;
 
   private RuleCall(
-      NamedCollection data,
-      SharedKey place,
-      Executor executor,
-      Function<@Nullable Value, Verdict<Value, R>> rule) {
-    super(data, place, executor);
+      NamedCollection data, SharedKey place, Executor executor, Mode mode, StoredRule<R> rule) {
+    super(data, place, executor, mode);
     this.rule = rule;
   }
 
-  /**
-   * Makes a call whose rule runs on this thread, and waits for its end.
-   *
-   * @param repeatable whether the rule may run more than once
-   */
-  static <R> R block(
+  /** Begins a call whose rule runs on the calling thread, which must then {@link #await} it. */
+  static <R> RuleCall<R> beginOn(
+      WaitingThread thread,
       NamedCollection data,
       SharedKey place,
       Duration wait,
-      boolean repeatable,
-      Function<@Nullable Value, Verdict<Value, R>> rule) {
+      StoredRule<R> rule) {
     long waitNanos = Locks.waitNanos(wait);
     Deciding.checkBlocking(data.index(), place);
-    WaitingThread thread = new WaitingThread();
-    RuleCall<R> call = new RuleCall<>(data, place, thread, rule);
-    if (thread.mayWaitFor(call)) {
-      call.start(waitNanos, repeatable);
-      thread.serve(call);
-    }
-    return call.outcome();
+    RuleCall<R> call = new RuleCall<>(data, place, thread, thread.mode, rule);
+    thread.checkMayWaitFor(call);
+    call.start(waitNanos);
+    return call;
   }
 
-  /** Makes a call whose further runs of the rule take a thread of the listeners. */
+  /** Returns or throws the result of a call from {@link #beginOn}. */
+  R await() {
+    ((WaitingThread) executor).serve(this);
+    return outcome();
+  }
+
+  long argumentBytes() {
+    return rule.argumentBytes();
+  }
+
+  /**
+   * Makes a call whose further runs of the rule take a thread of the listeners.
+   *
+   * @param translate replaces each exception of the call. It may run on the event loop
+   */
   static <R> CompletableFuture<R> begin(
       NamedCollection data,
       SharedKey place,
       Duration wait,
-      boolean repeatable,
-      Function<@Nullable Value, Verdict<Value, R>> rule) {
+      Mode mode,
+      StoredRule<R> rule,
+      UnaryOperator<RuntimeException> translate) {
     long waitNanos = Locks.waitNanos(wait);
     var unused = place.toOverlayKey();
     Executor callbacks = data.writes().calls().callbacks();
-    WriteFuture<R> future = new WriteFuture<>(callbacks);
     RuleCall<R> call;
     try {
-      call = new RuleCall<>(data, place, callbacks, rule);
+      call = new RuleCall<>(data, place, callbacks, mode, rule);
     } catch (OverlayException late) {
-      fail(data, future, late);
-      return future;
+      WriteFuture<R> refused = new WriteFuture<>(callbacks);
+      data.index().faults().writeFailed(refused, data.describe(), late);
+      refused.fail(late);
+      return refused;
     }
-    future.onCancel(() -> call.withdraw("the call was canceled"));
-    var ignored = call.ended.whenComplete((done, failure) -> call.complete(future));
-    call.start(waitNanos, repeatable);
+    WriteFuture<R> future = new WriteFuture<>(callbacks, call::giveUp);
+    var _ = call.ended.whenComplete((done, failure) -> call.complete(future, translate));
+    call.start(waitNanos);
     return future;
   }
 
-  private void complete(WriteFuture<R> future) {
-    try {
-      future.complete(outcome());
-    } catch (RuntimeException | Error e) {
-      fail(data, future, e);
-    }
-  }
-
-  private static void fail(NamedCollection data, WriteFuture<?> future, Throwable why) {
-    if (!future.isDone()) {
-      data.index().faults().writeFailed(future, data.describe(), why);
-      future.completeExceptionally(why);
-    }
-  }
-
-  private void start(long waitNanos, boolean repeatable) {
-    if (!repeatable) {
-      request(waitNanos);
+  private void complete(WriteFuture<R> future, UnaryOperator<RuntimeException> translate) {
+    if (future.isDone()) {
       return;
     }
+    try {
+      future.succeed(outcome());
+    } catch (RuntimeException e) {
+      fail(future, translate.apply(e));
+    } catch (Throwable e) { // Other languages throw checked ones, too.
+      fail(future, e);
+    }
+  }
+
+  private void fail(WriteFuture<R> future, Throwable why) {
+    if (!isGivenUp()) {
+      data.index().faults().writeFailed(future, data.describe(), why);
+    }
+    future.fail(why);
+  }
+
+  /** Behind another call of its key, it needs a turn anyway, and would only keep a stale result. */
+  private void start(long waitNanos) {
     Value.Dictionary read = ownCopy();
+    CallMemory.Share admitted = admit(rule.argumentBytes());
+    if (admitted == null) {
+      return;
+    } else if (!rule.repeatable() || !admitted.isFirst()) {
+      request(waitNanos, rule.repeatable());
+      return;
+    }
     Value.Dictionary value = run(read);
     if (!broken) {
       attempt(waitNanos, read, value);
@@ -123,7 +151,7 @@ final class RuleCall<R> extends KeyCall {
     SharedEntry old = SharedEntry.of(present);
     thrown = null;
     try (Deciding scope = new Deciding(this).enter()) {
-      Verdict<Value, R> verdict = rule.apply(old == null ? null : old.value());
+      Verdict<Value, R> verdict = rule.verdict().apply(old == null ? null : old.value());
       result = verdict.result();
       Value value = verdict.value();
       if (value != null) {

@@ -1,58 +1,75 @@
 package dev.starling.swarm.internal.state;
 
-import dev.starling.core.api.LockException;
+import dev.starling.core.atomic.client.AtomicCall.Mode;
+import dev.starling.erldist.callback.OffloadedFuture;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 
-/** Runs the function of a blocking atomic call on the thread that waits for it. */
+/** Runs the functions of blocking atomic calls on the thread that waits for them. */
 final class WaitingThread implements Executor {
-  private static final String INTERRUPTED = "this thread is interrupted";
+  /**
+   * A thread that is interrupted already cleans up, as in a {@code finally} block. Its calls are
+   * made, but briefly.
+   */
+  final Mode mode = Thread.currentThread().isInterrupted() ? Mode.BRIEF : Mode.USUAL;
 
-  /** A call has at most one task at a time. */
-  private volatile CompletableFuture<Runnable> next = new CompletableFuture<>();
+  private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+  private volatile CompletableFuture<Boolean> news = newSignal();
+
+  /** Of this type, so that the thread leaves its seat in a pool while it waits. */
+  private static CompletableFuture<Boolean> newSignal() {
+    return new OffloadedFuture<>(Runnable::run);
+  }
 
   @Override
   public void execute(Runnable task) {
-    next.complete(task);
+    tasks.add(task);
+    news.complete(true);
   }
 
-  /** Returns whether a call may begin. Otherwise ends it. */
-  boolean mayWaitFor(KeyCall call) {
+  /** Ends a call that has not begun, and throws, if this thread cannot wait for it. */
+  void checkMayWaitFor(KeyCall call) {
     if (!call.data.loop().canBlock()) {
       throw abandon(call);
     }
-    if (Thread.currentThread().isInterrupted()) {
-      call.ended.completeExceptionally(
-          new LockException(LockException.Reason.UNAVAILABLE, INTERRUPTED));
-    }
-    return !call.ended.isDone();
   }
 
   /**
-   * Runs the tasks of a call until it has ended. An interrupt ends only its wait, and stays set.
+   * Runs the tasks of all its calls until this one has ended. An interrupt ends only the wait for
+   * its key, and stays set.
    */
   void serve(KeyCall call) {
-    var unused = call.ended.whenComplete((done, failure) -> execute(() -> {}));
+    var _ = call.ended.whenComplete((done, failure) -> news.complete(true));
     while (!call.ended.isDone()) {
-      CompletableFuture<Runnable> awaited = next;
-      if (!call.data.locks().canAwait(awaited)) {
+      Runnable task = tasks.poll();
+      if (task != null) {
+        task.run();
+      } else if (news.isDone()) {
+        news = newSignal(); // What came before is seen in the next round.
+      } else if (call.data.locks().canAwait(news)) {
+        awaitNews(call);
+      } else {
         throw abandon(call);
       }
-      Runnable task = await(call, awaited);
-      next = new CompletableFuture<>();
-      task.run();
     }
   }
 
-  private static Runnable await(KeyCall call, CompletableFuture<Runnable> task) {
+  private void awaitNews(KeyCall call) {
+    if (mode == Mode.BRIEF) {
+      news.join();
+      return;
+    }
     try {
-      return task.get();
+      news.get();
     } catch (InterruptedException e) {
-      call.withdraw(INTERRUPTED);
-      Runnable late = task.join();
+      call.withdraw("this thread is interrupted");
+      if (call.data.locks().canAwait(news)) {
+        news.join();
+      }
       Thread.currentThread().interrupt();
-      return late;
     } catch (ExecutionException impossible) {
       throw new IllegalStateException(impossible);
     }

@@ -1,0 +1,159 @@
+package dev.starling.swarm;
+
+import static java.time.Duration.ofMillis;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.starling.core.api.LockException;
+import dev.starling.core.api.Quorum;
+import dev.starling.erldist.support.Ports;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The threads that run the functions of stages and of asynchronous atomic calls. */
+@Timeout(25) // Less than the wait of a call, which would end a stall.
+class CallbackThreadsTest {
+  private static final int CALLBACKS = 100;
+  private static final InheritableThreadLocal<String> USER = new InheritableThreadLocal<>();
+
+  private final ClassLoader application =
+      new URLClassLoader(new URL[0], getClass().getClassLoader());
+  private final Swarm node = startWith(application);
+  private final SharedMap<String, Integer> map = node.map("m", String.class, Integer.class);
+
+  private static Swarm startWith(ClassLoader loader) {
+    Thread thread = Thread.currentThread();
+    ClassLoader before = thread.getContextClassLoader();
+    thread.setContextClassLoader(loader);
+    try {
+      return Swarm.builder()
+          .name("a@127.0.0.1")
+          .cookie("callbacks")
+          .epmdPort(Ports.free())
+          .quorum(Quorum.ONE)
+          .discoveryGrace(ofMillis(1))
+          .start();
+    } finally {
+      thread.setContextClassLoader(before);
+    }
+  }
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  private void waitForFurtherCall(String how, String key) {
+    CompletionStage<Integer> further = map.async().update(key, old -> 1).thenApply(it -> it + 1);
+    switch (how) {
+      case "join" -> further.toCompletableFuture().join();
+      case "allOf" -> CompletableFuture.allOf(further.toCompletableFuture()).join();
+      default -> map.update(key, old -> 2);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"join", "allOf", "blocking call"})
+  void callbacksThatWaitForAFurtherStageDoNotKeepItFromRunning(String how) throws Exception {
+    CountDownLatch begun = new CountDownLatch(64);
+    Semaphore go = new Semaphore(0);
+    List<CompletableFuture<Integer>> calls = new ArrayList<>();
+    for (int i = 0; i < CALLBACKS; i++) {
+      String key = "further" + i;
+      Function<Optional<Integer>, Integer> waiting =
+          old -> {
+            begun.countDown();
+            go.acquireUninterruptibly();
+            waitForFurtherCall(how, key);
+            return 1;
+          };
+      calls.add(map.async().update("k" + i, waiting).toCompletableFuture());
+    }
+    begun.await();
+    go.release(CALLBACKS);
+    for (CompletableFuture<Integer> call : calls) {
+      assertEquals(1, call.get());
+    }
+  }
+
+  @Test
+  void aCallTimesOutWhileAllThreadsAreBusy() throws Exception {
+    CountDownLatch begun = new CountDownLatch(64);
+    Semaphore go = new Semaphore(0);
+    for (int i = 0; i < 64; i++) {
+      var _ =
+          map.async()
+              .update(
+                  "k" + i,
+                  old -> {
+                    begun.countDown();
+                    go.acquireUninterruptibly();
+                    return 1;
+                  });
+    }
+    begun.await();
+    try {
+      CompletableFuture<Integer> late =
+          map.async(ofMillis(50)).update("n", old -> 1).thenApply(it -> it).toCompletableFuture();
+      assertInstanceOf(
+          LockException.class, assertThrows(CompletionException.class, late::join).getCause());
+      CompletableFuture<Integer> limited =
+          map.async()
+              .update("n", old -> 1)
+              .toCompletableFuture()
+              .orTimeout(50, TimeUnit.MILLISECONDS);
+      assertInstanceOf(
+          TimeoutException.class,
+          assertThrows(CompletionException.class, limited::join).getCause());
+    } finally {
+      go.release(64);
+    }
+    assertEquals(Optional.empty(), map.getLatest("n"));
+  }
+
+  @Test
+  void threadsHaveTheLoaderOfTheStartAndInheritNothingFromARequest() throws Exception {
+    int threads = 8;
+    CountDownLatch begun = new CountDownLatch(threads);
+    Semaphore go = new Semaphore(0);
+    Set<List<Object>> seen = ConcurrentHashMap.newKeySet();
+    Runnable callback =
+        () -> {
+          seen.add(
+              List.of(Thread.currentThread().getContextClassLoader(), String.valueOf(USER.get())));
+          begun.countDown();
+          go.acquireUninterruptibly();
+        };
+    Thread.ofVirtual()
+        .start(() -> {
+          USER.set("ada");
+          for (int i = 0; i < threads; i++) {
+            // With two sources, a function goes to the pool even if both are complete.
+            var _ =
+                map.async().take("n").runAfterEither(CompletableFuture.completedStage(1), callback);
+          }
+        });
+    begun.await();
+    go.release(threads);
+    assertEquals(Set.of(List.of(application, "null")), seen);
+  }
+}
