@@ -69,6 +69,8 @@ public final class ApiServer implements AutoCloseable {
     }
   }
 
+  private final Settings settings;
+  private final NodeHandle node;
   private final EventsEndpoint events;
   private final Endpoints endpoints;
   private final @Nullable Owner owner;
@@ -83,6 +85,8 @@ public final class ApiServer implements AutoCloseable {
       new LogLimiter(BackgroundLogger.of(LOG.getName()), System::nanoTime);
 
   private ApiServer(HttpSocket socket, Settings settings, NodeHandle node) {
+    this.settings = settings;
+    this.node = node;
     this.owner = settings.owner();
     LimitCounters limits = new LimitCounters();
     this.events = new EventsEndpoint(node, settings.idleTimeout().dividedBy(2), limits);
@@ -94,8 +98,13 @@ public final class ApiServer implements AutoCloseable {
     this.workers = new RequestWorkers(MAX_REQUESTS, limits, this::handle);
     this.listener =
         new HttpListener(socket, settings.tls(), settings.idleTimeout(), limits, this::admit);
-    listener.repeat(
-        () -> workers.runIfFree(() -> settings.refresh(node)), Settings.REFRESH_INTERVAL);
+    listener.repeat(() -> workers.runIfFree(this::refresh), Settings.REFRESH_INTERVAL);
+  }
+
+  /** Reads changed files, and ends the requests of tokens that no longer count. */
+  public void refresh() {
+    settings.refresh(node);
+    access.endRevoked();
   }
 
   private void admit(Exchange exchange) {
@@ -126,7 +135,7 @@ public final class ApiServer implements AutoCloseable {
   }
 
   private ChannelFuture handle(Exchange exchange) {
-    return perform(exchange, () -> route(exchange));
+    return perform(exchange, () -> route(exchange)).addListener(end -> access.forget(exchange));
   }
 
   private ChannelFuture perform(Exchange exchange, Exchange.Step step) {

@@ -2,8 +2,10 @@ package dev.starling.server.http.transport;
 
 import dev.starling.erldist.bytes.Addresses;
 import dev.starling.erldist.callback.BackgroundLogger;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,9 @@ public final class Access {
   private final @Nullable Owner owner;
   private final int port;
   private final AtomicBoolean warnedOfProxy = new AtomicBoolean();
+
+  /** The requests in progress that a token has admitted. */
+  private final Set<Exchange> admitted = new HashSet<>();
 
   /**
    * @param tokens allow all requests
@@ -144,9 +149,13 @@ public final class Access {
     return forReading != null && isToken(forAll, exchange.token());
   }
 
-  private void checkToken(Exchange exchange) {
+  /**
+   * Synchronized, so that {@link #endRevoked} finds each request that a former token has passed.
+   */
+  private synchronized void checkToken(Exchange exchange) {
     String token = exchange.token();
     if (isToken(forAll, token)) {
+      admitted.add(exchange);
       return;
     }
     if (!isToken(forReading, token)) {
@@ -160,6 +169,25 @@ public final class Access {
           HttpStatus.FORBIDDEN, "This token only allows reading; use that of --http-token.");
     }
     exchange.restrictToReading();
+    admitted.add(exchange);
+  }
+
+  /** Called when a request has ended. */
+  public synchronized void forget(Exchange exchange) {
+    admitted.remove(exchange);
+  }
+
+  /**
+   * Closes the connection of each request, such as a stream or a wait, whose token no longer allows
+   * what it allowed at first. An error would claim that a waiting change has not been made.
+   */
+  public synchronized void endRevoked() {
+    for (Exchange exchange : List.copyOf(admitted)) {
+      String token = exchange.token();
+      if (!isToken(forAll, token) && (exchange.mayChange() || !isToken(forReading, token))) {
+        var _ = exchange.abort();
+      }
+    }
   }
 
   private static boolean isToken(@Nullable Tokens accepted, String given) {
