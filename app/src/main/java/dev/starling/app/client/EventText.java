@@ -54,6 +54,15 @@ public final class EventText {
             + json(event.get("body"))
             + (priority.isEmpty() ? "" : " (" + priority + ")");
       }
+      case "message_outcome" -> {
+        String reason = text(event, "reason").replace('_', ' ');
+        yield "the message %s to %s is %s%s"
+            .formatted(
+                text(event, "id"),
+                peer,
+                text(event, "outcome"),
+                reason.isEmpty() ? "" : ": " + reason);
+      }
       case "commander_changed" ->
           text(event, "to").isEmpty()
               ? "there is no commander" + was(event)

@@ -248,7 +248,7 @@ public final class ModelReader {
               "set_removed",
               "counter_updated" ->
               LogLine.Group.SHARED;
-          case "message_received" -> LogLine.Group.MESSAGES;
+          case "message_received", "message_outcome" -> LogLine.Group.MESSAGES;
           default -> LogLine.Group.NODES;
         };
     return new LogLine(

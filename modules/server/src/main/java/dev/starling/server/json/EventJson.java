@@ -2,6 +2,7 @@ package dev.starling.server.json;
 
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.OverlayKind;
+import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.SwarmEvent.CommanderChanged;
@@ -45,6 +46,27 @@ public final class EventJson {
   /** Returns the fields in order, for {@link Json#text}. */
   public static Map<String, @Nullable Object> of(SwarmEvent event) {
     return fields(event).all;
+  }
+
+  /**
+   * Returns the fields of a change of a counter.
+   *
+   * @param total the value of the whole counter since then; null if it no longer exists
+   */
+  public static Map<String, @Nullable Object> ofCounter(
+      SharedChanged change, @Nullable Long total) {
+    return fields(change).put("total", total).all;
+  }
+
+  /** Returns the fields of the final outcome of a message that a client has sent. */
+  public static Map<String, @Nullable Object> ofOutcome(
+      long atMillis, String id, String to, SendOutcome outcome) {
+    return start(atMillis, "message_outcome")
+        .put("id", id)
+        .put("peer", to)
+        .put("outcome", JsonNames.of(outcome.kind()))
+        .put("reason", JsonNames.ofNullable(outcome.reason()))
+        .all;
   }
 
   private static Fields fields(SwarmEvent event) {

@@ -57,7 +57,7 @@ class ApiTest {
             + "\"discovery\":[{\"strategy\":\"dns\",\"lastSuccessAt\":6000,\"failure\":\"no"
             + " answer\"}],\"tags\":{},\"leaf\":false,"
             + "\"outbox\":{\"messages\":0,\"bytes\":0,\"usedPercent\":0,\"oldestMs\":0,\"oldestTo\":null,"
-            + "\"absent\":[],\"enabled\":false}}",
+            + "\"absent\":[],\"enabled\":false},\"inbox\":false,\"lastEventId\":\"1763823456789012-0\"}",
         body);
   }
 
@@ -87,7 +87,7 @@ class ApiTest {
   void describesTheTopology() throws Exception {
     assertEquals(
         "{\"commander\":\"b@h\",\"term\":12,\"token\":\"12.9007199254740993.b@h\","
-            + "\"quorum\":{\"size\":2,\"have\":2,\"met\":true,\"safe\":true},\"role\":\"wingmate\","
+            + "\"quorum\":{\"size\":2,\"have\":2,\"met\":true,\"safe\":true,\"chosen\":true},\"role\":\"wingmate\","
             + "\"nodes\":[{\"node\":\"app@127.0.0.1\",\"role\":\"wingmate\",\"birth\":\"5\"},"
             + "{\"node\":\"b@h\",\"role\":\"commander\",\"birth\":\"9007199254740993\"},"
             + "{\"node\":\"beam@h\",\"role\":\"observer\",\"birth\":null}]}",

@@ -18,7 +18,6 @@ import dev.starling.core.api.StrategyStatus;
 import dev.starling.server.http.endpoint.NodeHandle;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.internal.JsonNames;
-import dev.starling.server.json.EventJson;
 import dev.starling.server.json.Json;
 import dev.starling.swarm.Shards;
 import dev.starling.swarm.Subscription;
@@ -95,8 +94,8 @@ class OpenApiTest {
 
   @Test
   void describesAllEventsAndConstants() {
-    RoutesPageTest.EVENTS.forEach(
-        event -> api.assertValid(schema("Event"), Json.text(EventJson.of(event))));
+    RoutesPageTest.eventsAsJson()
+        .forEach(event -> api.assertValid(schema("Event"), Json.text(event)));
     assertConstants("Priority", Priority.values());
     assertConstants("Quality", LinkQuality.values());
     assertConstants("Outcome", SendOutcome.Kind.values());
@@ -236,6 +235,7 @@ class OpenApiTest {
     get("outbox", path, "node", "node?rows=5");
     call(200, "DELETE " + path, "");
     call(404, "GET outbox/none", "");
+    get("messages/sent?bodyBytes=99");
     call(201, "POST outbox", order.replace("off@127.0.0.3", ServedNode.NAME));
     Await.until("it arrives", () -> call(200, "GET inbox", "").contains("remainingMs"));
   }

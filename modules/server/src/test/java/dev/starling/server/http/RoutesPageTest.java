@@ -10,6 +10,7 @@ import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.PeerKind;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Role;
+import dev.starling.core.api.SendOutcome;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Token;
@@ -123,6 +124,19 @@ class RoutesPageTest {
           changed(SharedKind.COUNTER, Value.of(5)),
           changed(SharedKind.COUNTER, null));
 
+  /** Returns the samples as the stream has them, with the event that only the server has. */
+  static List<Map<String, @Nullable Object>> eventsAsJson() {
+    return Stream.concat(
+            EVENTS.stream()
+                .map(event ->
+                    event instanceof SwarmEvent.SharedChanged change
+                            && change.kind() == SharedKind.COUNTER
+                        ? EventJson.ofCounter(change, change.after() == null ? null : 5L)
+                        : EventJson.of(event)),
+            Stream.of(EventJson.ofOutcome(1, "m1-1", "b@h", SendOutcome.DELIVERED)))
+        .toList();
+  }
+
   private static SwarmEvent changed(OverlayKind kind, Value.@Nullable Dictionary after) {
     return new SwarmEvent.OverlayChanged(1, kind, "a", null, after);
   }
@@ -226,8 +240,7 @@ class RoutesPageTest {
 
   private static String events(JsonNode meanings) {
     Map<String, String> fields = new TreeMap<>();
-    for (SwarmEvent event : EVENTS) {
-      Map<String, @Nullable Object> json = EventJson.of(event);
+    for (Map<String, @Nullable Object> json : eventsAsJson()) {
       fields.put(
           String.valueOf(json.get("type")),
           codes(json.keySet().stream().filter(key -> !key.equals("at") && !key.equals("type"))));

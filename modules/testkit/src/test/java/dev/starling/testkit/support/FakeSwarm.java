@@ -39,6 +39,7 @@ import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.TagUpdate;
 import dev.starling.swarm.TaggedMember;
 import dev.starling.swarm.Topic;
+import dev.starling.swarm.internal.host.WatchedSending;
 import dev.starling.testkit.VirtualSwarm;
 import java.time.Duration;
 import java.util.List;
@@ -58,6 +59,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** A swarm whose state is set by the test. */
 public final class FakeSwarm implements Swarm {
@@ -295,7 +297,18 @@ public final class FakeSwarm implements Swarm {
   /** Has links to all nodes. Drops messages to nodes that are not connected. */
   @Override
   public Comms comms() {
-    return new Comms() {
+    interface Watched extends Comms, WatchedSending {}
+    return new Watched() {
+      @Override
+      public Dispatch send(
+          String node,
+          Value message,
+          Priority priority,
+          @Nullable Duration lifetime,
+          Consumer<SendOutcome> watcher) {
+        return send(node, message, priority);
+      }
+
       @Override
       public Dispatch send(String node, Value message, Priority priority) {
         Optional<NodeHealth> to = monitor().health(node);

@@ -40,6 +40,7 @@ public final class Endpoints {
     endpoints.add(new JsonEndpoint(PREFIX + "/links", () -> LinkView.all(node.swarm().comms())));
     endpoints.add(new MessagesEndpoint(node));
     endpoints.add(new SendEndpoint(node));
+    endpoints.add(SentListing.endpoint(node));
     endpoints.addAll(new InboxEndpoint(node).all());
     endpoints.addAll(new OutboxEndpoint(node).all());
     endpoints.add(new JsonEndpoint(PublishEndpoint.TOPICS, () -> node.swarm().topics()));

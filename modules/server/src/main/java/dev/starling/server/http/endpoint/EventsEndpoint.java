@@ -1,7 +1,10 @@
 package dev.starling.server.http.endpoint;
 
+import dev.starling.core.api.OverlayException;
+import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.SwarmEvent.EventsMissed;
+import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.server.http.transport.ApiError;
 import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
@@ -11,10 +14,14 @@ import dev.starling.server.http.transport.LimitCounters.Limit;
 import dev.starling.server.http.transport.Places;
 import dev.starling.server.json.EventJson;
 import dev.starling.server.json.Json;
+import dev.starling.swarm.PageQuery;
+import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.Mirroring;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -157,9 +164,31 @@ public final class EventsEndpoint implements Endpoint {
 
   /** Returns the text of a server-sent event without its id. */
   static String fields(SwarmEvent event) {
-    return (event instanceof EventsMissed ? "event: reset\n" : "")
-        + DATA
-        + Json.text(EventJson.of(event));
+    return (event instanceof EventsMissed ? "event: reset\n" : "") + data(EventJson.of(event));
+  }
+
+  /** Same as {@link #fields(SwarmEvent)}, with the present value of a counter that has changed. */
+  static String fields(SwarmEvent event, Swarm swarm) {
+    return event instanceof SharedChanged change && change.kind() == SharedKind.COUNTER
+        ? data(EventJson.ofCounter(change, Mirroring.read(() -> total(swarm, change.collection()))))
+        : fields(event);
+  }
+
+  /** Shares come and go in several events, so no client can tell the sum from them and a read. */
+  private static @Nullable Long total(Swarm swarm, String counter) {
+    try {
+      long total = swarm.counter(counter).value();
+      PageQuery named = PageQuery.first(1).startingWith(counter);
+      return total != 0 || swarm.names(SharedKind.COUNTER, named).items().contains(counter)
+          ? total
+          : null;
+    } catch (OverlayException e) {
+      return null; // No program can open this name, and no list has it.
+    }
+  }
+
+  static String data(Map<String, @Nullable Object> fields) {
+    return DATA + Json.text(fields);
   }
 
   private static String frame(String id, String fields) {

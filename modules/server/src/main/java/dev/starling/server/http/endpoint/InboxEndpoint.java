@@ -22,14 +22,17 @@ record InboxEndpoint(NodeHandle node) {
 
   List<Endpoint> all() {
     return List.of(
-        new Route(HttpMethod.GET, PATH, List.of(LongWait.PARAMETER, "limit"), this::read),
+        new Route(HttpMethod.GET, PATH, List.of(LongWait.PARAMETER, "limit", "peek"), this::read),
         new Route(HttpMethod.DELETE, PATH + "/{id}", List.of(), this::delete));
   }
 
   private void read(Exchange exchange) throws InterruptedException, ExecutionException {
     int limit = new Query(exchange).number("limit", MAX_LIMIT, DEFAULT_LIMIT);
     ClientInbox inbox = node.inbox();
-    boolean willAct = exchange.mayChange() && exchange.method().equals("GET");
+    boolean willAct =
+        !new Query(exchange).flag("peek")
+            && exchange.mayChange()
+            && exchange.method().equals("GET");
     if (willAct) {
       inbox.noteClient();
     }

@@ -28,6 +28,8 @@ record NodeEndpoint(String path, NodeHandle node) implements Endpoint {
     TopicsView topics = topicRows == 0 ? null : TopicsView.of(swarm, topicRows);
     long nowMillis = System.currentTimeMillis();
     RegisterView register = RegisterView.of(swarm, nowMillis, registered);
-    exchange.json(NodeView.of(swarm, nowMillis, fleet, topics, register));
+    EventLog events = node.events();
+    NodeView.Served served = new NodeView.Served(events.id(events.last()), node.hasInbox());
+    exchange.json(NodeView.of(swarm, nowMillis, served, fleet, topics, register));
   }
 }

@@ -67,6 +67,7 @@ public final class NodeHandle {
       HostedNode host,
       EventLog events,
       ReceivedMessages messages,
+      SentMessages sent,
       @Nullable ClientInbox inbox,
       PeerProcesses processes,
       List<Subscription> subscriptions) {
@@ -116,7 +117,7 @@ public final class NodeHandle {
     List<Subscription> subscriptions = new ArrayList<>();
     Consumer<SwarmEvent> recorder =
         event -> {
-          events.append(EventsEndpoint.fields(event));
+          events.append(EventsEndpoint.fields(event, swarm));
           if (event instanceof MessageReceived message && receiver != Receiver.SERVER) {
             messages.add(message);
           }
@@ -132,7 +133,10 @@ public final class NodeHandle {
     }
     PeerProcesses processes = new PeerProcesses(swarm);
     subscriptions.add(processes.serve());
-    running.complete(new Running(swarm, node, events, messages, inbox, processes, subscriptions));
+    SentMessages sent =
+        new SentMessages(swarm.self().incarnation(), KEPT_MESSAGE_BYTES / 2, events);
+    running.complete(
+        new Running(swarm, node, events, messages, sent, inbox, processes, subscriptions));
     if (hold != null) {
       hold.release();
     }
@@ -224,6 +228,19 @@ public final class NodeHandle {
    */
   ReceivedMessages messages() {
     return running(timeout).messages();
+  }
+
+  /**
+   * Returns the messages that clients have sent.
+   *
+   * @throws ApiError as for {@link #swarm}
+   */
+  SentMessages sent() {
+    return running(timeout).sent();
+  }
+
+  boolean hasInbox() {
+    return receiver == Receiver.CLIENT;
   }
 
   /**

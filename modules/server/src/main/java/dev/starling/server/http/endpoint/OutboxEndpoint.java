@@ -1,6 +1,7 @@
 package dev.starling.server.http.endpoint;
 
 import dev.starling.core.api.OutboxException;
+import dev.starling.core.api.OutboxMessage;
 import dev.starling.core.api.OutboxMessage.State;
 import dev.starling.core.api.Problem;
 import dev.starling.core.api.Value;
@@ -17,6 +18,7 @@ import dev.starling.swarm.Swarm;
 import dev.starling.swarm.internal.host.HostedNode;
 import dev.starling.swarm.internal.host.OutboxListing;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -52,16 +54,22 @@ record OutboxEndpoint(NodeHandle node) {
     }
     String key = exchange.header("Idempotency-Key");
     Swarm swarm = node.swarm(); // It may be leaving by the time that the message is stored.
+    OutboxListing listing = listing();
+    SentMessages sent = node.sent();
+    OutboxMessage earlier = key == null ? null : listing.withKey(key).orElse(null);
     String id = await(WriteRequests.checked(() -> store(to, body, lifetime, key)));
-    if (key != null) {
-      swarm.outbox().outcome(id).ifPresent(first -> warnIfEnded(exchange, first.state()));
+    sent.addStored(id, key, body);
+    Map<String, Object> answer = new LinkedHashMap<>(Map.of("id", id));
+    if (earlier != null && earlier.id().equals(id)) {
+      answer.put("earlier", OutboxReading.fields(listing, earlier));
+      warnIfEnded(exchange, earlier.state());
     }
     for (Problem problem : swarm.problems()) {
       if (problem.code().equals(ProblemCause.OUTBOX_NAME.code()) && problem.about().equals(to)) {
         exchange.warn("Check the receiver: " + problem.text().replaceAll("[^ -~]", "?") + ".");
       }
     }
-    exchange.status(HttpStatus.CREATED).header("Location", PATH + "/" + id).json(Map.of("id", id));
+    exchange.status(HttpStatus.CREATED).header("Location", PATH + "/" + id).json(answer);
   }
 
   private static void warnIfEnded(Exchange exchange, State state) {

@@ -26,10 +26,10 @@ import tools.jackson.core.JsonGenerator;
 /** Answers one request for messages of the outbox. */
 record OutboxReading(Exchange exchange, OutboxListing listing) {
   static final String BODY_BYTES = "bodyBytes";
-  private static final String OUTCOME = "outcome";
-  private static final String TO = "to";
+  static final String OUTCOME = "outcome";
+  static final String TO = "to";
   private static final String KEY = "key";
-  private static final String BLOCKED = "blocked";
+  static final String BLOCKED = "blocked";
 
   /** With any of these, the answer is one page. */
   private static final List<String> FILTERS = List.of(TO, KEY, BLOCKED, BODY_BYTES);
@@ -41,7 +41,7 @@ record OutboxReading(Exchange exchange, OutboxListing listing) {
   private static final int MAX_EXAMINED = 20_000;
 
   /** The largest body. A page ends once its bodies have this size. */
-  private static final int MAX_BODY_BYTES = 1_000_000;
+  static final int MAX_BODY_BYTES = 1_000_000;
 
   private static final int DISK_TIMEOUT_MILLIS = 2_000;
 
@@ -110,7 +110,8 @@ record OutboxReading(Exchange exchange, OutboxListing listing) {
             && (blocked == null || (blocked == Truth.TRUE) == (listing.whyBlocked(each) != null))
             && (search.isEmpty()
                 || each.id().equals(idOfKey)
-                || paging.matches(Json.text(fields(listing, each))));
+                || paging.matches(each.id())
+                || paging.matches(each.to()));
   }
 
   private void writePage(
@@ -137,7 +138,7 @@ record OutboxReading(Exchange exchange, OutboxListing listing) {
   }
 
   /** Returns the size up to which this client gets bodies. */
-  private int bodyBytes() {
+  int bodyBytes() {
     int wanted = new Query(exchange).number(BODY_BYTES, 0, MAX_BODY_BYTES, 0);
     return exchange.mayChange() ? wanted : 0;
   }
@@ -166,7 +167,7 @@ record OutboxReading(Exchange exchange, OutboxListing listing) {
   }
 
   /** The other fields are in memory, and are answered also if the disk hangs. */
-  private Map<String, Value> read(List<String> ids) {
+  Map<String, Value> read(List<String> ids) {
     if (ids.isEmpty()) {
       return Map.of();
     }

@@ -11,9 +11,9 @@ import dev.starling.server.http.transport.HttpMethod;
 import dev.starling.server.http.transport.HttpStatus;
 import dev.starling.server.internal.JsonNames;
 import dev.starling.server.json.JsonValueReader;
-import dev.starling.swarm.Comms;
 import dev.starling.swarm.Dispatch;
 import dev.starling.swarm.internal.host.HostedNode;
+import dev.starling.swarm.internal.host.WatchedSending;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -52,11 +52,11 @@ record SendEndpoint(NodeHandle node) implements Endpoint {
     Value content = MessageFields.body(body);
     Duration lifetime = MessageFields.lifetime(exchange, body, priority);
     LongWait wait = LongWait.of(exchange);
-    Comms comms = node.swarm().comms();
+    WatchedSending comms = (WatchedSending) node.swarm().comms();
+    SentMessages sent = node.sent(); // The node may be leaving by the time of the outcome.
+    CompletableFuture<SendOutcome> last = new CompletableFuture<>();
     Dispatch dispatch =
-        lifetime == null
-            ? comms.send(to, content, priority)
-            : WriteRequests.checked(() -> comms.send(to, content, priority, lifetime));
+        WriteRequests.checked(() -> comms.send(to, content, priority, lifetime, last::complete));
     SendOutcome outcome = WriteRequests.await(dispatch.outcome());
     SendOutcome.Reason reason = outcome.reason();
     if (reason == SendOutcome.Reason.NOT_ALLOWED && HostedNode.of(node.swarm()).isRestricted()) {
@@ -68,6 +68,7 @@ record SendEndpoint(NodeHandle node) implements Endpoint {
     if (outcome.kind() == SendOutcome.Kind.REJECTED && reason != null) {
       refuse(to, reason);
     }
+    exchange.header("Starling-Message-Id", sent.add(to, priority, content, outcome, last));
     if (!wait.length().isZero() && !outcome.isLast(priority)) {
       outcome = awaitLast(dispatch, wait);
     }

@@ -4,6 +4,7 @@ import dev.starling.server.http.transport.Endpoint;
 import dev.starling.server.http.transport.Exchange;
 import dev.starling.server.http.view.TopologyJson;
 import dev.starling.swarm.Swarm;
+import dev.starling.swarm.internal.host.HostedNode;
 import java.util.List;
 
 /** Shows the leader and the roles. */
@@ -18,6 +19,9 @@ record TopologyEndpoint(String path, NodeHandle node) implements Endpoint {
     boolean includesLeaves = new FleetParameters(exchange).includesLeaves();
     Swarm swarm = node.swarm();
     exchange.json(
-        TopologyJson.of(swarm.topology(), name -> includesLeaves || !swarm.monitor().isLeaf(name)));
+        TopologyJson.of(
+            swarm.topology(),
+            HostedNode.of(swarm).quorumRefusal() == null,
+            name -> includesLeaves || !swarm.monitor().isLeaf(name)));
   }
 }

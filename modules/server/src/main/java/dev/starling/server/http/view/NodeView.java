@@ -36,10 +36,15 @@ public record NodeView(
     Map<String, String> tags,
     boolean leaf,
     OutboxSize outbox,
+    boolean inbox,
+    String lastEventId,
     OptionalLong unsentWrites,
     Optional<FleetView> fleet,
     Optional<TopicsView> topics,
     Optional<RegisterView> register) {
+
+  /** What only the HTTP server knows of its node. */
+  public record Served(String lastEventId, boolean hasInbox) {}
 
   /** The pending messages of the outbox. {@code oldestTo} is null if there are none. */
   record OutboxSize(
@@ -108,6 +113,7 @@ public record NodeView(
   public static NodeView of(
       Swarm swarm,
       long nowMillis,
+      Served served,
       @Nullable FleetView fleet,
       @Nullable TopicsView topics,
       @Nullable RegisterView register) {
@@ -131,6 +137,8 @@ public record NodeView(
         swarm.monitor().tags(self.name()),
         swarm.monitor().isLeaf(self.name()),
         OutboxSize.of(swarm, !hasRows),
+        served.hasInbox(),
+        served.lastEventId(),
         swarm.unsentWrites(),
         Optional.ofNullable(fleet),
         Optional.ofNullable(topics),

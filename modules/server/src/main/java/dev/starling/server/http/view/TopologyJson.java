@@ -20,18 +20,19 @@ public record TopologyJson(
     Quorum quorum,
     String role,
     List<Node> nodes) {
-  record Quorum(int size, int have, boolean met, boolean safe) {}
+  record Quorum(int size, int have, boolean met, boolean safe, boolean chosen) {}
 
   record Node(String node, String role, @Nullable String birth) {}
 
-  public static TopologyJson of(Topology topology, Predicate<String> isListed) {
+  public static TopologyJson of(
+      Topology topology, boolean isQuorumChosen, Predicate<String> isListed) {
     Commander commander = topology.commander().orElse(null);
     QuorumState quorum = topology.quorum();
     return new TopologyJson(
         commander == null ? null : commander.node(),
         commander == null ? null : commander.token().term(),
         commander == null ? null : commander.token().toString(),
-        new Quorum(quorum.size(), quorum.have(), quorum.isMet(), quorum.safe()),
+        new Quorum(quorum.size(), quorum.have(), quorum.isMet(), quorum.safe(), isQuorumChosen),
         topology.role().text(),
         topology.nodes().stream()
             .filter(each -> isListed.test(each.node()))

@@ -43,4 +43,10 @@ public interface OutboxListing {
    * @throws IllegalArgumentException if the list cannot continue after that id
    */
   Stream<OutboxMessage> list(OutboxMessage.State state, @Nullable String after);
+
+  /**
+   * Returns the pending messages, and then all whose outcome is kept. One that ends meanwhile may
+   * be among both.
+   */
+  Stream<OutboxMessage> all();
 }

@@ -17,6 +17,7 @@ import dev.starling.swarm.Comms;
 import dev.starling.swarm.Dispatch;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.host.ClientInbox;
+import dev.starling.swarm.internal.host.WatchedSending;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.InputQueue;
 import dev.starling.swarm.internal.loop.Lifetime;
@@ -25,12 +26,14 @@ import dev.starling.swarm.internal.loop.PendingCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Comms}: passes messages to the core, and reads its latest snapshot. */
-public final class CommsView implements Comms, ClientInbox.Source {
+public final class CommsView implements Comms, ClientInbox.Source, WatchedSending {
 
   /** The heap of the messages of one input, which the event loop cannot interrupt. */
   private static final long BATCH_BYTES = 64 << 10;
@@ -54,16 +57,26 @@ public final class CommsView implements Comms, ClientInbox.Source {
 
   @Override
   public Dispatch send(String node, Value message, Priority priority) {
-    return send(node, message, priority, CommsManager.NO_LIFETIME);
+    return send(node, message, priority, null, last -> {});
   }
 
   @Override
   public Dispatch send(String node, Value message, Priority priority, Duration lifetime) {
-    Lifetime.check(priority);
-    return send(node, message, priority, Lifetime.toNanos(lifetime));
+    return send(node, message, priority, Objects.requireNonNull(lifetime, "lifetime"), last -> {});
   }
 
-  private Dispatch send(String node, Value message, Priority priority, long lifetimeNanos) {
+  @Override
+  public Dispatch send(
+      String node,
+      Value message,
+      Priority priority,
+      @Nullable Duration lifetime,
+      Consumer<SendOutcome> watcher) {
+    long lifetimeNanos = CommsManager.NO_LIFETIME;
+    if (lifetime != null) {
+      Lifetime.check(priority);
+      lifetimeNanos = Lifetime.toNanos(lifetime);
+    }
     CompletableFuture<SendOutcome> outcome = calls.open();
     CompletableFuture<SendOutcome> completion = calls.open();
     if (completion.isDone()) {
@@ -71,7 +84,7 @@ public final class CommsView implements Comms, ClientInbox.Source {
     }
     long bytes = ValueMemory.bytes(message);
     loop.backlog().enter(bytes);
-    Call call = new Call(node, message, priority, lifetimeNanos, outcome, completion);
+    Call call = new Call(node, message, priority, lifetimeNanos, outcome, completion, watcher);
     if (!loop.input(new Batch(call, bytes))) {
       loop.backlog().leave(bytes);
       calls.fail(outcome);
@@ -87,7 +100,8 @@ public final class CommsView implements Comms, ClientInbox.Source {
       Priority priority,
       long lifetimeNanos,
       CompletableFuture<SendOutcome> outcome,
-      CompletableFuture<SendOutcome> completion) {}
+      CompletableFuture<SendOutcome> completion,
+      Consumer<SendOutcome> watcher) {}
 
   /** Calls that waited behind each other for the event loop. They are one input of the core. */
   private final class Batch implements BiConsumer<SwarmCore, Now>, InputQueue.Mergeable {
@@ -159,6 +173,7 @@ public final class CommsView implements Comms, ClientInbox.Source {
               reason,
               () -> PendingCalls.isRead(completion) || shows(outcome, last));
     }
+    call.watcher().accept(last);
     completion.complete(last);
   }
 

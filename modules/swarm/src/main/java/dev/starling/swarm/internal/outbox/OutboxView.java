@@ -276,6 +276,14 @@ public final class OutboxView implements Outbox, OutboxListing {
   }
 
   @Override
+  public Stream<OutboxMessage> all() {
+    catchUp.run();
+    return Stream.of(true, false)
+        .flatMap(isPending -> index.list(isPending, null))
+        .map(Change.Row::toMessage);
+  }
+
+  @Override
   public Optional<OutboxMessage> outcome(String id) {
     catchUp.run();
     return find(id).map(Change.Row::toMessage);
