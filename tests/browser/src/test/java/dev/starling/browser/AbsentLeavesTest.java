@@ -82,8 +82,10 @@ class AbsentLeavesTest {
       }
       page.locator("#register").scrollIntoViewIfNeeded();
       assertThat(page.locator("#register-count:has-text('521 of 521')")).hasCount(1, PATIENT);
-      assertThat(rows).hasCount(500);
-      assertThat(page.locator("#register-note")).hasText("21 more rows are not shown.");
+      assertThat(rows).hasCount(100);
+      assertThat(page.locator("#register-page")).hasText("Page 1 of 5");
+      assertThat(page.locator("#register-note"))
+          .hasText("21 more rows are neither shown nor searched.");
       assertThat(rows.first()).containsText("600 d ago");
       assertThat(rows.first()).containsText("expired 20 d ago");
       assertThat(rows.nth(1)).containsText("van1@fleet (suspended)");

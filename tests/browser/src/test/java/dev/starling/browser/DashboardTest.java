@@ -12,11 +12,12 @@ import dev.starling.beam.support.Await;
 import dev.starling.erldist.support.Ports;
 import dev.starling.testkit.support.HttpProgram;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,31 +29,33 @@ import tools.jackson.databind.JsonNode;
 /** Tests the dashboard with three real nodes. */
 @Tag("full")
 class DashboardTest {
-  private static ThreeNodes nodes;
-  private static Chromium chromium;
+  private static final Duration BOUND = Duration.ofSeconds(90);
 
+  @AutoClose private static LocalNode a;
+  @AutoClose private static LocalNode b;
+  @AutoClose private static LocalNode c;
+  private final Chromium chromium = new Chromium();
+
+  /** The first node is the oldest, and therefore the commander. */
   @BeforeAll
   static void start() throws Exception {
-    nodes = new ThreeNodes();
-    chromium = new Chromium();
-  }
-
-  @AfterAll
-  static void stop() {
-    chromium.close();
-    nodes.close();
+    int epmdPort = Ports.free();
+    a = new LocalNode(() -> LocalNode.named("a", epmdPort));
+    b = new LocalNode(() -> LocalNode.named("b", epmdPort));
+    c = new LocalNode(() -> LocalNode.named("c", epmdPort));
+    b.connect(a.swarm());
+    c.connect(a.swarm());
+    c.connect(b.swarm());
   }
 
   @AfterEach
   void checkForErrors() {
-    chromium.closePages();
+    chromium.close();
     assertEquals(List.of(), chromium.errors);
   }
 
-  private static Page open() {
-    Page page = chromium.open(nodes.b().url());
-    assertThat(page.locator("#connection-words")).hasText("Live");
-    return page;
+  private Page open() {
+    return chromium.openLive(b.url(), 1440, 1000);
   }
 
   private static Locator row(Page page, String node) {
@@ -65,6 +68,7 @@ class DashboardTest {
 
     assertThat(page.locator("#self")).hasText("b@127.0.0.1");
     assertThat(page.locator("#commander")).hasText("a");
+    assertThat(page.locator("#quorum")).hasText("not chosen");
     assertThat(page.locator("#count-healthy")).hasText("3");
     assertThat(page.locator(".g-node")).hasCount(3);
     assertThat(page.locator(".g-node.is-commander")).hasAttribute("data-node", "a@127.0.0.1");
@@ -88,31 +92,30 @@ class DashboardTest {
   @Test
   void updatesPositionsOnTheMap() {
     Page page = open();
-    nodes
-        .c()
-        .put(
-            "/api/v1/overlay/entities/scout",
-            "{\"label\":\"Scout\",\"position\":[10.0,20.0],\"status\":\"moving\",\"heading\":90}");
+    Chromium.allowAnimations(page);
+    c.put(
+        "/api/v1/overlay/entities/scout",
+        "{\"label\":\"Scout\",\"position\":[10.0,20.0],\"status\":\"moving\",\"heading\":90}");
     find(page, "scout");
     assertThat(fact(page, "Position")).hasText("10, 20");
     assertThat(fact(page, "Status")).hasText("moving");
     String before = pixels(page);
 
-    nodes.c().put("/api/v1/overlay/entities/scout", "{\"label\":\"Scout\",\"position\":[14,26]}");
+    c.put("/api/v1/overlay/entities/scout", "{\"label\":\"Scout\",\"position\":[14,26]}");
 
     assertThat(fact(page, "Position")).hasText("14, 26");
-    Await.until("the map has changed", ThreeNodes.BOUND, () -> !pixels(page).equals(before));
+    Await.until("the map has changed", BOUND, () -> !pixels(page).equals(before));
   }
 
   @Test
   void showsAndRemovesEntriesOfMapsAndSets() {
-    nodes.b().put("/api/v1/maps/prices/ACME", "{\"cents\":5}");
+    b.put("/api/v1/maps/prices/ACME", "{\"cents\":5}");
     Page page = open();
     Locator price = page.locator("#data-rows tr[data-id='prices: ACME']");
     assertThat(price).containsText("cents 5");
 
-    nodes.c().put("/api/v1/maps/prices/ACME", "{\"cents\":6}");
-    nodes.c().put("/api/v1/sets/tags/x", "");
+    c.put("/api/v1/maps/prices/ACME", "{\"cents\":6}");
+    c.put("/api/v1/sets/tags/x", "");
 
     assertThat(price).containsText("cents 6");
     assertThat(page.locator("#data-rows tr[data-id='tags: x']")).containsText("set");
@@ -126,11 +129,11 @@ class DashboardTest {
   @Test
   void removesAnyKeyBehindNginxWithItsDefaults(@TempDir Path folder) throws Exception {
     List<String> keys = List.of("", "..", "dir%2F", "%25%2B%3B%3F%E2%80%AE");
-    nodes.b().put("/api/v1/sets/odd/dir", "");
-    keys.forEach(key -> nodes.b().put("/api/v1/sets/odd?segment=" + key, ""));
+    b.put("/api/v1/sets/odd/dir", "");
+    keys.forEach(key -> b.put("/api/v1/sets/odd?segment=" + key, ""));
     int port = Ports.free();
     String server = "server { listen 127.0.0.1:%d; location /starling/ { proxy_pass %s/; } }";
-    HttpProgram nginx = HttpProgram.nginx(folder, port, server.formatted(port, nodes.b().url()));
+    HttpProgram nginx = HttpProgram.nginx(folder, port, server.formatted(port, b.url()));
     try (nginx) {
       Page page = chromium.open("http://127.0.0.1:" + port + "/starling/");
       for (String title : List.of("odd", "odd: ..", "odd: dir/", "odd: %+;?\\u202e")) {
@@ -144,7 +147,7 @@ class DashboardTest {
         page.keyboard().press("Escape");
       }
       assertThat(page.locator("#data-rows tr[data-id='odd: dir']")).hasCount(1);
-      chromium.closePages();
+      chromium.close();
     }
   }
 
@@ -152,11 +155,9 @@ class DashboardTest {
   void showsMarkupInLabelsAsText() {
     Page page = open();
     String markup = "<img src=x onerror=document.title='owned'><b>bold</b>";
-    nodes
-        .a()
-        .put(
-            "/api/v1/overlay/entities/evil",
-            "{\"label\":\"" + markup + "\",\"position\":[1,1],\"status\":\"<i>s</i>\"}");
+    a.put(
+        "/api/v1/overlay/entities/evil",
+        "{\"label\":\"" + markup + "\",\"position\":[1,1],\"status\":\"<i>s</i>\"}");
     find(page, "onerror");
 
     assertThat(page.locator("#drawer-title")).hasText("Entity " + markup);
@@ -178,14 +179,8 @@ class DashboardTest {
     assertThat(page.locator("[data-form=waypoint] .outcome"))
         .containsText(Pattern.compile("Added as"));
 
-    Await.until(
-        "a has the waypoint",
-        ThreeNodes.BOUND,
-        () -> hasWaypoint(nodes.a().get("/api/v1/overlay")));
-    Await.until(
-        "c has the waypoint",
-        ThreeNodes.BOUND,
-        () -> hasWaypoint(nodes.c().get("/api/v1/overlay")));
+    Await.until("a has the waypoint", BOUND, () -> hasWaypoint(a.get("/api/v1/overlay")));
+    Await.until("c has the waypoint", BOUND, () -> hasWaypoint(c.get("/api/v1/overlay")));
     assertThat(page.locator("#map-waypoints")).hasText("1 waypoint");
   }
 
@@ -200,11 +195,9 @@ class DashboardTest {
 
   @Test
   void movingAnEntityKeepsItsOtherFields() {
-    nodes
-        .a()
-        .put(
-            "/api/v1/overlay/entities/kept",
-            "{\"position\":[1.0,2.0,30.0],\"serial\":123456789012345678901234567890,\"fuel\":45.0}");
+    a.put(
+        "/api/v1/overlay/entities/kept",
+        "{\"position\":[1.0,2.0,30.0],\"serial\":123456789012345678901234567890,\"fuel\":45.0}");
     Page page = open();
     find(page, "kept");
     field(page, "x (east)").fill("5");
@@ -214,14 +207,14 @@ class DashboardTest {
 
     Await.until(
         "a has the new position and all other fields",
-        ThreeNodes.BOUND,
+        BOUND,
         () ->
-            nodes
-                .a()
-                .get("/api/v1/overlay")
+            a.get("/api/v1/overlay")
                 .path("entities")
                 .path("kept")
                 .toString()
+                // On a slow machine, the entity has fallen silent by now.
+                .replaceFirst("\"dashboard_move\":.*?},", "")
                 .equals(
                     "{\"fuel\":45.0,\"position\":[5.0,-6.25,30.0],"
                         + "\"serial\":123456789012345678901234567890}"));
@@ -235,15 +228,13 @@ class DashboardTest {
     field(page, "Priority").selectOption("critical");
     field(page, "Body").fill("{\"order\":\"return\",\"n\":1.0}");
     page.locator("[data-form=message] button[type=submit]").click();
-    assertThat(page.locator("[data-form=message] .outcome")).containsText("Pending: c has not");
+    assertThat(page.locator("#drawer .sent-state")).hasText("pending");
 
     Await.until(
         "c has the message",
-        ThreeNodes.BOUND,
+        BOUND,
         () ->
-            nodes
-                .c()
-                .get("/api/v1/messages")
+            c.get("/api/v1/messages")
                 .path(0)
                 .path("body")
                 .toString()
@@ -269,7 +260,7 @@ class DashboardTest {
 
   @Test
   void canBeUsedByKeyboard() {
-    nodes.b().put("/api/v1/overlay/entities/placed", "{\"position\":[1,1]}");
+    b.put("/api/v1/overlay/entities/placed", "{\"position\":[1,1]}");
     Page page = open();
     page.keyboard().press("Tab");
     assertThat(page.locator(".skip")).isFocused();
@@ -326,7 +317,7 @@ class DashboardTest {
 
   @Test
   void followsTheSystemThemeUnlessOneIsChosen() {
-    Page page = chromium.open(nodes.a().url(), 1000, 800, ColorScheme.DARK, 1);
+    Page page = chromium.open(a.url(), 1000, 800, ColorScheme.DARK, 1);
     Object dark = background(page);
     page.locator("#theme").click();
     Object light = background(page);
@@ -343,7 +334,7 @@ class DashboardTest {
 
   @Test
   void fitsAPhone() {
-    Page page = chromium.open(nodes.a().url(), 360, 740, ColorScheme.LIGHT, 1);
+    Page page = chromium.open(a.url(), 360, 740, ColorScheme.LIGHT, 1);
     assertThat(page.locator("#nodes-rows tr")).hasCount(3);
 
     assertEquals(360, page.evaluate("document.documentElement.scrollWidth"));
@@ -353,8 +344,8 @@ class DashboardTest {
   @Test
   void showsTagsAndTopicsAsText() {
     Page page = open();
-    nodes.c().put("/api/v1/node/tags?segment=%3Cb%3EZone%3C/b%3E", "\"<i>eu\"");
-    nodes.b().put("/api/v1/node/tags/rack", "\"7\"");
+    c.put("/api/v1/node/tags?segment=%3Cb%3EZone%3C/b%3E", "\"<i>eu\"");
+    b.put("/api/v1/node/tags/rack", "\"7\"");
     page.evaluate("() => { window.reader = new EventSource('api/v1/topics/<img>'); }");
 
     assertThat(row(page, "c@127.0.0.1").locator(".tag")).hasText("<b>Zone</b>=<i>eu");
@@ -439,19 +430,19 @@ class DashboardTest {
 
   @Test
   void refusesForgedOriginAndHost() {
-    Page page = chromium.open(nodes.a().url());
+    Page page = chromium.open(a.url());
     RequestOptions forged = RequestOptions.create().setHeader("Origin", "http://evil.example");
     RequestOptions named = RequestOptions.create().setHeader("Host", "evil.example");
 
-    assertEquals(403, page.request().get(nodes.a().url() + "/api/v1/node", forged).status());
-    assertEquals(403, page.request().get(nodes.a().url() + "/", forged).status());
-    assertEquals(403, page.request().get(nodes.a().url() + "/api/v1/node", named).status());
+    assertEquals(403, page.request().get(a.url() + "/api/v1/node", forged).status());
+    assertEquals(403, page.request().get(a.url() + "/", forged).status());
+    assertEquals(403, page.request().get(a.url() + "/api/v1/node", named).status());
     // The policy of the page also prevents requests to another node.
     Object seen =
         page.evaluate(
             "url => fetch(url, {method: 'POST', mode: 'no-cors', body: '{}'}).then(() => 'sent', ()"
                 + " => 'refused')",
-            nodes.c().url() + "/api/v1/overlay/waypoints");
+            c.url() + "/api/v1/overlay/waypoints");
     assertEquals("refused", seen);
     chromium.errors.removeIf(error -> error.contains("Content Security Policy"));
   }

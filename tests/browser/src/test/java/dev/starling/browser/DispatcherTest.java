@@ -20,9 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.node.ObjectNode;
@@ -31,7 +29,7 @@ import tools.jackson.databind.node.ObjectNode;
 @Tag("full")
 class DispatcherTest {
   private static final String HEBREW = "מחסן B צפון";
-  private static Chromium chromium;
+  private final Chromium chromium = new Chromium();
 
   private final int port = Ports.free();
   private final SwarmServer base =
@@ -40,24 +38,11 @@ class DispatcherTest {
           .http("127.0.0.1:0")
           .start();
 
-  @BeforeAll
-  static void startBrowser() {
-    chromium = new Chromium();
-  }
-
   @AfterEach
   void close() {
-    chromium.closePages();
-    base.close();
-    List<String> errors =
-        chromium.errors.stream().filter(each -> !each.contains("Failed to load resource")).toList();
-    chromium.errors.clear();
-    assertEquals(List.of(), errors);
-  }
-
-  @AfterAll
-  static void stopBrowser() {
     chromium.close();
+    base.close();
+    chromium.finish();
   }
 
   private static SwarmBuilder node(String name) {
@@ -95,7 +80,7 @@ class DispatcherTest {
     CompletableFuture<Boolean> handled = new CompletableFuture<>();
     Page page = open(1280);
     Locator form = page.locator("[data-form=message]");
-    Locator outcome = form.locator(".outcome");
+    Locator newest = page.locator("#drawer .sent-state").first();
     try (Swarm truck = node("truck@fleet").leaf(true).bases("127.0.0.1:" + port).start()) {
       var unused =
           truck
@@ -108,15 +93,15 @@ class DispatcherTest {
       page.locator("#send-message").click();
       form.getByLabel("Body").fill("{\"order\":1234567890123456789}");
       doubleClick(page, form.locator("[type=submit]"));
-      assertThat(outcome).containsText("Pending");
+      assertThat(newest).hasText("pending");
       handled.complete(true);
-      assertThat(outcome).hasText("Delivered to truck.");
+      assertThat(newest).hasText("delivered");
       form.locator("[type=submit]").click();
       assertThat(form.getByText("Not repeated")).isVisible();
 
       form.getByLabel("Priority").selectOption("high");
       doubleClick(page, form.locator("[type=submit]"));
-      assertThat(outcome).containsText("Nothing confirms");
+      assertThat(newest).containsText("nothing confirms");
       Await.until("both have arrived", () -> received.size() >= 2);
       assertEquals(2, received.size());
 
@@ -124,15 +109,17 @@ class DispatcherTest {
       form.getByLabel("Priority").selectOption("critical");
       form.getByLabel("Body").fill("[]");
       form.locator("[type=submit]").click();
-      assertThat(outcome).containsText("Failed at truck: a handler has thrown");
+      assertThat(newest).containsText("failed: a handler has thrown");
       failing.close();
     } finally {
       handled.complete(true);
     }
-    form.getByLabel("Priority").selectOption("critical");
+    assertThat(page.locator("#event-list")).containsText("to truck: dropped, because a handler");
+    form.getByLabel("Body").fill("7");
     form.locator("[type=submit]").click();
-    assertThat(outcome).hasAttribute("data-tone", "bad");
-    assertThat(page.locator("#event-list")).containsText("Critical message to truck: Not ");
+    // The truck is unknown by now, or the deadline passes.
+    Locator refusal = form.locator(".outcome[data-tone=bad]");
+    assertThat(refusal.or(newest.getByText("dropped")).first()).isVisible();
   }
 
   @Test
@@ -190,7 +177,7 @@ class DispatcherTest {
     assertThat(rows.locator(".data-value")).hasText(new String[] {shown});
     assertEquals(
         true,
-        rows.locator(".clamp")
+        rows.locator(".clamp, .node-link")
             .evaluateAll("all => all.every(e => e.scrollHeight <= e.clientHeight + 1)"));
 
     rows.locator("button").click();

@@ -66,7 +66,7 @@ class FleetSizeTest {
     assertTrue(
         urls.stream().filter(url -> url.contains("/topology")).count() <= POLLS / 2,
         "events of leaves cause further polls: " + urls);
-    chromium.closePages();
+    chromium.close();
     return fetched;
   }
 

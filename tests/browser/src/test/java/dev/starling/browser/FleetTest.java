@@ -19,9 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,28 +27,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** An operator who has only the dashboard of the base looks for vehicles and orders. */
 class FleetTest {
   private static final String TRUCK = "truck7@fleet";
-  private static Chromium chromium;
+  private final Chromium chromium = new Chromium();
 
   private final int port = Ports.free();
   @TempDir private Path data;
 
-  @BeforeAll
-  static void startBrowser() {
-    chromium = new Chromium();
-  }
-
   @AfterEach
   void closePages() {
-    chromium.closePages();
-    List<String> errors =
-        chromium.errors.stream().filter(each -> !each.contains("Failed to load resource")).toList();
-    chromium.errors.clear();
-    assertEquals(List.of(), errors);
-  }
-
-  @AfterAll
-  static void stopBrowser() {
-    chromium.close();
+    chromium.finish();
   }
 
   private static SwarmBuilder node(String name) {
@@ -95,10 +79,10 @@ class FleetTest {
       assertThat(page.locator("#nodes-rows tr")).containsText("2 pending");
       page.locator("#nodes-rows button").click();
       assertThat(page.locator(".leaf-problems")).containsText("handler-retrying");
-      assertThat(page.locator("#drawer .stored-body"))
+      assertThat(page.locator("#drawer .sent-body"))
           .hasText(new String[] {"\"<b>fly\"", "\"unload\""});
-      Locator first = page.locator("#drawer .stored li").first();
-      assertThat(first.locator(".stored-blocked")).containsText("IllegalArgumentException");
+      Locator first = page.locator("#drawer .sent li").first();
+      assertThat(first.locator(".sent-blocked")).containsText("IllegalArgumentException");
 
       first.getByText("Cancel…").dblclick();
       assertEquals(2, base.swarm().outbox().pending().size());
@@ -107,8 +91,8 @@ class FleetTest {
       assertThat(page.locator("#drawer")).containsText("canceled, may have arrived");
       Await.until("the next order has ended", () -> base.swarm().outbox().pending().isEmpty());
       assertEquals(List.of(Value.of("unload")), handled);
-      page.locator("#outbox-search").fill("key of unload");
-      assertThat(page.locator("#outbox .stored-state")).hasText(new String[] {"delivered"});
+      page.locator("#sent-search").fill("key of unload");
+      assertThat(page.locator("#sent .sent-state")).hasText(new String[] {"delivered"});
       assertThat(page.locator("#stat-problems")).isHidden();
     }
   }
@@ -118,7 +102,7 @@ class FleetTest {
   void theFormStoresAnOrderOnceAlthoughItsAnswerWasLost() {
     try (SwarmServer base = base().start()) {
       Page page = chromium.open(base.url().toString());
-      assertThat(page.locator("#outbox")).isVisible();
+      assertThat(page.locator("#sent")).isVisible();
       page.locator("#send-message").click();
       Locator form = page.locator("[data-form=message]");
       form.getByLabel("Name").fill(TRUCK);
@@ -134,12 +118,12 @@ class FleetTest {
         form.locator("[type=submit]").click();
         assertThat(form.locator(".outcome")).containsText("Outcome unknown");
         form.locator("[type=submit]").click();
-        assertThat(form.locator(".outcome")).containsText("Stored for " + TRUCK);
+        assertThat(form.locator(".outcome")).containsText("nothing new");
         form.locator("[type=submit]").click();
         assertThat(form.getByText("Not repeated")).isVisible();
         assertEquals(orders, base.swarm().outbox().pending().size());
       }
-      assertThat(page.locator("#outbox .stored-body").first()).hasText("[1.0,9007199254740993]");
+      assertThat(page.locator("#sent .sent-body").first()).hasText("[1.0,9007199254740993]");
     }
   }
 
@@ -156,7 +140,7 @@ class FleetTest {
       assertThat(page.locator("#stat-absent")).hasText("1 absent");
       page.locator("#nodes-rows button").first().click();
       assertThat(page.locator("#drawer .facts")).containsText("absent");
-      page.locator("#drawer .stored-content button").click();
+      page.locator("#drawer .sent-content button").click();
       assertThat(page.locator("#drawer")).containsText("needs the token for writing");
       assertThat(page.locator("body")).not().containsText("secret");
       assertEquals(360, page.evaluate("document.documentElement.scrollWidth"));

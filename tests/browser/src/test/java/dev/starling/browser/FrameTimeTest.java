@@ -58,6 +58,7 @@ class FrameTimeTest {
     try (StubNode stub = new StubNode(Scene.large(200, 5_000));
         Chromium chromium = new Chromium()) {
       Page page = chromium.open(stub.url());
+      Chromium.allowAnimations(page);
       assertThat(page.locator("#map-entities")).hasText("5,000 entities");
       assertThat(page.locator(".g-node")).hasCount(200);
       assertThat(page.locator("#nodes-rows tr")).hasCount(200);

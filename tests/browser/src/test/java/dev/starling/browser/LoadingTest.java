@@ -42,11 +42,12 @@ class LoadingTest {
       assertThat(page.locator("#stat-healthy")).hasText("6 healthy");
       assertThat(page.locator("#stat-loading")).isHidden();
       assertThat(page.locator("#nodes-empty")).isHidden();
-      assertThat(page.locator("#connection-words")).hasText("Live");
+      assertThat(page.locator("#connection-words")).hasText("Connecting");
       assertThat(page.locator("#data-note")).hasText("Loading…");
 
       entries.complete(NO_ENTRIES);
       assertThat(page.locator("#data-note")).containsText("No shared data yet");
+      assertThat(page.locator("#connection-words")).hasText("Live");
       page.locator("#nodes-filter").fill("nobody");
       assertThat(page.locator("#nodes-empty")).hasText("No node matches the filter.");
       page.locator("#event-text").fill("nothing of the kind");

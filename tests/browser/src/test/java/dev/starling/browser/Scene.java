@@ -281,7 +281,8 @@ final class Scene {
             .put("size", isFleet() ? 1 : 4)
             .put("have", isFleet() ? 1 : 6)
             .put("met", true)
-            .put("safe", true));
+            .put("safe", true)
+            .put("chosen", true));
     topology.put("role", "commander");
     ArrayNode nodes = topology.putArray("nodes");
     nodes.add(JSON.objectNode().put("node", self).put("role", "commander").put("birth", "1"));

@@ -77,10 +77,10 @@ class ScreenshotsTest {
     try (StubNode stub = StubFleet.start();
         Chromium chromium = new Chromium()) {
       Page page = open(chromium, stub, 1440, 1560, ColorScheme.LIGHT);
-      assertThat(page.locator("#outbox li")).hasCount(3);
+      assertThat(page.locator("#sent li")).hasCount(3);
       take(page, "dashboard-fleet");
       page.locator("#nodes-rows button").first().click();
-      assertThat(page.locator("#drawer .stored li")).hasCount(2);
+      assertThat(page.locator("#drawer .sent li")).hasCount(2);
       take(page, "dashboard-vehicle");
     }
   }

@@ -65,7 +65,7 @@ class SiteTest {
 
   @AfterEach
   void nothingWasAskedOfOtherHosts() {
-    chromium.closePages();
+    chromium.close();
     assertEquals(List.of(), foreign);
   }
 

@@ -33,7 +33,7 @@ final class StubFleet {
     stub.answers.put("/api/v1/links", query -> links);
     stub.answers.put("/api/v1/nodes", query -> leaves);
     stub.answers.put("/api/v1/node", query -> base(scene.node()));
-    stub.answers.put("/api/v1/outbox", StubFleet::orders);
+    stub.answers.put("/api/v1/messages/sent", StubFleet::orders);
     return stub;
   }
 
@@ -77,6 +77,8 @@ final class StubFleet {
     return JSON.createObjectNode()
         .put("id", id)
         .put("to", to)
+        .put("stored", true)
+        .put("key", "order-47" + id.substring(id.length() - 3).replace("-", ""))
         .put("bytes", 40)
         .put("acceptedAt", SINCE)
         .put("lifetimeMs", 86_400_000)

@@ -31,6 +31,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class StubNode implements AutoCloseable {
   private static final String RESOURCES = "/dev/starling/server/web/";
   private static final long STEP_NANOS = 100_000_000;
+  private static final String END_OF_HISTORY = "1-0";
 
   private final Scene scene;
   private final HttpServer server;
@@ -87,6 +88,7 @@ final class StubNode implements AutoCloseable {
       case "/api/v1/locks" -> json(exchange, locks);
       case "/api/v1/shards" -> json(exchange, shards);
       case "/api/v1/topics" -> json(exchange, topics);
+      case "/api/v1/messages/sent" -> json(exchange, "[]");
       case "/api/v1/entries" -> json(exchange, entries(query));
       default -> file(exchange, path.substring(path.lastIndexOf('/') + 1));
     }
@@ -99,6 +101,7 @@ final class StubNode implements AutoCloseable {
   /** Lists all nodes, whatever rows the page asks for. */
   private ObjectNode withFleet(String query) {
     ObjectNode self = (ObjectNode) part("/api/v1/node", scene::node).deepCopy();
+    self.putIfAbsent("lastEventId", self.stringNode(END_OF_HISTORY));
     JsonNode nodes = part("/api/v1/nodes", scene::nodes);
     JsonNode links = part("/api/v1/links", scene::links);
     ArrayNode absent = self.arrayNode();
@@ -184,17 +187,15 @@ final class StubNode implements AutoCloseable {
     OutputStream out = exchange.getResponseBody();
     synchronized (out) {
       for (Object event : scene.history()) {
-        out.write(frame(event));
+        out.write(frame(END_OF_HISTORY, event).getBytes(StandardCharsets.UTF_8));
       }
-      out.write("id: 1\n\n".getBytes(StandardCharsets.UTF_8));
       out.flush();
       readers.add(out);
     }
   }
 
-  private byte[] frame(Object event) {
-    return ("id: " + lastId.incrementAndGet() + "\ndata: " + event + "\n\n")
-        .getBytes(StandardCharsets.UTF_8);
+  private static String frame(String id, Object event) {
+    return "id: " + id + "\ndata: " + event + "\n\n";
   }
 
   private void sendChanges() {
@@ -202,7 +203,7 @@ final class StubNode implements AutoCloseable {
       LockSupport.parkNanos(STEP_NANOS);
       StringBuilder frames = new StringBuilder();
       for (Object event : scene.step()) {
-        frames.append(new String(frame(event), StandardCharsets.UTF_8));
+        frames.append(frame("1-" + lastId.incrementAndGet(), event));
       }
       byte[] content = frames.toString().getBytes(StandardCharsets.UTF_8);
       for (OutputStream reader : readers) {

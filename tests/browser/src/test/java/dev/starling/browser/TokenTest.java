@@ -4,35 +4,32 @@ import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertTha
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.microsoft.playwright.Page;
-import dev.starling.beam.support.StarlingProcess;
 import dev.starling.erldist.support.Ports;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the dashboard of a node that requires a token. */
 @Tag("full")
 class TokenTest {
-  /** The token that {@link StarlingProcess} sends. */
-  private static final String TOKEN = "token-of-the-tests";
+  @TempDir private Path folder;
+
+  private LocalNode start() throws IOException {
+    return new LocalNode(() -> LocalNode.named("guarded", Ports.free()), folder.resolve("token"));
+  }
 
   @Test
   void takesTheTokenFromALinkAndRemovesItFromTheAddress() throws Exception {
-    try (StarlingProcess node =
-            StarlingProcess.start(
-                "guarded@127.0.0.1",
-                "c",
-                Ports.free(),
-                "--strategy",
-                "none",
-                "--http-token",
-                TOKEN);
+    try (LocalNode node = start();
         Chromium chromium = new Chromium()) {
       Page page = chromium.open(node.url() + "/#token=of-an-earlier-start");
       assertThat(page.locator("#token")).isFocused();
       assertEquals(node.url() + "/", page.url());
 
-      page.navigate(node.url() + "/#token=" + TOKEN);
+      page.navigate(node.url() + "/#token=" + node.token());
       assertThat(page.locator("#self")).hasText("guarded@127.0.0.1");
       assertEquals(node.url() + "/", page.url());
     }
@@ -40,15 +37,7 @@ class TokenTest {
 
   @Test
   void asksForTheTokenAndStoresItForTheTab() throws Exception {
-    try (StarlingProcess node =
-            StarlingProcess.start(
-                "guarded@127.0.0.1",
-                "c",
-                Ports.free(),
-                "--strategy",
-                "none",
-                "--http-token",
-                TOKEN);
+    try (LocalNode node = start();
         Chromium chromium = new Chromium()) {
       Page page = chromium.open(node.url());
       assertThat(page.locator("#token")).isFocused();
@@ -65,7 +54,7 @@ class TokenTest {
       page.keyboard().press("Escape");
       assertThat(page.locator("#connection-words")).hasText("Token needed");
       page.getByText("Enter token…").click();
-      page.keyboard().type(TOKEN);
+      page.keyboard().type(node.token());
       page.keyboard().press("Enter");
       assertThat(page.locator("#token-dialog")).isHidden();
       assertThat(page.locator("#connection-words")).hasText("Live");
@@ -73,7 +62,7 @@ class TokenTest {
 
       page.reload();
       assertThat(page.locator("#connection-words")).hasText("Live");
-      assertEquals(TOKEN, page.evaluate("sessionStorage.getItem('starling-token')"));
+      assertEquals(node.token(), page.evaluate("sessionStorage.getItem('starling-token')"));
       assertEquals(null, page.evaluate("localStorage.getItem('starling-token')"));
 
       page.locator("#token-change").click();

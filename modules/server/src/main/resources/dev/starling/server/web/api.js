@@ -1,13 +1,15 @@
 // Requests to the node that serves this page.
 
+import { connection } from "./connection.js";
 import { parse } from "./lossless.js";
-import { authorization, replacement } from "./token.js";
+import { authorization, refuse } from "./token.js";
 
 // Relative, because a reverse proxy may serve the page under a path of its own.
 const PREFIX = "api/v1";
 /** A starting node says after 5 s what it waits for. */
 const PATIENCE_MS = 6000;
 const WRITE_PATIENCE_MS = 12000;
+const NEEDS_TOKEN = "this node requires a token";
 
 /** A failed request. `detail` says what to do. Status 0 means that there was no response. */
 export class ApiError extends Error {
@@ -45,24 +47,26 @@ function safe(target) {
  */
 
 /**
- * Sends a request and returns the response if its status is OK. Asks for a token until one is accepted.
- * The time that the user takes for that does not count against `patienceMs`.
+ * Sends a request and returns the response if its status is OK. A request never waits for a token or
+ * for the node's return, because a change would then be made when nobody expects it any more.
  *
  * @param {string} path
  * @param {Options} options
  */
 export async function request(path, { method = "GET", body, headers = {}, signal, patienceMs } = {}) {
-  for (;;) {
-    const credentials = await authorization();
-    // Pages of other origins cannot add a header, so it passes where a proxy has replaced Host.
-    const all = { ...headers, ...credentials, "Starling-Page": "1" };
-    if (body !== undefined) all["Content-Type"] = "application/json";
-    const end = AbortSignal.any([signal, patienceMs && AbortSignal.timeout(patienceMs)].filter(Boolean));
-    const response = await fetch(safe(path), { method, body, headers: all, signal: end, cache: "no-store" }).catch(unanswered);
-    if (response.ok) return response;
-    if (response.status !== 401) throw new ApiError(response.status, await detailOf(response));
-    await replacement(credentials);
-  }
+  const refusal = (status, why) => new ApiError(status, method === "GET" ? why : `Nothing was changed: ${why}.`);
+  const credentials = authorization();
+  if (credentials === null) throw refusal(401, NEEDS_TOKEN);
+  if (method !== "GET" && connection.isSilent) throw refusal(503, "the node does not answer");
+  // Pages of other origins cannot add a header, so it passes where a proxy has replaced Host.
+  const all = { ...headers, ...credentials, "Starling-Page": "1" };
+  if (body !== undefined) all["Content-Type"] = "application/json";
+  const end = AbortSignal.any([signal, patienceMs && AbortSignal.timeout(patienceMs)].filter(Boolean));
+  const response = await fetch(safe(path), { method, body, headers: all, signal: end, cache: "no-store" }).catch(unanswered);
+  if (response.ok) return response;
+  if (response.status !== 401) throw new ApiError(response.status, await detailOf(response));
+  refuse(credentials);
+  throw refusal(401, NEEDS_TOKEN);
 }
 
 function unanswered(error) {
@@ -101,10 +105,9 @@ export const getData = async (path) => parse(await getText(PREFIX + path));
  * @param {string} method
  * @param {string} path
  * @param {string} [body] JSON text
- * @param {Options} [options]
  */
-export async function write(method, path, body, options) {
-  const { text } = await exchange(PREFIX + path, { method, body, patienceMs: WRITE_PATIENCE_MS, ...options });
+export async function write(method, path, body) {
+  const { text } = await exchange(PREFIX + path, { method, body, patienceMs: WRITE_PATIENCE_MS });
   return text === "" ? null : JSON.parse(text);
 }
 

@@ -2,8 +2,9 @@
 // searches, and the table shows one page in the order of the ids.
 
 import { byId, contains, h, keyed, setAttribute, setText } from "./dom.js";
-import { age, jsonPieces, plural, short } from "./format.js";
+import { age, jsonPieces, oneLine, plural, short } from "./format.js";
 import { isObject } from "./lossless.js";
+import { pageBar } from "./page-bar.js";
 import { Pager } from "./pages.js";
 import { store } from "./store.js";
 
@@ -37,7 +38,10 @@ const pager = new Pager(SHOWN, (page) => {
   draw();
 }, () => store.overlay.changes);
 
+const bar = pageBar("data", "shared data", document.querySelector("#data .scroller"), (step) => (step > 0 ? pager.forward() : pager.back()));
+
 export function start() {
+  byId("data").append(bar.element);
   for (const button of document.querySelectorAll("#data-table [data-sort]")) {
     button.addEventListener("click", () => {
       isReversed = sortedBy === button.dataset.sort && !isReversed;
@@ -49,8 +53,6 @@ export function start() {
     clearTimeout(typing);
     typing = setTimeout(draw, store.overlay.isPartial ? TYPING_MS : 0);
   });
-  byId("data-previous").addEventListener("click", () => pager.back());
-  byId("data-next").addEventListener("click", () => pager.forward());
   setInterval(() => store.overlay.isPartial && !document.hidden && pager.refresh(), REFRESH_MS);
   store.on(["overlay"], drawSoon);
   store.on(["selection"], draw);
@@ -72,7 +74,6 @@ function draw() {
     setAttribute(button.closest("th"), "aria-sort", isChosen ? (isReversed ? "descending" : "ascending") : null);
     button.disabled = isPartial;
   }
-  byId("data-pages").hidden = !isPartial;
   const wanted = byId("data-filter").value.toLowerCase().trim();
   if (isPartial) drawPage(wanted);
   else drawAll(wanted);
@@ -90,9 +91,7 @@ function drawPage(wanted) {
   const { ageMs } = pager;
   drawRows(isSearching ? [] : [...page.values()], store.now());
   setText(byId("data-count"), `about ${plural(counts.all, "entry", "entries")}`);
-  setText(byId("data-page"), `Page ${pager.number}, by kind and id${ageMs > 2 * REFRESH_MS ? `, as of ${age(ageMs)} ago` : ""}`);
-  byId("data-previous").disabled = pager.number === 1;
-  byId("data-next").disabled = !pager.hasNext;
+  bar.set(pager.number, pager.hasNext, `, by kind and id${ageMs > 2 * REFRESH_MS ? `, as of ${age(ageMs)} ago` : ""}`);
   drawNote(
     isSearching ? "Searching…"
     : pager.problem !== null ? `This page could not be read: ${pager.problem}`
@@ -101,6 +100,7 @@ function drawPage(wanted) {
 }
 
 function drawAll(wanted) {
+  bar.set(1, false);
   const all = store.overlay.all();
   const total = all.length;
   const found = wanted === "" ? all : all.filter((mark) => contains(textOf(mark), wanted));
@@ -149,7 +149,7 @@ function create(mark) {
     h(
       "th",
       { role: "rowheader", scope: "row", class: "data-id" },
-      h("button", { class: "node-link", type: "button", onclick: open }, h("span", { class: "clamp" }, ...mark.idPieces)),
+      h("button", { class: "node-link", type: "button", onclick: open }, ...mark.idPieces.map(oneLine)),
     ),
     h("td", { role: "cell", class: "data-kind", "data-term": mark.kind }, mark.kind),
     h("td", { role: "cell", class: "data-value" }, parts.value),
@@ -175,10 +175,8 @@ function update(row, mark, now) {
 function words({ kind, id, value }) {
   const plain = (field) => (typeof field === "string" ? [field] : jsonPieces(JSON.stringify(field)));
   if (!isObject(value)) return typeof value === "string" ? ['"', value, '"'] : plain(value);
-  return Object.entries(value)
-    .filter(([key, field]) => !(kind === "waypoint" && key === "id" && field === id))
-    .flatMap(([key, field]) => [", ", key, " ", ...plain(field)])
-    .slice(1);
+  const fields = Object.entries(value).filter(([key, field]) => !(kind === "waypoint" && key === "id" && field === id));
+  return fields.length === 0 ? plain(value) : fields.flatMap(([key, field]) => [", ", key, " ", ...plain(field)]).slice(1);
 }
 
 /** Returns the first pieces, which are more than a row has room for. */

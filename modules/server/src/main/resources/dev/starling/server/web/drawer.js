@@ -22,12 +22,14 @@ export function show(title, content, onClose = () => {}) {
   closed = () => {};
   previous();
   closed = onClose;
-  setText(byId("drawer-title"), title);
+  setTitle(title);
   byId("drawer-body").replaceChildren(...content);
   if (byId("drawer").hidden) opener = document.activeElement;
   byId("drawer").hidden = false;
   document.body.classList.add("has-drawer");
 }
+
+export const setTitle = (title) => setText(byId("drawer-title"), title);
 
 /** Moves the keyboard focus to the panel. */
 export function focus() {

@@ -104,7 +104,7 @@ function piece(part) {
 }
 
 function tone(event) {
-  const isBad = event.type === "node_down" || event.type === "commander_conflict" || event.to === "down";
+  const isBad = event.type === "node_down" || event.type === "commander_conflict" || event.to === "down" || event.outcome === "dropped";
   const isDoubtful =
     event.to === "suspect" || event.type === "discovery_failed" ||
     (event.type === "link_changed" && ["degraded", "poor", "disconnected"].includes(event.to));

@@ -1,9 +1,11 @@
 // Search for entities, waypoints and annotations by name.
 
-import { byId, contains, h, keyed, setAttribute } from "./dom.js";
+import { byId, contains, h, keyed, setAttribute, setText } from "./dom.js";
+import { middle, oneLine } from "./format.js";
 import { store } from "./store.js";
 
 const SHOWN = 12;
+const LABEL_LENGTH = 60;
 
 export function findMark(map) {
   const input = byId("map-find");
@@ -41,9 +43,9 @@ export function findMark(map) {
             },
           },
           h("span", { class: `find-kind kind-${mark.kind}` }, mark.kind),
-          h("span", { class: "find-label" }, mark.label),
+          h("span", { class: "find-label" }),
         ),
-      () => {},
+      (item, mark) => setText(item.lastChild, middle(oneLine(mark.label), LABEL_LENGTH)),
     );
     [...list.children].forEach((item, i) => {
       setAttribute(item, "id", `found-${i}`);

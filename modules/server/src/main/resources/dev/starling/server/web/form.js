@@ -2,17 +2,18 @@
 
 import { ApiError } from "./api.js";
 import { h, setAttribute, setText } from "./dom.js";
+import { store } from "./store.js";
 
 /** Longer than the slowest double click. */
 const SECOND_THOUGHT_MS = 800;
 
 /**
- * @typedef {{text: string, tone?: "ok" | "warn" | "bad" | "plain", mayRepeat?: boolean}} Outcome
+ * @typedef {{text: string | string[], tone?: "ok" | "warn" | "bad" | "plain", mayRepeat?: boolean}} Outcome
  *   `mayRepeat` says that the action has failed, so the same form can be submitted again
  * @typedef {object} Action
  * @property {string} name
  * @property {string} button
- * @property {(key: string, say: (outcome: Outcome) => void) => Promise<Outcome>} act
+ * @property {(key: string) => Promise<Outcome>} act
  *   performs the action. The key stays the same until a field changes
  * @property {boolean} [isOnce] whether a second success would add something, so the form must be changed first
  */
@@ -33,6 +34,7 @@ export function form({ name, button, act, isOnce = false }, ...children) {
   let last = null;
   element.addEventListener("input", () => {
     repeated.hidden = true;
+    if (last?.phase !== "running") setText(words, "");
     if (last?.phase === "done") last = null;
   });
   element.addEventListener("submit", async (/** @type {Event} */ event) => {
@@ -43,11 +45,12 @@ export function form({ name, button, act, isOnce = false }, ...children) {
     if (attempt.phase !== "open") return;
     /** @type {NonNullable<typeof last>} */
     const running = (last = { ...attempt, phase: "running" });
-    const say = (/** @type {Outcome} */ outcome) => last === running && show(words, outcome);
-    say({ text: "…", tone: "plain" });
-    const outcome = await act(running.key, say).catch(failure);
+    show(words, { text: "…", tone: "plain" });
+    const outcome = await act(running.key).catch(failure);
     running.phase = isOnce && !outcome.mayRepeat ? "done" : "open";
-    say(outcome);
+    if (last === running) show(words, outcome);
+    // The form may be closed by now, or busy with a later action.
+    if (last !== running || !element.checkVisibility()) store.remark([`${button}: `, outcome.text].flat());
   });
   return element;
 }

@@ -15,6 +15,11 @@ export function percent(share) {
   return `${value === 0 || value >= 10 ? value.toFixed(0) : value.toFixed(1)} %`;
 }
 
+/** Formats the figures from which a node's link has its quality; empty if it has none. */
+export function rating({ status, link }) {
+  return status === "down" || (link?.rttMs ?? null) === null ? "" : `${millis(link.rttMs)}, ${percent(link.loss)} loss`;
+}
+
 /** Formats an integer: "4,812", or "1.2 M" from a million. */
 export function count(value) {
   if (value === null || value === undefined) return "–";
@@ -85,7 +90,8 @@ export function alias(node) {
 /** Shortens text in the middle, since names of pods and hosts often differ at their ends. */
 export function middle(text, length) {
   const half = (length - 1) >> 1;
-  return text.length > length ? `${text.slice(0, half)}…${text.slice(-half)}` : text;
+  const characters = text.length > length ? [...text] : [];
+  return characters.length > length ? [...characters.slice(0, half), "…", ...characters.slice(-half)].join("") : text;
 }
 
 /** Returns the tags of a node, each as "key=value". */
@@ -93,6 +99,28 @@ export const tagTexts = (node) => Object.entries(node.tags ?? {}).map(([key, val
 
 /** Splits JSON, so that each of its strings keeps its direction. */
 export const jsonPieces = (json) => json.split(/("(?:[^"\\]|\\.)*")/);
+
+const LINE_LENGTH = 300;
+
+/** Same as {@link jsonPieces}, for as much as a line of a list has room for. */
+export const jsonBeginning = (json) => jsonPieces(short(json, LINE_LENGTH));
+
+/** Escapes line breaks and tabs, which would look like spaces or stretch a row. */
+export const oneLine = (text) => text.replace(/[\t\n\r]/g, (control) => JSON.stringify(control).slice(1, -1));
+
+const REASONS = {
+  link_poor: "the link is too poor for this priority",
+  not_connected: "the node is not connected",
+  queue_full: "too many messages are queued for that node",
+  not_allowed: "this node has no right to send",
+  expired: "its deadline has passed",
+  unknown_node: "the node is not a member",
+  closed: "this node is leaving its swarm",
+  handler_failed: "a handler has thrown an exception, which the receiver's log shows",
+};
+
+/** Formats the outcome of a message with its reason. */
+export const outcomeWords = ({ outcome, reason }) => (reason ? `${outcome}, because ${REASONS[reason] ?? reason}` : outcome);
 
 /** Splits a tag into its key, "=" and its value. */
 export const tagPieces = (tag) => tag.split(/(=)(.*)/s);
@@ -118,7 +146,7 @@ export function coordinate(value, digits = 3) {
 
 /** Truncates text to `length` characters. */
 export function short(text, length) {
-  const characters = [...text];
+  const characters = [...text.slice(0, 2 * length + 1)];
   return characters.length > length ? characters.slice(0, length - 1).join("") + "…" : text;
 }
 

@@ -4,10 +4,10 @@ import { getData, write } from "./api.js";
 import { announce, h, setText } from "./dom.js";
 import { confirmFirst, form } from "./form.js";
 import { alias, byName } from "./format.js";
-import { float } from "./lossless.js";
-import { transmit } from "./messages.js";
-import { send } from "./outbox-api.js";
-import { KINDS } from "./overlay.js";
+import { digits, numberOf, typed } from "./lossless.js";
+import { deposit, transmit } from "./messages.js";
+import { KINDS, moved } from "./overlay.js";
+import { latest, refresh } from "./sent.js";
 import { store } from "./store.js";
 import { term } from "./glossary.js";
 
@@ -33,61 +33,73 @@ function options(select, entries, chosen) {
   return select;
 }
 
-/** Rounds to 7 decimals: about a centimeter if the unit is degrees. */
-const rounded = (value) => Number(value.toFixed(7));
+const POINT = "Point at the map";
 
 /** Creates fields for a position, with a button to pick it on the map. */
-function placeFields(place) {
-  const x = number(rounded(place.x));
-  const y = number(rounded(place.y));
+function placeFields() {
+  const inputs = [number(0), number(0)];
+  /** The fields whose value is the user's, and the one that the user is about to change. */
+  const [edited, held] = [new Set(), new Set()];
   const show = () => {
-    const at = { x: x.valueAsNumber, y: y.valueAsNumber };
-    map.setCursor(Number.isFinite(at.x) && Number.isFinite(at.y) ? at : null);
+    const [x, y] = inputs.map((input) => input.valueAsNumber);
+    map.setCursor(Number.isFinite(x) && Number.isFinite(y) ? { x, y } : null);
   };
-  x.addEventListener("input", show);
-  y.addEventListener("input", show);
-  const hint = h("p", { class: "hint", role: "status" });
-  const pick = h(
-    "button",
-    {
-      class: "button", type: "button",
-      onclick: () => {
-        setText(hint, "Click the map. By keyboard: move the map with the arrow keys, and press Enter to use its center.");
-        const canvas = document.querySelector(".map-canvas");
-        canvas.scrollIntoView({ block: "nearest" });
-        canvas.focus({ preventScroll: true });
-        map.pickPlace((picked) => {
-          setText(hint, "");
-          if (!picked) return;
-          x.value = picked.x;
-          y.value = picked.y;
-          show();
-          pick.focus({ preventScroll: true });
-        });
-      },
-    },
-    "Point at the map",
-  );
+  for (const input of inputs) {
+    input.addEventListener("focus", () => held.add(input));
+    input.addEventListener("blur", () => held.delete(input));
+    input.addEventListener("input", () => {
+      edited.add(input);
+      show();
+    });
+  }
+  const take = ({ x, y }) => {
+    [inputs[0].value, inputs[1].value] = [x, y];
+    inputs.forEach((input) => input.dispatchEvent(new Event("input", { bubbles: true })));
+  };
+  const hint = h("p", { class: "hint picking", role: "status" });
+  const end = () => {
+    setText(hint, "");
+    setText(pick, POINT);
+    if (document.activeElement.matches(".map-canvas")) pick.focus({ preventScroll: true });
+  };
+  const onclick = () => {
+    if (pick.textContent !== POINT) return map.pickPlace(null);
+    setText(pick, "Stop pointing");
+    setText(hint, "Click the map, or move it with the arrow keys and press Enter for its center.");
+    map.pickPlace({ take, end });
+  };
+  const pick = h("button", { class: "button picking", type: "button", onclick }, POINT);
   return {
-    element: h("div", { class: "fields" }, h("div", { class: "field-row" }, field("x (east)", x), field("y (north)", y)), pick, hint),
-    value: () => ({ x: x.valueAsNumber, y: y.valueAsNumber }),
+    element: h("div", { class: "fields" }, h("div", { class: "field-row" }, field("x (east)", inputs[0]), field("y (north)", inputs[1])), pick, hint),
+    take,
+    /** Shows a stored position in the fields that the user has left alone. */
+    follow(position) {
+      inputs.forEach((input, i) => edited.has(input) || held.has(input) || (input.value = digits(position[i])));
+    },
+    /** Returns a position in which the user's coordinates replace those of a stored one. */
+    over(position) {
+      const own = inputs.map((input, i) => (edited.has(input) || Number.isNaN(numberOf(position[i])) ? typed(input.value) : position[i]));
+      return [...own, ...position.slice(2)];
+    },
+    /** Lets the fields follow again. */
+    release: () => [edited, held].forEach((each) => each.clear()),
   };
 }
 
 export function waypointForm(place) {
   const label = h("input", { type: "text", maxlength: 120, autocomplete: "off", placeholder: "Rally point" });
-  const at = place ?? map.middle();
-  const where = placeFields(at);
-  map.setCursor(at);
+  const where = placeFields();
+  where.take(place ?? map.middle());
   const act = async (key) => {
-    const { x, y } = where.value();
     const id = `wp-${key}`;
-    await put("waypoint", id, { label: label.value.trim() || undefined, position: [float(x), float(y)] });
+    await put("waypoint", id, { label: label.value.trim() || undefined, position: where.over([]) });
     map.setCursor(null);
     announce("Waypoint added");
     return { text: `Added as ${id}. It is being sent to all nodes.` };
   };
-  return form({ name: "waypoint", button: "Add waypoint", act, isOnce: true }, field("Label", label), where.element);
+  const made = form({ name: "waypoint", button: "Add waypoint", act, isOnce: true }, field("Label", label), where.element);
+  made.addEventListener("place", (event) => where.take(event.detail));
+  return made;
 }
 
 const pathOf = (kind, id) => `/overlay/${KINDS[kind]}/${encodeURIComponent(id)}`;
@@ -103,19 +115,25 @@ function put(kind, id, value) {
  * Changes only the position of a mark. A write replaces the whole value, so the current one is
  * read first.
  */
-export function moveForm({ kind, id, x, y }) {
-  const where = placeFields({ x, y });
+export function moveForm({ kind, id }) {
+  const where = placeFields();
   const act = async () => {
-    const to = where.value();
     // An id is the first of all that begin with it.
-    const [found] = (await getData(`/entries?${new URLSearchParams({ kind, limit: 1, prefix: id })}`)).entries;
+    const [found] = await getData(`/entries?${new URLSearchParams({ kind, limit: 1, prefix: id })}`).then(
+      ({ entries }) => entries,
+      (error) => Promise.reject(new Error(`Nothing was changed: ${error.message}`)),
+    );
     if (found?.id !== id) throw new Error(`The ${kind} no longer exists.`);
     const before = found.value.position;
-    await put(kind, id, { ...found.value, position: [float(to.x), float(to.y), ...(Array.isArray(before) ? before.slice(2) : [])] });
+    await put(kind, id, moved(found, where.over(Array.isArray(before) ? before : []), store.now()));
+    where.release();
     map.setCursor(null);
     return { text: "Moved. If another client also writes the position, the last write wins." };
   };
-  return form({ name: "move", button: "Move", act }, where.element);
+  return {
+    element: form({ name: "move", button: "Move", act }, where.element),
+    follow: (mark) => mark.placed && where.follow(mark.value.position),
+  };
 }
 
 const PRIORITIES = ["critical", "high", "normal", "low"];
@@ -135,8 +153,6 @@ export function messageForm(to) {
   const otherField = field("Name", other);
   const warning = h("p", { class: "hint" }, `It is lost if the receiver stays away.${canStore ? "" : " To store messages, give this node a data directory."}`);
   const adapt = () => {
-    // Only Starling nodes take stored messages.
-    if (priority.value === "stored" && store.nodes.get(node.value)?.kind === "beam") priority.value = "critical";
     other.required = node.value === "" && takesAnyName;
     otherField.hidden = !other.required;
     warning.hidden = priority.value === "stored";
@@ -145,12 +161,15 @@ export function messageForm(to) {
   adapt();
   node.addEventListener("change", adapt);
   priority.addEventListener("change", adapt);
-  const act = (key, say) => {
-    const receiver = node.value || other.value.trim();
-    const fields = `"to":${JSON.stringify(receiver)},"body":${jsonOf(body.value)}`;
-    return priority.value === "stored" ? storing.send(fields, receiver, key) : transmit(fields, alias(receiver), priority.value, say);
+  const fates = h("div", { class: "latest" });
+  const act = async (key) => {
+    const draft = { to: node.value || other.value.trim(), json: jsonOf(body.value) };
+    const outcome = await (priority.value === "stored" ? storing.send(draft, key) : transmit(draft, priority.value));
+    if (!fates.firstChild) fates.append(h("h3", {}, "Sent messages"), latest());
+    refresh();
+    return outcome;
   };
-  return form(
+  const made = form(
     { name: "message", button: "Send", act, isOnce: true },
     field("To", node),
     otherField,
@@ -159,6 +178,7 @@ export function messageForm(to) {
     field("Body", body, "JSON. Anything else is sent as a string."),
     storing.element,
   );
+  return h("div", {}, made, fates);
 }
 
 /** Creates the fields that only a stored message has. */
@@ -167,10 +187,9 @@ function storingFields() {
   const key = h("input", { type: "text", maxlength: 255, autocomplete: "off", placeholder: "optional" });
   return {
     element: h("div", { class: "field-row" }, field("Lifetime", lifetime), field("Key", key)),
-    async send(fields, receiver, keyOfForm) {
+    async send(draft, keyOfForm) {
       if (/[^ -~]/.test(key.value)) throw new Error("A key has only printable ASCII characters.");
-      const { id, warning } = await send(`{${fields},"lifetimeMs":${lifetime.value}}`, key.value.trim() || keyOfForm);
-      return warning ? { text: `${id}: ${warning}`, tone: "warn" } : { text: `Stored for ${receiver} as ${id}.` };
+      return deposit(draft, Number(lifetime.value), key.value.trim() || keyOfForm);
     },
   };
 }

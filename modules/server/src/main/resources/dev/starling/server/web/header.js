@@ -1,12 +1,13 @@
 // The header: the queried node, the commander, and whether the data is current.
 
 import { retryNow } from "./live.js";
+import { connection } from "./connection.js";
 import { byId, h, setAttribute, setText } from "./dom.js";
 import { age, alias, areReplicas, bytes, plural } from "./format.js";
 import { store } from "./store.js";
 import { nodeName, roleIcon } from "./symbols.js";
 import { ask } from "./token.js";
-import { bySeverity, hasProblems } from "./trouble.js";
+import { bySeverity, drawProblemItems, hasProblems } from "./trouble.js";
 
 /** Further problems are counted, and shown on request. */
 const SHOWN_PROBLEMS = 2;
@@ -16,7 +17,7 @@ export function start() {
   store.on(["connection"], drawConnection);
   setInterval(drawConnection, 500);
   setInterval(drawSince, 1000);
-  byId("retry").addEventListener("click", () => (store.connection.needsToken ? ask() : retryNow()));
+  byId("retry").addEventListener("click", () => (connection.needsToken ? ask() : retryNow()));
   const theme = byId("theme");
   const drawTheme = () => {
     const choice = globalThis.starlingTheme.current();
@@ -71,23 +72,24 @@ function drawSince() {
 }
 
 function drawProblems(problems) {
-  const items = bySeverity(problems).map(({ since, subject, text }) =>
-    h("li", {}, h("b", {}, subject), ` ${text} (for ${age(store.now() - since)})`),
-  );
-  const others = items.splice(SHOWN_PROBLEMS);
-  byId("problem-box").hidden = items.length === 0;
-  byId("problems").replaceChildren(...items);
+  const first = bySeverity(problems);
+  const others = first.splice(SHOWN_PROBLEMS);
+  byId("problem-box").hidden = first.length === 0;
+  drawProblemItems(byId("problems"), first);
   byId("more-problems").hidden = others.length === 0;
   setText(byId("more-problems-count"), plural(others.length, "more problem"));
-  byId("other-problems").replaceChildren(...others);
+  drawProblemItems(byId("other-problems"), others);
 }
 
 function drawQuorum(quorum) {
   if (!quorum) return;
-  const box = byId("quorum");
-  setText(box, quorum.met ? "met" : "not met");
-  setText(byId("quorum-detail"), `${quorum.have} reachable, ${quorum.size} needed`);
-  setAttribute(box, "data-tone", quorum.met ? null : "bad");
+  const [words, detail, tone] =
+    quorum.chosen
+      ? [quorum.met ? "met" : "not met", `${quorum.have} reachable, ${quorum.size} needed`, quorum.met ? null : "bad"]
+      : ["not chosen", "locks and atomic calls are refused", "warn"];
+  setText(byId("quorum"), words);
+  setAttribute(byId("quorum"), "data-tone", tone);
+  setText(byId("quorum-detail"), detail);
   byId("unsafe").hidden = !isUnsafe(quorum);
 }
 
@@ -154,30 +156,30 @@ function drawOutbox(outbox) {
   setAttribute(byId("outbox-detail"), "title", `${outbox.usedPercent} % full; the oldest waits for ${outbox.oldestTo}`);
 }
 
-const TITLES = { live: "", connecting: "… ", lost: "⚠ " };
-
 /** What the header says before the first data, by the status of the node's answer. */
 const WITHOUT_DATA = { 403: "Refused", 503: "Waiting" };
 
 function drawConnection() {
-  const { asOf, attempt, retryAt, problem, status, needsToken } = store.connection;
-  const state = !needsToken ? store.connection.state : asOf === null ? "connecting" : "lost";
+  const { state, ageMs, failure, retryAt, needsToken } = connection;
   setAttribute(document.documentElement, "data-connection", state);
   setAttribute(byId("connection"), "data-state", state);
-  const old = asOf === null ? null : `Showing data from ${age(Date.now() - asOf)} ago`;
+  const old = state === "connecting" ? null : `Showing data from ${age(ageMs)} ago`;
+  const words = old && failure ? `${old}, reconnecting` : old;
   setText(
     byId("connection-words"),
-    needsToken ? "Token needed" : state === "live" ? "Live" : old === null ? (WITHOUT_DATA[status] ?? "Connecting") : `${old}, reconnecting`,
+    needsToken ? "Token needed" : state === "live" ? "Live" : (words ?? WITHOUT_DATA[failure?.status] ?? "Connecting"),
   );
-  byId("banner").hidden = !needsToken && state !== "lost" && !(state === "connecting" && attempt > 0);
+  const isFailing = needsToken || failure !== null;
+  byId("banner").hidden = !isFailing;
   const wait = retryAt === null ? "trying now" : `next try in ${Math.max(0, Math.ceil((retryAt - Date.now()) / 1000))} s`;
-  const cause = problem?.replace(/\.$/, "") ?? "no answer";
   setText(
     byId("banner-words"),
-    needsToken ? `${old ?? "No data yet"}: this node requires a token.` : `${old === null ? "No data yet" : `${old}, reconnecting`}: ${cause}; ${wait}.`,
+    needsToken ? `${old ?? "No data yet"}: this node requires a token.`
+    : failure ? `${words ?? "No data yet"}: ${failure.text.replace(/\.$/, "")}; ${wait}.` : "",
   );
   setText(byId("retry"), needsToken ? "Enter token…" : "Try now");
   const name = store.self ? alias(store.self.name) : "";
-  const title = `${TITLES[state]}${name ? name + " – " : ""}Starling`;
+  // Browsers slow down a hidden tab, so the mere age of its data is no cause for alarm.
+  const title = `${state === "connecting" ? "… " : isFailing ? "⚠ " : ""}${name ? name + " – " : ""}Starling`;
   if (document.title !== title) document.title = title;
 }

@@ -3,14 +3,16 @@
 import * as drawer from "./drawer.js";
 import { byId, h, setText } from "./dom.js";
 import { filterBy } from "./events.js";
-import { age, bitRate, bytes, clock, count, jsonPieces, millis, percent, tagPieces, tagTexts } from "./format.js";
+import { age, bitRate, bytes, clock, count, jsonPieces, middle, millis, oneLine, percent, rating, tagPieces, tagTexts } from "./format.js";
 import { messageForm, moveForm, removeForm, roleForm } from "./forms.js";
 import { ageWords, placeWords } from "./map.js";
-import { pendingFor } from "./outbox.js";
 import { activity, KINDS } from "./overlay.js";
+import { pendingFor } from "./sent.js";
 import { store } from "./store.js";
 import { badge, sparkline } from "./symbols.js";
 import { problemList } from "./trouble.js";
+
+const MAX_TITLE = 120;
 
 let facts = null;
 let map = null;
@@ -65,7 +67,7 @@ function factList(rows) {
 }
 
 const NODE_FACTS = [
-  ["Name", "node"], ["Status", "status"], ["Role", "role"], ["Kind", ""], ["Tags", "tag"], ["Link", "quality"], ["Via", "via"],
+  ["Name", "node"], ["Status", "status"], ["Role", "role"], ["Kind", ""], ["Tags", "tag"], ["Link", "quality"], ["Rated by", "quality"], ["Via", "via"],
   ["Sending", "sending"], ["Rate", "linkRate"], ["Queue delay", "queueDelay"],
   ["RTT", "rtt"], ["p50", "p50"], ["p99", "p99"], ["Loss", "loss"], ["Pending", "pending"], ["Queued", "queue"], ["Sent", "sent"],
   ["Dropped", "dropped"], ["Last seen", ""], ["Joined", ""], ["Version", ""], ["Running for", ""],
@@ -91,7 +93,7 @@ function ofNode(id) {
   const isVoter = store.topology?.nodes.some((node) => node.node === id && node.birth !== null);
   const note = h("p", { class: "hint" }, "This node is no longer listed.");
   const problems = problemList();
-  const stored = section("Stored messages", pendingFor(id));
+  const stored = section("Pending messages", pendingFor(id));
   stored.classList.add("first");
   stored.hidden = true;
   const chart = h("div", { class: "spark-large" }, spark.element);
@@ -116,7 +118,7 @@ function ofNode(id) {
     const tags = tagTexts(node).flatMap((tag) => ["\n", ...tagPieces(tag)]);
     set([
       id, status.element, role.element, node.leaf ? "leaf" : node.kind, tags.length > 0 ? tags.slice(1) : null,
-      isSelf || node.status === "down" ? null : quality.element, node.via, ...loadFacts(node.link),
+      isSelf || node.status === "down" ? null : quality.element, rating(node) || null, node.via, ...loadFacts(node.link),
       isSelf ? null : h("span", { class: "num" }, `${millis(node.lastRttMs)} (${millis(node.avgRttMs)} on average)`),
       isSelf ? null : millis(node.p50RttMs), isSelf ? null : millis(node.p99RttMs),
       isSelf ? null : percent(node.loss), store.hasOutbox() && !isSelf ? count(node.pending) : null,
@@ -152,12 +154,13 @@ function ofMark({ kind, id }) {
   const note = h("p", { class: "hint" }, "This item was removed.");
   const mark = store.overlay.get(kind, id);
   if (!mark) return [id, [note], () => {}];
+  const move = kind in KINDS ? moveForm(mark) : null;
   const present = h(
     "div",
     {},
     list,
     h("details", { class: "raw", open: !mark.placed }, h("summary", {}, "Full value"), json),
-    kind in KINDS ? section("Move", moveForm(mark)) : null,
+    move && section("Move", move.element),
     section("", removeForm(mark)),
   );
   const update = () => {
@@ -166,10 +169,12 @@ function ofMark({ kind, id }) {
     note.hidden = now !== null;
     present.hidden = now === null;
     if (!now) return;
+    drawer.setTitle(titleOf(now));
+    move?.follow(now);
     const silent = { fresh: "", stale: " (silent)", offline: " (offline)" }[activity(now, store.now())];
     const owner = kind in KINDS ? (now.value.node ?? now.value.created_by) : null;
     set([
-      now.idPieces,
+      now.idPieces.map(oneLine),
       kind === "entity" ? [now.status ?? "none", silent] : now.status,
       now.placed ? placeWords(now) : null,
       now.heading === null ? null : `${Math.round(now.heading * 10) / 10}°`,
@@ -178,7 +183,12 @@ function ofMark({ kind, id }) {
     ]);
     setText(json, jsonPieces(JSON.stringify(now.value, null, 1)));
   };
-  return [[`${kind[0].toUpperCase()}${kind.slice(1)} `, ...(kind in KINDS ? [mark.label] : mark.idPieces)], [note, present], update];
+  return [titleOf(mark), [note, present], update];
+}
+
+function titleOf({ kind, label, idPieces }) {
+  const name = kind in KINDS ? [label] : idPieces;
+  return [`${kind[0].toUpperCase()}${kind.slice(1)} `, ...name.map((piece) => middle(oneLine(piece), MAX_TITLE))];
 }
 
 export function section(title, ...content) {

@@ -1,7 +1,8 @@
-// The panels of shards, voters, topics, locks and the register.
+// The panels of the inbox, the register, shards, voters, topics and locks.
 
 import { getJson } from "./api.js";
 import { age, alias, count, plural } from "./format.js";
+import * as inbox from "./inbox.js";
 import { ListPanel, MAX_ROWS } from "./list-panel.js";
 import * as register from "./register.js";
 import { store } from "./store.js";
@@ -13,6 +14,7 @@ import { store } from "./store.js";
 /** @typedef {{count: number, rows: {name: string, subscribers: number, nodes: string[]}[]}} Topics */
 
 export function start() {
+  inbox.start();
   register.start();
   new ListPanel("shards", "Shards", "shard", [["Group"], ["Owner"], ["Owns"], ["Shards"]]).poll(() => getJson("/shards"), true, ofShards);
   const voters = new ListPanel("voters", "Voters", "voter", [["Node"], ["State"]]);
@@ -91,7 +93,7 @@ function ofTopics(topics) {
 function ofLocks(locks) {
   const rows = locks.map(({ name, node, owner, token, released, remainingMs }) => ({
     key: name,
-    cells: [name, { text: alias(node), title: `token ${token}` }, owner, released ? "at minimum" : "held", age(remainingMs)],
+    cells: [name, { text: alias(node), title: `${node}\ntoken ${token}` }, owner, released ? "at minimum" : "held", age(remainingMs)],
   }));
   return { rows, summary: plural(rows.length, "lock"), note: "No lock is taken." };
 }

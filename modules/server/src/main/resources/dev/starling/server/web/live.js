@@ -1,6 +1,8 @@
 // Keeps the store up to date: follows the events, and polls everything else each second.
+// An event says what a value is, so one that a reading already includes does no harm.
 
 import { getJson } from "./api.js";
+import { connection } from "./connection.js";
 import { announce } from "./dom.js";
 import { readFleet } from "./fleet.js";
 import { alias } from "./format.js";
@@ -15,141 +17,123 @@ const TOPOLOGY_EVERY = 3;
 const WRITES_EVERY = 10;
 const BACK_OFF_MS = [300, 600, 1200, 2500, 5000, 8000];
 
-/** Event id that means the start of the node. */
+/** Event id that means the start of the node. Any other is the run of the node, a hyphen, and a number. */
 const START = "0";
 
+const runOf = (id) => id?.split("-")[0];
+const isAtMost = (id, limit) => runOf(id) === runOf(limit) && Number(id.split("-")[1]) <= Number(limit.split("-")[1]);
+
 let lastId = START;
-let incarnation = null;
-/** Earlier events are already included in the overlay that was read. */
-let liveFrom = 0;
+/** The events up to this one only fill the log, since the shared data are read after them. */
+let historyEnd = null;
+/** The node's last event at some time. The page is as current as that once the stream has brought it. */
+let awaited = null;
 /** Overlay events that arrive while the overlay is being read; null otherwise. */
 let waiting = null;
-let streamOpen = false;
-let wake = () => {};
+let stream = new AbortController();
+let isStreamOpen = false;
+const sleepers = new Set();
 
 export function start() {
   followForever();
   pollForever();
-  addEventListener("online", () => wake());
-  document.addEventListener("visibilitychange", () => {
-    if (!document.hidden) wake();
+  addEventListener("online", retryNow);
+  document.addEventListener("visibilitychange", () => document.hidden || retryNow());
+  document.addEventListener("token", () => {
+    stream.abort();
+    retryNow();
   });
 }
 
-/** Tries to reconnect immediately. */
+/** Ends the pauses before the next attempt and the next poll. */
 export function retryNow() {
-  wake();
+  sleepers.forEach((wake) => wake());
 }
 
-const pause = (ms) =>
-  new Promise((resolve) => {
-    const timer = setTimeout(resolve, ms);
-    wake = () => {
-      clearTimeout(timer);
-      resolve();
-    };
-  });
+async function pause(ms) {
+  const { promise, resolve } = Promise.withResolvers();
+  const timer = setTimeout(resolve, ms);
+  sleepers.add(resolve);
+  await promise;
+  clearTimeout(timer);
+  sleepers.delete(resolve);
+}
+
+const fail = (source, error, text = String(error)) => connection.fail(source, { text: error.detail ?? text, status: error.status ?? 0 });
 
 async function followForever() {
-  for (let attempt = 0; ; attempt++) {
-    let opened = false;
+  for (let failures = 0; ; ) {
+    stream = new AbortController();
     try {
       await meet();
-      await follow(
-        lastId,
-        () => {
-          opened = true;
-          streamOpen = true;
-          if (lastId === START) readAll();
-        },
-        take,
-        new AbortController().signal,
-      );
-      problem("the node ended the stream");
+      await follow(lastId, opened, take, stream.signal);
+      fail("stream", {}, "the node ended the stream");
     } catch (error) {
-      problem(error.detail ?? "the connection broke", error.status);
+      if (!stream.signal.aborted) fail("stream", error, "the connection broke");
     }
-    streamOpen = false;
-    if (opened) attempt = 0;
-    const wait = BACK_OFF_MS[Math.min(attempt, BACK_OFF_MS.length - 1)] * (0.8 + 0.4 * Math.random());
-    store.connection.attempt = attempt + 1;
-    store.connection.retryAt = Date.now() + wait;
-    store.touch("connection");
+    if (isStreamOpen) failures = 0;
+    isStreamOpen = false;
+    connection.hasGap = true;
+    if (stream.signal.aborted) continue;
+    const wait = BACK_OFF_MS[Math.min(failures++, BACK_OFF_MS.length - 1)] * (0.8 + 0.4 * Math.random());
+    connection.retryAt = Date.now() + wait;
     await pause(wait);
-    store.connection.retryAt = null;
+    connection.retryAt = null;
   }
 }
 
-function problem(text, status = 0) {
-  const { connection } = store;
-  if (connection.state !== "lost") {
-    connection.state = connection.asOf === null ? "connecting" : "lost";
-    if (connection.state === "lost") {
-      announce("Connection lost. The page shows old data and is reconnecting.");
-      store.log.remark(store.now(), `Connection lost: ${text}`);
-      store.touch("log");
-    }
-  }
-  connection.problem = text;
-  connection.status = status;
-  store.touch("connection");
-}
-
-function fine() {
-  const { connection } = store;
-  connection.asOf = Date.now();
-  if (connection.state !== "live" && streamOpen) {
-    if (connection.state === "lost") {
-      announce("Connected again.");
-      store.log.remark(store.now(), "Connected again");
-      store.touch("log");
-    }
-    connection.state = "live";
-    connection.attempt = 0;
-    connection.problem = null;
-  }
-  store.touch("connection");
-}
-
-/** Reads the node's incarnation. After a restart of the node, the event ids start again. */
+/** Reads the id of the node's last event. After a restart of the node, the ids start again. */
 async function meet() {
+  const at = Date.now();
   const node = await getJson("/node?rows=1");
   store.setSelf(node);
-  if (incarnation !== node.incarnation) {
-    if (incarnation !== null) store.log.remark(store.now(), `${alias(node.name)} was restarted`);
-    incarnation = node.incarnation;
-    lastId = START;
-    liveFrom = store.now();
-  }
+  awaited = { id: node.lastEventId, at };
+  if (runOf(lastId) === runOf(node.lastEventId)) return;
+  if (lastId !== START) store.remark(`${alias(node.name)} was restarted`);
+  lastId = START;
+  historyEnd = node.lastEventId;
+}
+
+function opened() {
+  isStreamOpen = true;
+  connection.succeed("stream");
+  if (lastId === START) readAll();
 }
 
 function take(frames) {
   for (const frame of frames) {
     if (frame.id !== null) lastId = frame.id;
     if (frame.event === "reset") {
-      store.log.remark(store.now(), "The node no longer keeps earlier events");
-      liveFrom = 0;
+      store.remark("The node no longer keeps earlier events");
+      historyEnd = null;
       readAll();
-      store.touch("log");
     } else if (frame.data !== "") {
-      hear(parse(frame.data));
+      hear(parse(frame.data), isAtMost(lastId, historyEnd));
     }
   }
+  noteProgress();
 }
 
-function hear(event) {
-  const isOld = event.at < liveFrom;
+/** An open stream proves nothing: a proxy can hold events back, and a dead connection is silent. */
+function noteProgress() {
+  if (!isStreamOpen || waiting || !awaited || !isAtMost(awaited.id, lastId)) return;
+  connection.followedAt = awaited.at;
+  connection.hasGap = false;
+  awaited = null;
+  store.touch("connection");
+}
+
+function hear(event, isHistory) {
   store.log.add(event);
   store.touch("log");
-  const isOverlay = /^(entity|waypoint|annotation|map|set|counter)_/.test(event.type);
-  if (isOverlay) {
-    if (isOld) store.overlay.noteTime(event);
+  if (/^(entity|waypoint|annotation|map|set|counter)_/.test(event.type)) {
+    if (isHistory) store.overlay.noteTime(event);
     else if (waiting) waiting.push(event);
     else store.overlay.apply(event);
-    if (!isOld) store.touch("overlay");
-    // Only the node knows whether the counter has other shares.
-    if (!isOld && event.type.startsWith("counter_") && event.value === null) readAllSoon();
-  } else if (!isOld) {
+    if (!isHistory) store.touch("overlay");
+  } else if (event.type === "message_outcome") {
+    store.touch("sent");
+  } else if (!isHistory) {
     // In a large fleet, something happens to some leaf all the time.
     soon ||= !store.totals || event.type.startsWith("commander_");
     say(event);
@@ -164,35 +148,28 @@ function say(event) {
   }
 }
 
-let readings = 0;
-let rereading = 0;
-
-function readAllSoon() {
-  rereading ||= setTimeout(() => {
-    rereading = 0;
-    readAll();
-  }, POLL_MS);
-}
-
-/** Reads the state, then applies the events that arrived meanwhile. */
+/** Reads the shared data, then applies the events that have arrived meanwhile. */
 async function readAll() {
-  const reading = ++readings;
-  waiting ??= [];
+  // The new reading includes the events that an earlier one has held back.
+  const held = (waiting = []);
+  connection.hasGap = true;
   try {
     const seenAt = store.now();
-    const [data] = await Promise.all([readFirst(), readNodes(), readTopology()]);
-    if (reading !== readings) return;
+    const data = await readFirst();
+    if (held !== waiting) return;
     store.overlay.replace(data, seenAt);
     store.overlay.applyTimes();
-    waiting.forEach((event) => store.overlay.apply(event));
+    held.forEach((event) => store.overlay.apply(event));
     waiting = null;
     store.isLoaded.overlay = true;
-    fine();
     store.touch("overlay", "log");
+    connection.succeed("data");
+    noteProgress();
   } catch (error) {
-    if (reading !== readings) return;
-    problem(error.detail ?? String(error), error.status);
-    setTimeout(() => reading === readings && readAll(), POLL_MS);
+    if (held !== waiting) return;
+    fail("data", error);
+    await pause(POLL_MS);
+    if (held === waiting) readAll();
   }
 }
 
@@ -214,25 +191,28 @@ let soon = false;
 async function pollForever() {
   for (let round = 0; ; round++) {
     const began = performance.now();
-    if (store.self && (!document.hidden || round % 5 === 0)) {
-      try {
-        await readNodes();
-        if (soon || round % TOPOLOGY_EVERY === 0) {
-          soon = false;
-          await readTopology();
-        }
-        if (round % (WRITES_EVERY * Math.ceil(store.overlay.entities.size / 1000)) === 1) await readWrites();
-        if (streamOpen) fine();
-        sample();
-      } catch (error) {
-        problem(error.detail ?? String(error), error.status);
-      }
-    }
+    if (!document.hidden || round % 5 === 0) await poll(round).catch((error) => fail("poll", error));
     const took = performance.now() - began;
     // Poll a slow node less often.
-    const wait = Math.max(POLL_MS - took, took, soon ? 100 : 200);
-    await new Promise((resolve) => setTimeout(resolve, soon ? Math.min(wait, 150) : wait));
+    const wait = Math.max(POLL_MS - took, took, 200);
+    await pause(soon && !connection.failure ? Math.min(wait, 150) : wait);
   }
+}
+
+async function poll(round) {
+  const at = Date.now();
+  await readNodes();
+  const { lastEventId } = store.self;
+  if (runOf(awaited?.id) !== runOf(lastEventId)) awaited = { id: lastEventId, at };
+  noteProgress();
+  if (soon || round % TOPOLOGY_EVERY === 0 || connection.state !== "live") {
+    soon = false;
+    await readTopology();
+  }
+  connection.polledAt = at;
+  connection.succeed("poll");
+  sample();
+  if (round % (WRITES_EVERY * Math.ceil(store.overlay.entities.size / 1000)) === 1) await readWrites();
 }
 
 /** Corrects the age of positions that have arrived late. */

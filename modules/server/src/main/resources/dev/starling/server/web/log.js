@@ -1,6 +1,6 @@
 // Keeps the events that the page has received, by group, and describes them in text.
 
-import { alias, jsonPieces } from "./format.js";
+import { alias, jsonBeginning, outcomeWords } from "./format.js";
 
 /** Maximum events per group. Separate limits keep thousands of entity updates from displacing elections. */
 const KEPT = 400;
@@ -9,7 +9,7 @@ export const GROUPS = {
   election: { label: "Elections", types: ["commander_changed", "commander_conflict", "role_changed"] },
   node: { label: "Nodes", types: ["node_up", "node_down", "node_forgotten", "status_change"] },
   link: { label: "Links", types: ["link_changed"] },
-  message: { label: "Messages", types: ["message_received"] },
+  message: { label: "Messages", types: ["message_received", "message_outcome"] },
   overlay: {
     label: "Overlay",
     types: [
@@ -36,11 +36,6 @@ export class EventLog {
     const entries = this.#groups.get(group);
     entries.push({ number: ++this.#number, at: event.at, group, event });
     if (entries.length > KEPT * 1.25) entries.splice(0, entries.length - KEPT);
-  }
-
-  /** Adds an entry about the page itself. */
-  remark(at, text) {
-    this.add({ at, type: "page", text });
   }
 
   size(group) {
@@ -114,14 +109,16 @@ export function describe(event) {
       return [
         "From ", name(event.from), event.priority ? ` (${event.priority})` : "",
         event.storedId ? `, stored as ${event.storedId}` : "",
-        event.redelivered ? ", possibly again" : "", ": ", { value: jsonPieces(JSON.stringify(event.body)) },
+        event.redelivered ? ", possibly again" : "", ": ", { value: jsonBeginning(JSON.stringify(event.body)) },
       ];
+    case "message_outcome":
+      return ["Message ", { value: [event.id] }, " to ", peer, `: ${outcomeWords(event)}`];
     case "discovery_failed":
       return [`${event.strategy}: `, event.peer ? peer : "", event.peer ? " – " : "", event.detail];
     case "connection_refused":
       return ["Refused ", event.peer, " – ", event.detail];
     case "page":
-      return [event.text];
+      return [event.text].flat();
     default:
       return overlayWords(event);
   }

@@ -15,14 +15,14 @@ export function numberOf(value) {
 /** Returns whether a parsed value is a JSON object. */
 export const isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value) && !JSON.isRawJSON(value);
 
-/** Returns `sum + after - before` for parsed integers. A missing one counts as 0. */
-export function changed(sum, before, after) {
-  const whole = (value) => BigInt(JSON.stringify(value ?? 0));
-  return parse(String(whole(sum) + whole(after) - whole(before)));
-}
+/** Returns all digits of a parsed number, without a fraction of zero. */
+export const digits = (value) => JSON.stringify(value).replace(/\.0$/, "");
+
+/** Reads the text of a number field as a float, unless that would round an integer. */
+export const typed = (text) => (/^-?\d+$/.test(text) && !Number.isSafeInteger(Number(text)) ? JSON.rawJSON(String(BigInt(text))) : float(Number(text)));
 
 /** Writes a number as a float, which Erlang and Java distinguish from an integer. */
-export function float(number) {
+function float(number) {
   const text = String(number);
   return JSON.rawJSON(/^-?\d+$/.test(text) ? text + ".0" : text);
 }

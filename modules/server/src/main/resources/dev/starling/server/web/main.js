@@ -14,7 +14,7 @@ import * as lists from "./lists.js";
 import * as live from "./live.js";
 import { summarize, TacticalMap } from "./map.js";
 import * as nodes from "./nodes-table.js";
-import * as outbox from "./outbox.js";
+import * as sent from "./sent.js";
 import { store } from "./store.js";
 import * as token from "./token.js";
 import { findMark } from "./find.js";
@@ -28,7 +28,7 @@ forms.start(map);
 new Graph(byId("graph"));
 byId("graph-panel").append(legend());
 nodes.start();
-outbox.start();
+sent.start();
 data.start();
 events.start();
 charts.start();
@@ -59,7 +59,12 @@ const addWaypoint = (place) => {
   openForm("Add a waypoint", forms.waypointForm(place));
 };
 byId("add-waypoint").addEventListener("click", () => addWaypoint(null));
-byId("map").addEventListener("place", (event) => addWaypoint(event.detail));
+byId("map").addEventListener("place", ({ detail: place }) => {
+  // An open form keeps its label.
+  const open = document.querySelector("#drawer:not([hidden]) [data-form=waypoint]");
+  if (open) open.dispatchEvent(new CustomEvent("place", { detail: place }));
+  else addWaypoint(place);
+});
 byId("send-message").addEventListener("click", () => openForm("Send a message", forms.messageForm()));
 byId("promote").addEventListener("click", () => openForm("Assign a role", forms.roleForm()));
 

@@ -54,7 +54,7 @@ export class Camera {
 export function bounds(marks) {
   let box = null;
   for (const mark of marks) {
-    if (!mark.placed) continue;
+    if (!mark.isOnMap) continue;
     box ??= { minX: mark.x, minY: mark.y, maxX: mark.x, maxY: mark.y };
     box.minX = Math.min(box.minX, mark.x);
     box.maxX = Math.max(box.maxX, mark.x);

@@ -2,7 +2,7 @@
 // them need only a few calls.
 
 import { isolated, palette, reducedMotion } from "./dom.js";
-import { age as ageText, coordinate, short } from "./format.js";
+import { age as ageText, coordinate, middle } from "./format.js";
 import { digitsOf, roundStep } from "./map-camera.js";
 import { ageMs, freshness, glide, OFFLINE_MS, positionAt, STALE_MS } from "./overlay.js";
 
@@ -237,7 +237,7 @@ class Labels {
   /** Adds a label of one or more pieces, for a mark with a radius in pixels. */
   add(px, py, radius, pieces, color, weight) {
     if (this.#wanted.length < 4 * MAX_LABELS || weight > 1) {
-      const text = pieces.map((piece) => isolated(short(piece, pieces.length > 1 ? LABEL_LENGTH : LONE_LABEL_LENGTH))).join(" · ");
+      const text = pieces.map((piece) => isolated(middle(piece, pieces.length > 1 ? LABEL_LENGTH : LONE_LABEL_LENGTH))).join(" · ");
       this.#wanted.push({ px, py, radius, text, color, weight });
     }
   }

@@ -2,7 +2,8 @@
 
 import { announce, byId, h, onColors, setAttribute, setText, sizeCanvas } from "./dom.js";
 import { freeCorner } from "./drawer.js";
-import { age, coordinate, count, plural } from "./format.js";
+import { age, count, plural } from "./format.js";
+import { digits, numberOf } from "./lossless.js";
 import { bounds, Camera, digitsOf, roundStep } from "./map-camera.js";
 import { paint } from "./map-draw.js";
 import { activity, ageMs, STALE_MS } from "./overlay.js";
@@ -14,6 +15,7 @@ const CLICK_PX = 5;
 const HIT_PX = 16;
 const MARGIN = 60;
 const EDGE_PX = 20;
+const DOUBLE_CLICK_MS = 500;
 
 export class TacticalMap {
   #canvas;
@@ -25,6 +27,7 @@ export class TacticalMap {
   #size = 8;
   #cursor = null;
   #pick = null;
+  #pickEnd = 0;
   /** Magnification, see dom.js. */
   #unit = 1;
   #isFitted = false;
@@ -135,6 +138,7 @@ export class TacticalMap {
   }
 
   #center(mark) {
+    if (!mark.isOnMap) return;
     const { width, height } = this.#visiblePart();
     this.#isFollowing = false;
     this.#camera.center(mark.x, mark.y);
@@ -150,10 +154,20 @@ export class TacticalMap {
     return { width, height, contains: (px, py) => px > EDGE_PX && py > EDGE_PX && px < width - EDGE_PX && py < height - EDGE_PX };
   }
 
-  /** Makes the next click, or Enter, pick a position instead of selecting a mark. */
-  pickPlace(picked) {
-    this.#pick = picked;
-    this.#canvas.classList.toggle("is-picking", picked !== null);
+  /**
+   * Makes the next click, or Enter, pick a position instead of selecting a mark.
+   *
+   * @param pick {take(place), end()}; null ends the picking
+   */
+  pickPlace(pick) {
+    const before = this.#pick;
+    clearTimeout(this.#pickEnd);
+    this.#pick = pick;
+    document.body.classList.toggle("is-picking", pick !== null);
+    before?.end();
+    if (!pick) return;
+    this.#canvas.scrollIntoView({ block: freeCorner().y === Infinity ? "nearest" : "start" });
+    this.#canvas.focus({ preventScroll: true });
   }
 
   /** Shows the position that a form will use; null for none. */
@@ -191,6 +205,7 @@ export class TacticalMap {
     });
     canvas.addEventListener("pointercancel", (event) => this.#pointers.delete(event.pointerId));
     canvas.addEventListener("dblclick", (event) => {
+      if (this.#pick) return;
       const { x, y } = this.#point(event);
       canvas.dispatchEvent(new CustomEvent("place", { bubbles: true, detail: this.#rounded(x, y) }));
     });
@@ -234,17 +249,14 @@ export class TacticalMap {
 
   #onClick({ x, y }) {
     if (this.#pick) {
-      this.#picked(this.#rounded(x, y));
+      this.#pick.take(this.#rounded(x, y));
+      // On a phone the form returns over the map, where a second click would press one of its buttons.
+      clearTimeout(this.#pickEnd);
+      this.#pickEnd = setTimeout(() => this.pickPlace(null), DOUBLE_CLICK_MS);
       return;
     }
     const mark = this.#hit(x, y);
     store.select(mark ? { kind: mark.kind, id: mark.id } : null);
-  }
-
-  #picked(place) {
-    const pick = this.#pick;
-    this.pickPlace(null);
-    pick(place);
   }
 
   /** Returns the mark closest to a screen position, null if none is near. */
@@ -275,7 +287,7 @@ export class TacticalMap {
       0: () => this.fit(), f: () => this.fit(),
       n: () => this.#step(1), p: () => this.#step(-1),
       w: () => this.#place(), Enter: () => this.#enter(),
-      Escape: this.#pick && (() => this.#picked(null)),
+      Escape: this.#pick && (() => this.pickPlace(null)),
     }[event.key];
     if (pan) {
       this.#isFollowing = false;
@@ -295,8 +307,12 @@ export class TacticalMap {
   }
 
   #enter() {
-    if (this.#pick) this.#picked(this.middle());
-    else if (store.selected) this.#canvas.dispatchEvent(new CustomEvent("open", { bubbles: true }));
+    if (this.#pick) {
+      this.#pick.take(this.middle());
+      this.pickPlace(null);
+    } else if (store.selected) {
+      this.#canvas.dispatchEvent(new CustomEvent("open", { bubbles: true }));
+    }
   }
 
   /** Selects the next mark, ordered by name. */
@@ -338,12 +354,14 @@ export function summarize() {
   setText(byId("map-stale"), counts.stale > 0 ? `${counts.stale} without updates for ${STALE_MS / 1000} s` : "");
   setText(byId("map-offline"), counts.offline > 0 ? `${counts.offline} offline` : "");
   setText(byId("map-unplaced"), unplaced > 0 ? `${unplaced} without a position` : "");
+  const beyond = [entities, waypoints, annotations].flatMap((each) => [...each.values().filter((mark) => mark.placed && !mark.isOnMap)]);
+  setText(byId("map-beyond"), beyond.length > 0 ? `${beyond.length} too far away to show` : "");
 }
 
 /** Formats the position of a mark that has one. */
 export function placeWords(mark) {
-  const digits = (value) => coordinate(value, Math.min(6, (String(value).split(".")[1] ?? "").length));
-  return [mark.x, mark.y, mark.z].filter((value) => value !== null).map(digits).join(", ");
+  const coordinates = mark.value.position.slice(0, 3).filter((value) => Number.isFinite(numberOf(value)));
+  return coordinates.map((value) => digits(value).replace(/^-/, "−")).join(", ");
 }
 
 export const ageWords = (mark) => `${age(ageMs(mark, store.now()))} ago`;

@@ -1,93 +1,71 @@
-// Sends a message that is not stored, and follows a critical one to its end.
+// Hands a message to the node. What becomes of it is in the node's list of sent messages.
 
-import { write } from "./api.js";
+import { exchange, write } from "./api.js";
 import { failure } from "./form.js";
-import { store } from "./store.js";
+import { age, clock, jsonPieces, outcomeWords, short } from "./format.js";
 
 /** @typedef {import("./form.js").Outcome} Outcome */
+/** @typedef {{to: string, json: string}} Draft the receiver, and the body as JSON */
 
-/** Longer than the usual deadlines of critical messages. */
-const WAIT_MS = 600000;
-const PATIENCE_MS = WAIT_MS + 12000;
+const PATIENCE_MS = 12000;
+const NAMED_LENGTH = 60;
 
-/** Each wait takes one of the six connections that a browser opens to a node. */
-const MAX_WAITS = 2;
-
-const REPEAT = "It may have arrived, and would then arrive twice if you send it again.";
-
-/** @type {Record<string, string>} */
-const REASONS = {
-  link_poor: "the link is too poor for this priority",
-  not_connected: "the node is not connected",
-  queue_full: "too many messages are queued for that node",
-  not_allowed: "this node has no right to send",
-  expired: "its deadline has passed",
-  unknown_node: "the node is not a member",
-  closed: "this node is leaving its swarm",
-};
-
-/** @type {Set<AbortController>} The oldest first. */
-const waits = new Set();
+/** @param {Draft} draft */
+const fieldsOf = ({ to, json }) => `"to":${JSON.stringify(to)},"body":${json}`;
 
 /**
- * @param {string} fields the receiver and the body, as fields of JSON
- * @param {string} to the short name of the receiver
+ * The user may be typing the next message by the time of the answer.
+ *
+ * @param {Draft} draft
+ * @param {Outcome} outcome
+ * @returns {Outcome}
+ */
+const naming = ({ to, json }, outcome) => ({ ...outcome, text: [...jsonPieces(short(json, NAMED_LENGTH)), " to ", to, ": ", outcome.text].flat() });
+
+/**
+ * Sends a message that is not stored.
+ *
+ * @param {Draft} draft
  * @param {string} priority
- * @param {(outcome: Outcome) => void} say receives the state before the final one
- * @returns {Promise<Outcome>}
  */
-export async function transmit(fields, to, priority, say) {
-  const message = `{${fields},"priority":"${priority}"}`;
-  const unanswered = (/** @type {Error} */ error) => failure(error, REPEAT);
-  if (priority !== "critical") {
-    return write("POST", "/messages", message).then((answer) => unconfirmed(answer, to), unanswered);
-  }
-  say({ text: `Pending: ${to} has not confirmed it yet. A node with an inbox confirms when its program has taken the message.`, tone: "plain" });
-  const wait = new AbortController();
-  [...waits.add(wait)].slice(0, -MAX_WAITS).forEach((earlier) => earlier.abort());
-  const options = { signal: wait.signal, patienceMs: PATIENCE_MS };
-  const outcome = await write("POST", `/messages?waitMs=${WAIT_MS}`, message, options)
-    .then((answer) => confirmed(answer, to), unanswered);
-  waits.delete(wait);
-  // The form may be closed by now.
-  store.log.remark(store.now(), `Critical message to ${to}: ${outcome.text}`);
-  store.touch("log");
-  return outcome;
-}
-
-/** @typedef {{outcome: string, reason: string | null}} Answer */
-
-/** @param {string | null} reason */
-const because = (reason) => (reason ? `: ${REASONS[reason] ?? reason}` : "");
-
-/**
- * @param {Answer} answer
- * @param {string} to
- * @returns {Outcome}
- */
-function unconfirmed({ outcome, reason }, to) {
-  if (outcome !== "sent" && outcome !== "queued") return { text: `Not sent${because(reason)}.`, tone: "bad", mayRepeat: true };
-  const text = `${outcome === "sent" ? "Sent to" : "Queued for"} ${to}${because(reason)}. Nothing confirms a message of this priority.`;
-  return { text, tone: outcome === "sent" ? "plain" : "warn" };
+export async function transmit(draft, priority) {
+  const unanswered = (/** @type {Error} */ error) => failure(error, "Look for it among the sent messages, or it may arrive twice.");
+  return naming(draft, await write("POST", "/messages", `{${fieldsOf(draft)},"priority":"${priority}"}`).then(acceptance, unanswered));
 }
 
 /**
- * @param {Answer} answer
- * @param {string} to
+ * @param {{outcome: string, reason: string | null}} answer
  * @returns {Outcome}
  */
-function confirmed({ outcome, reason }, to) {
-  switch (outcome) {
-    case "delivered":
-      return { text: `Delivered to ${to}.` };
-    case "rejected":
-      return { text: `Not sent${because(reason)}.`, tone: "bad", mayRepeat: true };
-    case "dropped":
-      if (reason === "handler_failed") {
-        return { text: `Failed at ${to}: a handler has thrown an exception, which that node's log shows. It may have had a part of its effect.`, tone: "bad", mayRepeat: true };
-      }
-      return { text: `Not confirmed by ${to}${because(reason)}. ${REPEAT}`, tone: "bad", mayRepeat: true };
-    default:
-      return { text: `Outcome unknown: ${to} has not confirmed it so far, and this node keeps trying.`, tone: "warn" };
+function acceptance(answer) {
+  const isLost = answer.outcome === "dropped" || answer.outcome === "rejected";
+  return isLost ? { text: `${outcomeWords(answer)}.`, tone: "bad", mayRepeat: true } : { text: "accepted by this node.", tone: "plain" };
+}
+
+/**
+ * Stores a message in the outbox. A repeat with the same key stores nothing.
+ *
+ * @param {Draft} draft
+ * @param {number} lifetimeMs
+ * @param {string} key
+ */
+export async function deposit(draft, lifetimeMs, key) {
+  const body = `{${fieldsOf(draft)},"lifetimeMs":${lifetimeMs}}`;
+  const request = exchange("api/v1/outbox", { method: "POST", body, headers: { "Idempotency-Key": key }, patienceMs: PATIENCE_MS });
+  return naming(draft, await request.then(storage, failure));
+}
+
+/**
+ * @param {{text: string, headers: Headers}} answer
+ * @returns {Outcome}
+ */
+function storage({ text, headers }) {
+  const { id, earlier } = JSON.parse(text);
+  if (earlier) {
+    const { acceptedAt, outcome, lifetimeMs } = earlier;
+    const more = outcome === "pending" ? `and keeps its lifetime of ${age(lifetimeMs)}.` : "so sending it again needs a new key.";
+    return { text: `nothing new. Its key was stored at ${clock(acceptedAt)} as ${id}, which is ${outcome}, ${more}`, tone: "warn" };
   }
+  const warning = headers.get("Starling-Warning");
+  return warning ? { text: `stored as ${id}. ${warning}`, tone: "warn" } : { text: `stored as ${id}.`, tone: "plain" };
 }

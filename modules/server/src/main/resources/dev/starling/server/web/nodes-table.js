@@ -2,7 +2,7 @@
 
 import { byId, h, keyed, setAttribute, setText } from "./dom.js";
 import { SHOWN_ROWS, want } from "./fleet.js";
-import { age, alias, bitRate, byName, bytes, count, middle, millis, percent, tagPieces, tagTexts } from "./format.js";
+import { age, alias, bitRate, byName, bytes, count, middle, millis, percent, rating, tagPieces, tagTexts } from "./format.js";
 import { store } from "./store.js";
 import { badge, nodeName, sparkline } from "./symbols.js";
 import { causes, troubleWords, urgency } from "./trouble.js";
@@ -85,6 +85,7 @@ function create(node) {
     status: badge("status"),
     role: badge("role"),
     quality: badge("quality"),
+    rating: h("span", { class: "second rating", "data-term": "quality" }),
     spark: sparkline(),
     last: h("span", { class: "spark-last" }),
     via: h("span", { class: "via", "data-term": "via" }),
@@ -123,7 +124,7 @@ function create(node) {
       h("div", { class: "under-name" }, parts.role.element, parts.kind, parts.causes, parts.pending, parts.version, parts.tags),
     ),
     h("td", { role: "cell", class: "cell-status" }, parts.status.element, parts.uptime),
-    h("td", { role: "cell", class: "cell-quality" }, parts.quality.element, parts.via, parts.overloaded),
+    h("td", { role: "cell", class: "cell-quality" }, parts.quality.element, parts.rating, parts.via, parts.overloaded),
     h("td", { role: "cell", class: "cell-spark" }, h("div", { class: "spark-box" }, parts.spark.element, parts.last)),
     figure("p50", "p50"),
     figure("p99", "p99"),
@@ -152,6 +153,7 @@ function update(row, node) {
   parts.role.element.hidden = node.role === null;
   if (node.isSelf) parts.quality.set(null, "this node");
   else parts.quality.set(node.status === "down" ? null : node.quality);
+  setText(parts.rating, rating(node));
   const history = node.rttHistoryMs;
   parts.spark.draw(history);
   parts.spark.label(

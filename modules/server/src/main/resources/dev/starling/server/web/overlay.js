@@ -1,6 +1,6 @@
 // The shared state as displayed on the map.
 
-import { changed, numberOf } from "./lossless.js";
+import { numberOf } from "./lossless.js";
 import { MAX_ENTRIES, MAX_MARKS } from "./pages.js";
 
 /** Time without updates after which an entity starts to fade, and after which it counts as offline. */
@@ -16,6 +16,12 @@ const GLIDE_MS = 350;
 /** Smaller numbers are not milliseconds since the epoch, but may come from a monotonic clock. */
 const EARLIEST_EPOCH_MS = 1e12;
 const MAX_AHEAD_MS = 60000;
+
+/** A move is written within this time. A later write that still has its note is a report. */
+const MOVE_MS = 15000;
+
+/** The map cannot zoom out far enough to show larger coordinates together with the others. */
+const MAX_COORDINATE = 1e11;
 
 /** The kinds that can have a position, with their collections. */
 export const KINDS = { entity: "entities", waypoint: "waypoints", annotation: "annotations" };
@@ -127,15 +133,12 @@ export class Overlay {
     const place = `${kind} ${id}`;
     const known = this.get(kind, id);
     this.changes++;
-    if (kind === "counter") {
-      // The event contains the share of one process. The sum needs all shares.
-      if (!known && this.isPartial) return;
-    } else if (event.type.endsWith("_removed")) {
+    const value = kind === "counter" ? event.total : event.value;
+    if (kind === "counter" ? value === null : event.type.endsWith("_removed")) {
       this[KINDS[kind]]?.delete(id);
       [this.collections, this.page, this.#pinned].forEach((each) => each.delete(place));
       return;
     }
-    const value = kind === "counter" ? changed(known?.value, event.before, event.value) : event.value;
     const made = KINDS[kind] ? mark(kind, id, value, event.at, known) : entry(kind, event.name, key, value, event.at, known);
     this.#keep(made);
     if (this.page.has(place)) this.page.set(place, made);
@@ -210,6 +213,7 @@ function mark(kind, id, value, seenAt, before) {
       this.isTimeKnown = true;
     },
     placed,
+    isOnMap: placed && Math.max(Math.abs(position[0]), Math.abs(position[1])) <= MAX_COORDINATE,
     x: placed ? position[0] : 0,
     y: placed ? position[1] : 0,
     z: placed && Number.isFinite(position[2]) ? position[2] : null,
@@ -246,12 +250,29 @@ export function glide(mark, now) {
   return part >= 1 ? 1 : part * (2 - part);
 }
 
-/** Returns the time since the last update of an entity: its `last_updated` field, or else its last write. */
-export function ageMs(mark, now) {
-  const stated = numberOf(mark.value.last_updated);
-  const usable =
-    Number.isFinite(stated) && stated > EARLIEST_EPOCH_MS && stated < now + MAX_AHEAD_MS;
-  return Math.max(0, now - (usable ? stated : mark.seenAt));
+/** Returns the field `last_updated`; null unless it is a time. */
+function statedTime(value, now) {
+  const stated = numberOf(value.last_updated);
+  return stated > EARLIEST_EPOCH_MS && stated < now + MAX_AHEAD_MS ? stated : null;
+}
+
+/** Returns when an entity has last reported: its `last_updated` field, or else its last write that was no move. */
+function reportedAt(value, writtenAt, now) {
+  const [movedAt, reported] = [numberOf(value.dashboard_move?.at), numberOf(value.dashboard_move?.last_report)];
+  return statedTime(value, now) ?? (writtenAt - movedAt < MOVE_MS && reported > 0 ? reported : writtenAt);
+}
+
+export const ageMs = (mark, now) => Math.max(0, now - reportedAt(mark.value, mark.seenAt, now));
+
+/**
+ * Returns the value of an element of /entries at another position. A silent entity gets a note of its
+ * last report, so that no page on any node takes the move for one.
+ */
+export function moved({ kind, value, writtenAt }, position, now) {
+  if (kind !== "entity") return { ...value, position };
+  const reported = reportedAt(value, writtenAt, now);
+  const needsNote = now - reported > STALE_MS && statedTime(value, now) === null;
+  return { ...value, position, dashboard_move: needsNote ? { at: Math.round(now), last_report: reported } : undefined };
 }
 
 /** Returns whether a mark is silent. Only entities on the map are expected to report regularly. */

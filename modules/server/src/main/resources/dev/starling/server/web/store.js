@@ -19,8 +19,6 @@ class Store {
   voters = null;
   overlay = new Overlay();
   log = new EventLog();
-  /** `status` is that of the answer that `problem` describes; 0 if there was none. */
-  connection = { state: "connecting", asOf: null, attempt: 0, retryAt: null, problem: null, status: 0, needsToken: false };
   /** What has been read from the node. Until then, an empty list does not mean that there is nothing. */
   isLoaded = { nodes: false, overlay: false };
   /** One sample per second, oldest first. */
@@ -62,6 +60,12 @@ class Store {
     for (const { topics, listener } of this.#listeners) {
       if (topics.some((topic) => dirty.has(topic))) listener(dirty);
     }
+  }
+
+  /** Adds a line about the page itself to the events. */
+  remark(text) {
+    this.log.add({ at: this.now(), type: "page", text });
+    this.touch("log");
   }
 
   /** Selects {kind: "node" | "entity" | "waypoint" | "annotation", id}, or null for nothing. */

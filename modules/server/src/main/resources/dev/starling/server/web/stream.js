@@ -15,6 +15,7 @@ const SILENCE_MS = 40000;
 export async function follow(from, onOpen, onFrames, signal) {
   const abort = new AbortController();
   const end = () => abort.abort();
+  signal.throwIfAborted();
   signal.addEventListener("abort", end);
   let watchdog = setTimeout(end, SILENCE_MS);
   try {

@@ -1,5 +1,6 @@
 // The token with which the page asks the node, and the dialog in which the user enters it.
 
+import { connection } from "./connection.js";
 import { byId, setText } from "./dom.js";
 import { store } from "./store.js";
 
@@ -12,9 +13,6 @@ const input = /** @type {HTMLInputElement} */ (byId("token"));
 const button = /** @type {HTMLElement} */ (byId("token-change"));
 
 let token = stored();
-/** @type {Promise<void> | null} Pending while the node accepts no token that the page has. */
-let awaited = null;
-let entered = () => {};
 
 export function start() {
   takeFromLink();
@@ -28,51 +26,44 @@ export function start() {
     if (input.value.trim() === "") return;
     keep(input.value.trim());
     dialog.close();
-    setAwaited(null);
-    entered();
+    connection.needsToken = false;
+    document.dispatchEvent(new Event("token"));
   });
 }
 
 /** Opens the dialog. */
 export function ask() {
-  setText(byId("token-title"), awaited ? "This node requires a token" : "Change the token");
-  setText(byId("token-problem"), awaited && token !== null ? "That token was refused." : "");
+  setText(byId("token-title"), connection.needsToken ? "This node requires a token" : "Change the token");
+  setText(byId("token-problem"), connection.needsToken && token !== null ? "That token was refused." : "");
   input.value = "";
   if (!dialog.open) dialog.showModal();
   input.focus();
 }
 
 /**
- * Returns the header with the token. Refuses a token that no header can carry, as the node would.
+ * Returns the header with the token; null if the node has refused it, or if no header can carry it.
  *
- * @returns {Promise<Credentials>}
+ * @returns {Credentials | null}
  */
-export async function authorization() {
-  while (awaited || /[^\t -~\u0080-\u00ff]/.test(token ?? "")) await replacement(credentials());
-  return credentials();
+export function authorization() {
+  if (/[^\t -~\u0080-\u00ff]/.test(token ?? "")) refuse(credentials());
+  return connection.needsToken ? null : credentials();
 }
 
 const credentials = () => (token === null ? {} : { Authorization: `Bearer ${token}` });
 
 /**
- * Waits until the user has entered another token. Asks once, even if several requests were refused.
+ * Asks for another token: once, and only if the user has not changed it since the request.
  *
  * @param {Credentials} refused
  */
-export async function replacement(refused) {
-  if (!awaited && refused.Authorization === credentials().Authorization) {
-    setAwaited(new Promise((resolve) => (entered = resolve)));
-    button.hidden = false;
-    ask();
-  }
-  await awaited;
-}
-
-/** @param {Promise<void> | null} promise */
-function setAwaited(promise) {
-  awaited = promise;
-  store.connection.needsToken = promise !== null;
+export function refuse(refused) {
+  if (connection.needsToken || refused.Authorization !== credentials().Authorization) return;
+  connection.needsToken = true;
   store.touch("connection");
+  button.hidden = false;
+  // The user may be typing the next token already.
+  if (!dialog.open) ask();
 }
 
 /** Keeps the token that the link of a starting node carries, and removes it from the address. */

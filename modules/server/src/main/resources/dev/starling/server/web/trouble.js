@@ -67,9 +67,7 @@ export function problemList() {
     set(node) {
       element.hidden = !node?.problems?.length;
       if (!node?.problems) return;
-      const create = () => h("li", {}, h("b", {}), h("span", {}));
-      const problems = bySeverity(node.problems);
-      keyed(list, problems, (/** @type {Problem} */ each) => problems.indexOf(each), create, updateProblem);
+      drawProblemItems(list, bySeverity(node.problems));
       const more = node.moreProblems ? `Its log has ${plural(node.moreProblems, "more problem")}. ` : "";
       setText(note, more + (node.status === "healthy" ? "" : "This is its last report."));
     },
@@ -77,10 +75,28 @@ export function problemList() {
 }
 
 /**
+ * Shows problems in a list. Each keeps its element, so that a command in it can be selected and copied.
+ *
+ * @param {Element} list
+ * @param {Problem[]} problems
+ */
+export function drawProblemItems(list, problems) {
+  // A leaf shortens its subjects, so two can be equal.
+  const keyOf = (/** @type {Problem} */ problem) =>
+    `${problems.filter(({ subject }) => subject === problem.subject).indexOf(problem)} ${problem.subject}`;
+  const create = (/** @type {Problem} */ { subject }) => h("li", {}, h("b", {}, subject), " ", h("span", {}), h("span", {}));
+  keyed(list, problems, keyOf, create, updateProblem);
+}
+
+/**
  * @param {HTMLElement} item
  * @param {Problem} problem
  */
-function updateProblem(item, { subject, text, since }) {
-  setText(item.children[0], subject);
-  setText(item.children[1], ` ${text} (for ${age(store.now() - since)})`);
+function updateProblem(item, { text, since }) {
+  const selection = getSelection();
+  // A text can have a count that changes.
+  const isSelected = selection?.type === "Range" && selection.containsNode(item, true);
+  if (isSelected) return;
+  setText(item.children[1], text);
+  setText(item.children[2], ` (for ${age(store.now() - since)})`);
 }
