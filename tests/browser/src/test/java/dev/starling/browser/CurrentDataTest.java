@@ -107,6 +107,8 @@ class CurrentDataTest {
       node.call("POST", "/api/v1/counters/hits?ack=all", "{\"add\":1}");
       awaitEqual(page, "after " + each + " in " + plan + ", seed " + SEED);
     }
+    node.call("DELETE", "/api/v1/counters/level", "");
+    awaitEqual(page, "after the removal of a counter");
   }
 
   private void write(Random random) {
@@ -116,15 +118,14 @@ class CurrentDataTest {
     var set = peer.set("set", String.class);
     var _ = peer.counter("hits").add(1);
     var _ =
-        switch (random.nextInt(8)) {
+        switch (random.nextInt(7)) {
           case 0 -> map.put(key, number);
           case 1 -> map.remove(key);
           case 2 -> set.add(key);
           case 3 -> set.remove(key);
           case 4 -> peer.overlay().updateEntity(key, Value.map(Map.of("n", Value.of(number))));
           case 5 -> peer.overlay().removeEntity(key);
-          case 6 -> peer.counter("level").add(number - 500);
-          default -> peer.counter("level").remove();
+          default -> peer.counter("level").add(number - 500);
         };
   }
 

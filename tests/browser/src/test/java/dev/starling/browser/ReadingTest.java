@@ -116,14 +116,17 @@ class ReadingTest {
       assertThat(page.getByLabel("x (east)")).not().hasValue("0");
       page.locator("#drawer-close").click();
 
-      page.locator("#data .scroller").evaluate("rows => rows.scrollTop = rows.scrollHeight");
-      page.locator("#data-rows tr").last().hover();
-      Object before = page.evaluate("scrollY");
+      // The rows are at their end, so only the page can scroll further.
+      Locator rows = page.locator("#data .scroller");
+      rows.evaluate(
+          "e => { e.scrollTop = e.scrollHeight; e.scrollIntoView({ block: 'center' }); }");
+      double before = rows.boundingBox().y;
+      page.mouse().move(180, 320);
       Await.until(
           "the page scrolls",
           () -> {
-            page.mouse().wheel(0, 100);
-            return !page.evaluate("scrollY").equals(before);
+            page.mouse().wheel(0, 40);
+            return rows.boundingBox().y < before - 100;
           });
     }
   }
