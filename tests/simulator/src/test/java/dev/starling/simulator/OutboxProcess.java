@@ -11,6 +11,7 @@ import dev.starling.core.topology.TopologySnapshot;
 import dev.starling.swarm.Outbox;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.loop.Backlog;
+import dev.starling.swarm.internal.loop.CallMemory;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.loop.SharedIndex;
@@ -82,6 +83,16 @@ final class OutboxProcess implements Observer, CoreAccess {
   @Override
   public Backlog backlog() {
     return Backlog.unlimited();
+  }
+
+  @Override
+  public CallMemory callMemory() {
+    throw new UnsupportedOperationException("an outbox makes no atomic calls");
+  }
+
+  @Override
+  public boolean isLeaf() {
+    return process.config().leaf();
   }
 
   @Override
