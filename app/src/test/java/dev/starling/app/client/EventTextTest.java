@@ -29,6 +29,8 @@ class EventTextTest {
             + " {'id':'a'}",
         "{'type':'annotation_removed','id':'a','value':null,'before':{}}    | annotation a is"
             + " removed",
+        "{'type':'message_outcome','id':'m1-2','peer':'b@h','outcome':'dropped','reason':'link_poor'}"
+            + " | the message m1-2 to b@h is dropped: link poor",
         "{'at':1,'type':'of_a_newer_node','term':3,'commander':'b@h'} | term=3 commander=b@h",
       })
   void describesEvents(String json, String words) {
