@@ -87,7 +87,7 @@ class ListenerExecutorTest {
       while (submitted.incrementAndGet() < tasks) {
         batched.execute(() -> seen.add(submitted.get()));
       }
-      var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+      var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
       batched.execute(() -> seen.add(submitted.get()));
     });
 
