@@ -36,6 +36,16 @@ defmodule Starling.UpdateTest do
     end
   end
 
+  test "a full node gets no write that it would have no time to confirm", %{a: a} do
+    Fake.answer(a, :put_new, {:error, {:full, ""}})
+    Fake.observe(a, :put_new)
+    assert {:error, {:full, _}} = Starling.Map.put_new(Updating, "m", "k", 1, wait: 800)
+
+    {:messages, asked} = Process.info(self(), :messages)
+    waits = for {:asked, _, {:put_new, _, _, _, %{wait: wait}}} <- asked, do: wait
+    assert waits != [] and Enum.min(waits) >= 100
+  end
+
   test "never goes to another node afterwards", %{a: a, b: b} do
     for reason <- [:noconnection, {:not_ready, ""}, {:unavailable, ""}, {:outcome_unknown, ""}] do
       Fake.answer(a, :commit_update, {:error, reason})

@@ -92,13 +92,18 @@ defmodule Starling.Map.Update do
 
     with {:error, {why, _}} = error when why in [:taken, :full] <-
            Request.ask(route, whole, wait + @election_ms + more_ms) do
-      Process.sleep(min(left(call), pause + :erlang.phash2(make_ref(), pause)))
+      reserve = if why == :full and more_ms > 0, do: reserve_ms(call), else: 0
+      Process.sleep(min(max(left(call) - reserve, 0), pause + :erlang.phash2(make_ref(), pause)))
 
-      if left(call) > 0,
+      if left(call) > reserve,
         do: ask(route, call, request, more_ms, min(2 * pause, @max_pause_ms)),
         else: error
     end
   end
+
+  # A full node is slow. A write that it accepted at the very end would have an unknown outcome.
+  @spec reserve_ms(map()) :: integer()
+  defp reserve_ms(call), do: min(div(Request.millis(:wait, call.options.wait), 4), 5_000)
 
   @spec left(map()) :: non_neg_integer()
   defp left(%{until: :infinity}), do: Request.millis(:wait, :infinity)
