@@ -489,7 +489,7 @@ public final class Lifecycle implements Protocol {
    * node could command at once or none will.
    */
   public boolean mayEndTasks() {
-    return leaving != null && !leaving.preparesSuccessor() && locks.isIdle() && !awaitsCalls();
+    return leaving != null && !leaving.preparesSuccessor() && locks.isIdle() && !awaitsCalls() && !atomics.awaitsClosing();
   }
 
   /**
@@ -583,6 +583,11 @@ public final class Lifecycle implements Protocol {
             unfinishedData(own),
             keepsCommand() ? null : own.unfinished(),
             locks.unfinishedShards(),
+            atomics.awaitsClosing()
+                ? new Unfinished(
+                    "the last atomic calls, which an older leader would miss. Start this node with this release once more before you roll it back",
+                    true)
+                : null,
             messages.unfinished())
         .filter(Objects::nonNull)
         .toList();
