@@ -12,7 +12,7 @@ case "${1:-}" in
 esac
 folder=$(realpath -m "${1:-$root/docs/images}")
 need_java && need_maven || exit 1
-command -v chromium >/dev/null 2>&1 || install_packages chromium || exit 1
+command -v chromium-headless-shell >/dev/null 2>&1 || install_packages chromium-headless-shell || exit 1
 # The first font of the page. Without it, the pictures show a font of this machine.
 fc-list 2>/dev/null | grep -q 'Inter' || install_packages fonts-inter || true
 

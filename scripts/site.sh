@@ -61,7 +61,7 @@ write_javadoc() {
 }
 
 test_in_browser() {
-  command -v chromium >/dev/null || install_packages chromium
+  command -v chromium-headless-shell >/dev/null || install_packages chromium-headless-shell
   say "trying the site in Chromium"
   [ $built = true ] || mvn -B -q -Pclasspaths -pl tests/browser -am package -DskipTests -Dbrowser.skip=false
   scripts/run-tests.sh tests/browser --select-class=dev.starling.browser.SiteTest "-Dstarling.site=$PWD/target/site"

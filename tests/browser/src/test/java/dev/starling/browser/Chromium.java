@@ -52,10 +52,10 @@ final class Chromium implements AutoCloseable {
 
   private static Path onThePath() {
     return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-        .map(folder -> Path.of(folder, "chromium"))
+        .map(folder -> Path.of(folder, "chromium-headless-shell"))
         .filter(Files::isExecutable)
         .findFirst()
-        .orElseThrow(() -> new IllegalStateException("there is no chromium on the PATH"));
+        .orElseThrow(() -> new IllegalStateException("there is no chromium-headless-shell on the PATH"));
   }
 
   Page open(String url) {

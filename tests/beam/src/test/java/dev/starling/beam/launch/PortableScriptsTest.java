@@ -354,7 +354,7 @@ class PortableScriptsTest {
   @Test
   void continuousIntegrationRunsAllTestsAndFailsWithALinterOrTheSite() throws IOException {
     copy(".ci/run", clone.resolve(".ci/run"));
-    program(folder.resolve("bin/chromium"), "");
+    program(folder.resolve("bin/chromium-headless-shell"), "");
     program(folder.resolve("bin/micromamba"), "");
     program(clone.resolve("scripts/site.sh"), "");
     program(clone.resolve("lint/run"), "exit 1");
