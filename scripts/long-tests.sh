@@ -35,7 +35,7 @@ part_modules() {
 first_seed=${STARLING_FIRST_SEED:-$(date +%s)}
 [[ $first_seed =~ ^(0|[1-9][0-9]{0,17})$ ]] || refuse "STARLING_FIRST_SEED must be a whole number, not '$first_seed'"
 bookings_minutes=${STARLING_BOOKINGS_MINUTES:-15}
-# A Spring application would refuse them as unknown properties.
+# The programs under test get none of this script's variables.
 unset STARLING_FIRST_SEED STARLING_BOOKINGS_MINUTES
 [[ $bookings_minutes =~ ^[1-9][0-9]{0,4}$ ]] ||
   refuse "STARLING_BOOKINGS_MINUTES must be a whole number from 1 to 99999, not '$bookings_minutes'"
