@@ -55,7 +55,8 @@ final class Chromium implements AutoCloseable {
         .map(folder -> Path.of(folder, "chromium-headless-shell"))
         .filter(Files::isExecutable)
         .findFirst()
-        .orElseThrow(() -> new IllegalStateException("there is no chromium-headless-shell on the PATH"));
+        .orElseThrow(
+            () -> new IllegalStateException("there is no chromium-headless-shell on the PATH"));
   }
 
   Page open(String url) {

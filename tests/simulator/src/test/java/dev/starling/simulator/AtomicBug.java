@@ -42,9 +42,13 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
       withoutSurveyOfCalls(),
       leader("AtomicServer", "promises.advance(now) && surveys.isComplete(opening)", "true")),
 
-  NOTHING_IS_ADOPTED(A_CONFIRMED_CALL_OUTLASTS_THE_PLAIN_WRITE_THAT_IT_HAS_READ, leader("Adoption", "head.allows(proposal.last())", "false")),
+  NOTHING_IS_ADOPTED(
+      A_CONFIRMED_CALL_OUTLASTS_THE_PLAIN_WRITE_THAT_IT_HAS_READ,
+      leader("Adoption", "head.allows(proposal.last())", "false")),
 
-  NO_RECEIPTS(A_CALLER_THAT_WAS_FROZEN_FOR_LONG_FINDS_ITS_RECEIPT, leader("KeyWriter", "own.set(step.id(), true);", "")),
+  NO_RECEIPTS(
+      A_CALLER_THAT_WAS_FROZEN_FOR_LONG_FINDS_ITS_RECEIPT,
+      leader("KeyWriter", "own.set(step.id(), true);", "")),
 
   DECIDES_ON_THE_STORE_ALONE(
       0, Trouble.CUT, leader("Unapplied", "if (latest != null) { writes", "if (false) { writes")),
@@ -54,9 +58,9 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
       leader("Pipeline", "unapplied.apply(now, proposal);", ""),
       leader(
           "Pipeline",
-          "end(then, waiting.remove()); } });",
+          "parts.batches().propose(now, needs, inOrder);",
           """
-          end(then, waiting.remove()); } });
+          parts.batches().propose(now, needs, inOrder);
           parts.proposed().awaitDisk(now, new dev.starling.core.overlay.Durability.Callback() {
             public void stored(Now then) { if (proposal != null) unapplied.apply(then, proposal); }
             public void refused(Now then, String why) {}
@@ -73,7 +77,11 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
 
   CONFIRMS_WITHOUT_PLAIN_WRITE(
       A_CONFIRMED_CALL_OUTLASTS_THE_PLAIN_WRITE_THAT_IT_HAS_READ,
-      leader("KeyWriter", "writes.forEach(write -> read.add(write.dot()));", "")),
+      leader("KeyWriter", "read.removeIf(unapplied::isOwn);", "read.clear();")),
+
+  CONFIRMS_WITHOUT_RESTORED_WRITE(
+      AtomicHistories.A_CONFIRMED_CALL_OUTLASTS_THE_RESTORE_THAT_IT_HAS_READ,
+      leader("KeyWriter", "unapplied::isOwn", "dot -> LeaderWriters.includes(dot.replica())")),
 
   ADOPTS_WHAT_NO_HEAD_ALLOWS(
       A_PROPOSAL_THAT_A_HEAD_HAS_LEFT_OUT_STAYS_VOID,
@@ -124,7 +132,7 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
 
   ANSWERS_EARLY_WITHOUT_VOTERS(
       WITHOUT_VOTERS_A_CALL_IS_ANSWERED_WHEN_ITS_DELTA_IS_STORED,
-      leader("Pipeline", "if (parts.mandate().hasVoters()) {", "if (true) {")),
+      leader("Pipeline", "if (batch.hasVoters) { batch.waiter", "if (true) { batch.waiter")),
 
   BALLOT_BELOW_A_RESTORE(
       A_BALLOT_EXCEEDS_THOSE_OF_A_RESTORE,

@@ -2,8 +2,8 @@ package dev.starling.simulator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.starling.simulator.scenario.RollbackHistory;
 import dev.starling.simulator.scenario.AtomicScenario;
+import dev.starling.simulator.scenario.RollbackHistory;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;

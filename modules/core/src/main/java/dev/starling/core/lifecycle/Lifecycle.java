@@ -489,7 +489,11 @@ public final class Lifecycle implements Protocol {
    * node could command at once or none will.
    */
   public boolean mayEndTasks() {
-    return leaving != null && !leaving.preparesSuccessor() && locks.isIdle() && !awaitsCalls() && !atomics.awaitsClosing();
+    return leaving != null
+        && !leaving.preparesSuccessor()
+        && locks.isIdle()
+        && !awaitsCalls()
+        && !atomics.awaitsClosing();
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.overlay.counter.ShareIndex;
 import dev.starling.core.overlay.store.HiddenEntries;
+import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.core.overlay.store.OverlayReplica;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.CausalStore;
@@ -34,8 +35,13 @@ public final class EarlierData {
     this.sinceIncarnation = sinceIncarnation;
   }
 
+  private boolean isOwn(Replica writer) {
+    return LeaderWriters.homeOf(writer).equals(replica.node());
+  }
+
+  /** A ballot is, like an incarnation, about the time in microseconds at which it has begun. */
   private boolean isLater(Replica writer) {
-    return writer.node().equals(replica.node()) && writer.incarnation() >= sinceIncarnation;
+    return isOwn(writer) && writer.incarnation() >= sinceIncarnation;
   }
 
   /** Folding and canceling copy the amounts of earlier shares into later writes. */
@@ -70,8 +76,7 @@ public final class EarlierData {
         return true;
       }
     }
-    List<Replica> others =
-        writers.stream().filter(each -> !each.node().equals(replica.node())).toList();
+    List<Replica> others = writers.stream().filter(each -> !isOwn(each)).toList();
     return others.stream().anyMatch(each -> staysInSwarm.test(each.node()))
         && others.stream().allMatch(each -> theirs.get(each) == VersionVector.ALL);
   }

@@ -32,7 +32,8 @@ public final class ProposedWrites {
    * Checks a value against the limits of the store.
    *
    * @param moreBytes by how much it makes the store grow
-   * @param promisedBytes the same for the changes that were checked before, and are not applied
+   * @param promisedBytes the same for the changes that were checked before, and are in no proposal
+   *     yet
    * @throws OverlayException if it is not accepted
    */
   public void check(
@@ -83,6 +84,11 @@ public final class ProposedWrites {
     replica.expiry().handleLives(now, lives);
     replica.applyConfirmed(now, delta, passed);
     synchronizer.handleApplied(now, delta.spans().getFirst().replica());
+  }
+
+  /** Returns whether the own disk has refused a write, and is not just slow. */
+  public boolean hasDiskFailed() {
+    return durability.isFailing();
   }
 
   /** Calls back when the own disk has all that was applied so far. */

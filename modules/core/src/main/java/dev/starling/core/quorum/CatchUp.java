@@ -73,10 +73,11 @@ final class CatchUp {
    * Asks whom it must, and returns whether this node has caught up.
    *
    * @param again whether to repeat the questions that have no answer
+   * @param expectsMore whether this node may yet meet others that it must ask
    */
-  boolean advance(Now now, boolean again, Completeness own) {
+  boolean advance(Now now, boolean again, Completeness own, boolean expectsMore) {
     if (proposals == null) {
-      boolean surveyed = hasSurveyed(now, again, own);
+      boolean surveyed = hasSurveyed(now, again, own) && !expectsMore;
       if (!surveyed || quick || underOlder) {
         return surveyed;
       }
@@ -169,6 +170,10 @@ final class CatchUp {
     if (sync != null) {
       sync.handleAnswer(answer);
     }
+  }
+
+  boolean awaitsProposals() {
+    return proposals != null;
   }
 
   boolean hasFoundGap() {

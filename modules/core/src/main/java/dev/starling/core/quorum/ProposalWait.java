@@ -48,7 +48,7 @@ final class ProposalWait {
   /** Without voters, a rival can replace the tip. A leader that may not write has no ballot. */
   private boolean awaitsNewLeader() {
     return mandate.knowsTermAfter(Head.termOf(entries.appliedBallot()))
-        && (mandate.hasVoters() || !mandate.announcedVoterNames().isEmpty())
+        && mandate.knowsOfVoters()
         && !link.hasCommanderWithoutWrite();
   }
 }

@@ -68,7 +68,7 @@ public final class Surveys {
       askedNanos = now.nanos();
       link.connectToVoters(now);
     }
-    if (!running.advance(now, again, own.get(now)) || isNewcomer()) {
+    if (!running.advance(now, again, own.get(now), isNewcomer())) {
       return false;
     }
     abandon();
@@ -103,6 +103,11 @@ public final class Surveys {
   /** Returns whether the survey waits for data that another node is known to have. */
   public boolean hasFoundGap() {
     return running != null && running.hasFoundGap();
+  }
+
+  /** Returns whether only the leader's word on the last atomic calls is missing. */
+  public boolean awaitsProposals() {
+    return running != null && running.awaitsProposals();
   }
 
   /** Returns the connected quorum members whose data this node may lack. */

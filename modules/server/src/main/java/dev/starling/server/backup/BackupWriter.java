@@ -4,7 +4,6 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
-import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.CausalStore;
@@ -26,10 +25,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import tools.jackson.core.JsonGenerator;
@@ -44,9 +41,6 @@ public final class BackupWriter {
 
   /** Longer than the default search of a first node whose partners do not answer. */
   private static final Duration PATIENCE = Duration.ofSeconds(20);
-
-  /** A backup is needed most when a swarm has no leader, so it goes on without one. */
-  private static final Duration LEADER_PATIENCE = Duration.ofSeconds(2);
 
   private static final int WRITES_AT_ONCE = 256;
   private static final int MANY_WRITERS = 10_000;
@@ -75,7 +69,8 @@ public final class BackupWriter {
    * to 20 s for that.
    *
    * @throws BackupException if the node has begun empty, and still waits for the data of its swarm
-   *     or for the history of its restricted leaves. Nothing is written then
+   *     or for the history of its restricted leaves, or if only a leader could tell whether its
+   *     last atomic calls count. Nothing is written then
    */
   public static void write(Swarm swarm, OutputStream out) throws IOException {
     write(swarm, out, false);
@@ -94,26 +89,8 @@ public final class BackupWriter {
                   + " BackupWriter.write(swarm, out, true) or \"starling backup --incomplete\"")
               .formatted(swarm.self().name(), lack));
     }
-    awaitAtomicCalls(swarm);
     OverlaySnapshot snapshot = swarm.overlay().snapshot();
     write(swarm.self().name(), snapshot.store(), swarm.overlay().raw().counters(snapshot), out);
-  }
-
-  /**
-   * A confirmed call can still be a proposal here, which no restore applies. After any read at the
-   * leader, this node has all earlier calls.
-   */
-  private static void awaitAtomicCalls(Swarm swarm) {
-    if (swarm.overlay().snapshot().store().get(AtomicEntries.HEAD) != null) {
-      swarm
-          .map("backup", String.class, Value.class)
-          .async(LEADER_PATIENCE)
-          .getLatest("backup")
-          .toCompletableFuture()
-          .completeOnTimeout(Optional.empty(), LEADER_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-          .exceptionally(withoutLeader -> Optional.empty())
-          .join();
-    }
   }
 
   static void write(

@@ -1,5 +1,7 @@
 package dev.starling.server.internal;
 
+import dev.starling.core.api.Value;
+import dev.starling.core.overlay.store.AtomicEntries;
 import dev.starling.core.problem.ProblemCause;
 import dev.starling.core.restricted.base.HistoryWait;
 import dev.starling.swarm.Swarm;
@@ -11,6 +13,7 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +30,8 @@ public final class BackupGuard {
   private static final int LOADING_STEPS = 4;
 
   private static final long ANSWER_SECONDS = 5;
+
+  private static final Duration LEADER_PATIENCE = Duration.ofSeconds(2);
 
   /** The state of a node that {@link #isLoading}, as the rest of a sentence about it. */
   public static final String LOADING = "has begun empty, and still waits for the data of its swarm";
@@ -46,11 +51,45 @@ public final class BackupGuard {
       return null;
     } else if (!getsFirstData(swarm, store, patience)) {
       return LOADING;
+    } else if (lacksAtomicCalls(swarm)) {
+      return "reaches no leader that could settle its last atomic calls";
     }
     return awaitsHistory(swarm, store)
         ? "has begun empty, and waits for a restore or a partner with the history of its restricted"
             + " leaves"
         : null;
+  }
+
+  /**
+   * A confirmed call can still be a proposal here, which no restore applies. After any read at the
+   * leader, this node has all earlier calls. One that may not make calls waits for its proposals.
+   */
+  private static boolean lacksAtomicCalls(Swarm swarm) {
+    var before = swarm.overlay().snapshot().store();
+    if (before.get(AtomicEntries.HEAD) == null || readsAtLeader(swarm)) {
+      return false;
+    }
+    var proposals = AtomicEntries.proposalsIn(before);
+    for (int steps = LOADING_STEPS; ; steps--) {
+      var store = swarm.overlay().snapshot().store();
+      proposals.removeIf(it -> !store.writes(it.key()).contains(it));
+      if (proposals.isEmpty() || steps == 0) {
+        return !proposals.isEmpty();
+      }
+      LockSupport.parkNanos(STEP.toNanos());
+    }
+  }
+
+  private static boolean readsAtLeader(Swarm swarm) {
+    return swarm
+        .map("backup", String.class, Value.class)
+        .async(LEADER_PATIENCE)
+        .getLatest("backup")
+        .thenApply(any -> true)
+        .toCompletableFuture()
+        .completeOnTimeout(false, LEADER_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        .exceptionally(refused -> false)
+        .join();
   }
 
   /** Returns whether a node lacks the data of its swarm. Waits like {@link #lack}. */

@@ -6,6 +6,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.OverlayException;
@@ -61,6 +62,38 @@ class BallotsTest extends ThreeVoters {
       swarm.advance(ofMillis(3)); // The jitter of the links.
       assertEquals(i, read("c"));
     }
+  }
+
+  @Test
+  void aLeaderWhoseDiskIsFullGivesWayWithinHalfALease() {
+    restartWith(it -> it.dataDirectory(Path.of("data")));
+    String follower = leader().equals("b") ? "c" : "b";
+    map(follower).update("n", old -> 0);
+    worldOf(swarm).disks().fill(leader());
+    long began = swarm.elapsed().toMillis();
+    IntStream.range(0, 5).forEach(i -> map(follower).update("n", old -> old.orElseThrow() + 1));
+    assertEquals(5, read(follower));
+    assertTrue(swarm.elapsed().toMillis() - began < 2_500);
+  }
+
+  @Test
+  void withoutVotersAWriteThatTheDiskRefusesHoldsUpNoLock() throws InterruptedException {
+    VirtualSwarm one = new VirtualSwarm(1, true, Quorum.ONE);
+    one.add("a");
+    one.configure("a", it -> it.dataDirectory(Path.of("data")));
+    one.start("a");
+    SharedMap<String, Integer> map = one.node("a").map("m", String.class, Integer.class);
+    map.putIfAbsent("n", 0);
+    try (var lease = one.node("a").lock("l").acquire(ofSeconds(5))) {
+      worldOf(one).disks().fill("a");
+      assertThrows(RuntimeException.class, () -> map.guardedBy(lease).replace("n", 0, 1));
+    }
+    worldOf(one).disks().heal("a");
+    one.advance(ofSeconds(30));
+    try (var lease = one.node("a").lock("l").acquire(ofSeconds(5))) {
+      assertEquals(Optional.of(0), map.guardedBy(lease).get("n"));
+    }
+    one.kill("a");
   }
 
   @Test

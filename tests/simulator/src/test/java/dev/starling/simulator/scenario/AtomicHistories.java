@@ -50,12 +50,14 @@ public enum AtomicHistories {
       for (String node : List.of("b", "c")) {
         swarm.lose(node, (to, message) -> to.equals("a") && ScriptedSwarm.tellsOfLeader(message));
       }
-      swarm.lose("a", (to, message) -> {
-        if (ScriptedSwarm.carriesData(message)) {
-          swarm.nodes.cutOneWay("a", to);
-        }
-        return false;
-      });
+      swarm.lose(
+          "a",
+          (to, message) -> {
+            if (ScriptedSwarm.carriesData(message)) {
+              swarm.nodes.cutOneWay("a", to);
+            }
+            return false;
+          });
       var first = swarm.claim("a", 1);
       swarm.freeze("a", () -> assertEquals(Optional.empty(), swarm.map("b").putIfAbsent(KEY, 2)));
       swarm.lose("a", message -> false);
@@ -307,18 +309,27 @@ public enum AtomicHistories {
     }
   },
 
+  /** Only the leader has the restored write, which a ballot of another swarm has made. */
+  A_CONFIRMED_CALL_OUTLASTS_THE_RESTORE_THAT_IT_HAS_READ {
+    @Override
+    void play(ScriptedSwarm swarm) {
+      swarm.start(3);
+      swarm.lose("a", ScriptedSwarm::carriesAppliedDelta);
+      swarm.await(swarm.nodes.node("a").overlay().raw().merge(backupOf("b", ofDays(-1))));
+      var call = swarm.map("a").async().replace(KEY, 1, 2).toCompletableFuture();
+      swarm.advance(ofSeconds(1));
+      Optional<Integer> promised = ScriptedSwarm.resultOf(call).map(replaced -> 2);
+      swarm.nodes.cutPower("a");
+      assertEquals(promised, swarm.map("b").getLatest(KEY), WRONG);
+    }
+  },
+
   /** The restored swarm had the same names, and its clocks were a month ahead. */
   A_BALLOT_EXCEEDS_THOSE_OF_A_RESTORE {
     @Override
     void play(ScriptedSwarm swarm) {
-      ScriptedSwarm earlier = new ScriptedSwarm();
-      earlier.advance(ofDays(30));
-      earlier.start(3);
-      earlier.map("a").putIfAbsent(KEY, 1);
-      OverlaySnapshot backup = earlier.nodes.node("a").overlay().snapshot();
-      earlier.end();
       swarm.startEmpty(Quorum.majorityOf(3), 3);
-      swarm.await(swarm.nodes.node("a").overlay().raw().merge(backup));
+      swarm.await(swarm.nodes.node("a").overlay().raw().merge(backupOf("a", ofDays(30))));
       assertEquals(Optional.of(1), swarm.map("b").take(KEY));
       swarm.advance(ScriptedSwarm.RETENTION.multipliedBy(4));
       var claim = swarm.claim("b", 2);
@@ -340,6 +351,19 @@ public enum AtomicHistories {
     } finally {
       swarm.end();
     }
+  }
+
+  /** Returns the data of a swarm with other clocks, whose leader has claimed the key. */
+  private static OverlaySnapshot backupOf(String leader, Duration ahead) {
+    ScriptedSwarm other = new ScriptedSwarm();
+    other.nodes.add(leader);
+    other.nodes.configure(leader, it -> it.quorum(Quorum.ONE));
+    other.nodes.stepClock(leader, ahead);
+    other.nodes.start(leader);
+    other.map(leader).putIfAbsent(KEY, 1);
+    OverlaySnapshot backup = other.nodes.node(leader).overlay().snapshot();
+    other.end();
+    return backup;
   }
 
   /** The node b asks for the lock while a loses messages, and must never read an absent key. */

@@ -28,10 +28,11 @@ public final class RollbackHistory {
       older.add("c");
       Starts.begin(swarm.nodes, "c");
       swarm.advance(ofSeconds(3));
-      Runnable repeatDelta = () -> {
-        swarm.lose("a", message -> false);
-        swarm.world.reset("a", "b");
-      };
+      Runnable repeatDelta =
+          () -> {
+            swarm.lose("a", message -> false);
+            swarm.world.reset("a", "b");
+          };
       swarm.world.eventQueue().after(ofMillis(500).toNanos(), repeatDelta);
       swarm.nodes.leave("b");
       swarm.nodes.cutPower("a");

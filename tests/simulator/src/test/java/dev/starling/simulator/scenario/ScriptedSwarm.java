@@ -6,12 +6,12 @@ import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.starling.core.message.LockMessage;
-import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.api.Commander;
 import dev.starling.core.api.Quorum;
+import dev.starling.core.message.LockMessage;
 import dev.starling.core.message.Message;
 import dev.starling.core.message.OverlayMessage;
+import dev.starling.core.message.TopologyMessage;
 import dev.starling.core.message.VoteMessage;
 import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.swarm.NamedLock;

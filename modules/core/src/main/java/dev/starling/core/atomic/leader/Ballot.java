@@ -129,7 +129,7 @@ public final class Ballot implements Engine {
   /** Returns whether proposals wait for a ballot, or holders for its first delta. */
   public static boolean isNeeded(Now now, AtomicEntries entries, Mandate mandate) {
     Head head = entries.head(now);
-    return head != null && !head.closed() && (mandate.hasVoters() || entries.hasProposals());
+    return head != null && !head.closed() && (mandate.knowsOfVoters() || entries.hasProposals());
   }
 
   public long number() {

@@ -37,7 +37,7 @@ final class KeyWriter {
   private final Map<OverlayKey, Receipts> receipts = new HashMap<>();
   private List<Accepted> batch = new ArrayList<>();
 
-  /** The plain writes that the batch has read or replaced. */
+  /** The writes that the batch has read or replaced. */
   private final List<Dot> read = new ArrayList<>();
 
   /** Creates the writer of a ballot, which believes the receipts of one term of protocol 2. */
@@ -145,13 +145,17 @@ final class KeyWriter {
   void commit(Now now, boolean proposes) {
     List<Accepted> writes = batch;
     batch = new ArrayList<>();
-    // A majority has the changes of earlier ballots, and those of this one come in order.
-    read.removeIf(dot -> LeaderWriters.includes(dot.replica()));
+    Proposal proposal = proposes ? unapplied.propose(parts.time().applyAsLong(now)) : null;
+    if (proposal != null) {
+      proposal.changes().forEach(change -> read.addAll(change.replaced()));
+    }
+    // Those of this ballot come in order. Those of others may be from a restore.
+    read.removeIf(unapplied::isOwn);
     VersionVector needs = Batches.vectorOf(read, parts.copies().vector());
     read.clear();
     pipeline.add(
         now,
-        proposes ? unapplied.propose(parts.time().applyAsLong(now)) : null,
+        proposal,
         needs,
         (then, outcome, secured, applied) ->
             writes.forEach(write -> answer(then, write, outcome, secured, applied)));
@@ -161,12 +165,12 @@ final class KeyWriter {
       Now now, Accepted write, Outcome outcome, VersionVector secured, VersionVector applied) {
     Caller caller = write.caller();
     Step step = write.step();
+    if (write.changes() && outcome != Outcome.UNKNOWN) {
+      parts.leased().handleSettled(caller.node, step.leases(), applied);
+    }
     if (outcome != Outcome.CONFIRMED) {
       parts.replies().askAgain(caller, step, outcome != Outcome.NOT_STORED || !write.changes());
       return;
-    }
-    if (write.changes()) {
-      parts.leased().handleApplied(caller.node, step.leases(), applied);
     }
     parts.replies().confirm(now, caller, Reply.to(step, Result.DONE), secured, applied);
   }

@@ -47,11 +47,17 @@ public final class LeasedWrites {
     leases.forEach(lease -> open.merge(new Held(holder, lease), 1, Integer::sum));
   }
 
-  void handleApplied(String holder, List<LeaseId> leases, VersionVector upTo) {
+  /** A write is applied, or has never left this node: the vector is then empty. */
+  void handleSettled(String holder, List<LeaseId> leases, VersionVector upTo) {
     for (LeaseId lease : leases) {
       open.computeIfPresent(new Held(holder, lease), (held, n) -> n == 1 ? null : n - 1);
-      applied = upTo;
+      applied = upTo.isEmpty() ? applied : upTo;
     }
+  }
+
+  /** Returns whether a write may count or not, which only a ballot can settle. */
+  boolean hasOpen() {
+    return !open.isEmpty();
   }
 
   /** A ballot has applied or voided the writes of those before it. */

@@ -32,12 +32,16 @@ final class Pipeline {
 
   private static final class Batch {
     final @Nullable Proposal proposal;
+    final VersionVector needs;
+    final boolean hasVoters;
     final Waiter waiter;
     @Nullable Outcome outcome;
     VersionVector secured = VersionVector.EMPTY;
 
-    Batch(@Nullable Proposal proposal, Waiter waiter) {
+    Batch(@Nullable Proposal proposal, VersionVector needs, boolean hasVoters, Waiter waiter) {
       this.proposal = proposal;
+      this.needs = needs;
+      this.hasVoters = hasVoters;
       this.waiter = waiter;
     }
   }
@@ -74,27 +78,28 @@ final class Pipeline {
    * Adds a batch.
    *
    * @param proposal null if its calls only read
-   * @param needs the plain writes of other nodes that its calls read or replace
+   * @param needs the writes of others that its calls read or replace
    */
   void add(Now now, @Nullable Proposal proposal, VersionVector needs, Waiter waiter) {
-    Batch batch = new Batch(proposal, waiter);
+    Batch batch = new Batch(proposal, needs, parts.mandate().hasVoters(), waiter);
     waiting.add(batch);
     if (proposal != null) {
       parts.store().stageTogether(now, proposal.toItems());
       assert proposal.equals(readBack(proposal)) : "a successor would apply another delta";
     }
-    parts
-        .batches()
-        .propose(
-            now,
-            needs,
-            (then, outcome, secured) -> {
-              batch.outcome = outcome;
-              batch.secured = secured;
-              while (!waiting.isEmpty() && waiting.element().outcome != null) {
-                end(then, waiting.remove());
-              }
-            });
+    Batches.Waiter inOrder =
+        (then, outcome, secured) -> {
+          batch.outcome = outcome;
+          batch.secured = secured;
+          while (!waiting.isEmpty() && waiting.element().outcome != null) {
+            end(then, waiting.remove());
+          }
+        };
+    if (batch.hasVoters) {
+      parts.batches().propose(now, needs, inOrder);
+    } else {
+      parts.batches().keep(now, inOrder);
+    }
   }
 
   private @Nullable Proposal readBack(Proposal proposal) {
@@ -117,19 +122,20 @@ final class Pipeline {
       last = proposal.last();
     }
     VersionVector applied = applied();
-    if (parts.mandate().hasVoters()) {
+    if (batch.hasVoters) {
       batch.waiter.ended(now, Outcome.CONFIRMED, batch.secured, applied);
       return;
     }
     // A rival's head could void the proposal, so only the stored delta makes the calls count.
-    parts
-        .batches()
-        .secure(
-            now,
-            applied,
-            (then, outcome, written) -> {
-              failed |= outcome != Outcome.CONFIRMED;
-              batch.waiter.ended(then, failed ? Outcome.UNKNOWN : outcome, batch.secured, applied);
-            });
+    Batches.Waiter answer =
+        (then, outcome, secured) -> {
+          failed |= outcome != Outcome.CONFIRMED;
+          batch.waiter.ended(then, failed ? Outcome.UNKNOWN : outcome, secured, applied);
+        };
+    if (proposal == null) {
+      parts.batches().commit(now, batch.needs.join(applied), answer);
+    } else {
+      parts.batches().secure(now, batch.needs.join(applied), answer);
+    }
   }
 }

@@ -99,7 +99,7 @@ final class Unapplied {
     return writes;
   }
 
-  private boolean isOwn(Dot dot) {
+  boolean isOwn(Dot dot) {
     return dot.replica().equals(writer);
   }
 
@@ -132,7 +132,7 @@ final class Unapplied {
     if (value != null) {
       Write<OverlayKey, Value.Dictionary> old = present(now, key);
       long moreBytes = bytesOf(key, value) - bytesOf(key, old == null ? null : old.value());
-      applier.check(now, key, value, moreBytes, bytes());
+      applier.check(now, key, value, moreBytes, freshBytes);
       checkCollisions(key);
     }
     Change before = fresh.get(key);

@@ -120,10 +120,14 @@ public final class EngineSwitch implements Engine.Source {
 
   @Override
   public boolean needsLeader(Now now, Mandate mandate) {
-    return Ballot.isNeeded(now, entries, mandate) || expectsLateWrites(null) || (isHeadOpen(now) && needsProtocol2(now, null));
+    return Ballot.isNeeded(now, entries, mandate)
+        || expectsLateWrites(null)
+        || (isHeadOpen(now) && needsProtocol2(now, null));
   }
 
-  /** Returns whether this node denies its vote to an older one, which it cannot do once rolled back. */
+  /**
+   * Returns whether this node denies its vote to an older one, which it cannot do once rolled back.
+   */
   public boolean holdsOlderBack(Now now) {
     return older.stream().anyMatch(it -> mandates.apply(now).mayCommand(it) && !mayLead(now, it));
   }

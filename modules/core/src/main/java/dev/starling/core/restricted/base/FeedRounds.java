@@ -6,6 +6,7 @@ import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.Message;
 import dev.starling.core.overlay.Durability;
+import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.core.port.Now;
 import dev.starling.core.port.Timed;
 import dev.starling.core.restricted.FeedParts;
@@ -16,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -284,10 +286,13 @@ final class FeedRounds implements Timed {
     ServedFeed feed = new ServedFeed(now, parts, logs, start);
     feeds.put(node, feed);
     turns.schedule(feed);
-    VersionVector own =
-        feed.open.past() == null
-            ? VersionVector.EMPTY
-            : stored.vector().byNode().getOrDefault(feed.node, VersionVector.EMPTY);
+    VersionVector own = VersionVector.EMPTY;
+    if (feed.open.past() != null) {
+      var byName = stored.vector().byNode();
+      for (String name : List.of(feed.node, LeaderWriters.nameOf(feed.node))) {
+        own = own.join(byName.getOrDefault(name, VersionVector.EMPTY));
+      }
+    }
     parts
         .links()
         .send(

@@ -5,6 +5,7 @@ import dev.starling.core.api.Value;
 import dev.starling.core.message.FeedMessage;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.overlay.store.HiddenEntries;
+import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.core.port.Home;
 import dev.starling.core.restricted.EntryHash;
 import dev.starling.core.restricted.FeedParts;
@@ -189,8 +190,8 @@ public final class Conversion {
   private Predicate<Dot> unsent(VersionVector atBase) {
     long first = firstIncarnation();
     return dot ->
-        dot.replica().node().equals(parts.self())
-            && dot.replica().incarnation() < first
+        LeaderWriters.homeOf(dot.replica()).equals(parts.self())
+            && (dot.replica().incarnation() < first || LeaderWriters.includes(dot.replica()))
             && !atBase.contains(dot);
   }
 
