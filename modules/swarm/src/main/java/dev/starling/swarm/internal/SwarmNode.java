@@ -736,6 +736,11 @@ public final class SwarmNode implements Swarm, HostedNode {
   }
 
   @Override
+  public boolean isQuorumChosen() {
+    return jobs().isQuorumChosen();
+  }
+
+  @Override
   public List<Problem> problemsOf(String node) {
     LeafProblems.Reported report = loop.leafProblems().get(node);
     return report == null ? List.of() : report.problems();

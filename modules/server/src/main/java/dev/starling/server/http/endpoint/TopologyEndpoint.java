@@ -21,7 +21,7 @@ record TopologyEndpoint(String path, NodeHandle node) implements Endpoint {
     exchange.json(
         TopologyJson.of(
             swarm.topology(),
-            HostedNode.of(swarm).quorumRefusal() == null,
+            HostedNode.of(swarm).isQuorumChosen(),
             name -> includesLeaves || !swarm.monitor().isLeaf(name)));
   }
 }

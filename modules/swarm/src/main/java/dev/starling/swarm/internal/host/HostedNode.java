@@ -44,6 +44,9 @@ public interface HostedNode {
   /** Returns why this node refuses locks until another quorum is chosen; otherwise null. */
   @Nullable String quorumRefusal();
 
+  /** See {@link JobBoard#isQuorumChosen}. */
+  boolean isQuorumChosen();
+
   /** Returns the problems that a leaf has reported to this node; none for any other node. */
   List<Problem> problemsOf(String node);
 

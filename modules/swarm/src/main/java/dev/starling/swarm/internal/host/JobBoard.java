@@ -22,6 +22,9 @@ public interface JobBoard {
   /** Returns why this node refuses locks until another quorum is chosen; otherwise null. */
   @Nullable String quorumRefusal();
 
+  /** Returns false if the swarm has no voters, and the program has not chosen that. */
+  boolean isQuorumChosen();
+
   /** Announces a job, and runs its task while this node commands. */
   Subscription whileCommander(String job, CommanderTask task);
 

@@ -56,6 +56,11 @@ record PlainHost(Swarm swarm) implements HostedNode {
   }
 
   @Override
+  public boolean isQuorumChosen() {
+    return !(swarm.topology() instanceof JobBoard board) || board.isQuorumChosen();
+  }
+
+  @Override
   public List<Problem> problemsOf(String node) {
     return List.of();
   }

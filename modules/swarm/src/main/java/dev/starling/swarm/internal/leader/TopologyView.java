@@ -194,6 +194,11 @@ public final class TopologyView implements Topology, JobBoard {
     return refusal == null ? null : Advice.of(refusal);
   }
 
+  @Override
+  public boolean isQuorumChosen() {
+    return loop.quorumRefusal() == null;
+  }
+
   private Subscription add(@Nullable String job, CommanderTask task) {
     Objects.requireNonNull(task);
     loop.requireQuorum();
