@@ -89,7 +89,7 @@ class AtomicProcessTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"alone", "only voter", "leader of three"})
+  @ValueSource(strings = {"alone", "only voter", "last voter with a leaf", "leader of three"})
   void aShutdownHookMakesCallsAfterTheHandover(String place) throws Exception {
     String output = run(Hook.class, place);
     assertTrue(output.contains("the hook has counted to 2"), output);
@@ -114,6 +114,13 @@ class AtomicProcessTest {
         c.connect("a@127.0.0.1").toCompletableFuture().join();
         for (Swarm each : List.of(node, b, c)) {
           each.awaitReady(ofSeconds(60));
+        }
+        if (place.endsWith("leaf")) {
+          c.close();
+          b.close();
+          Swarm leaf = builder("l", arguments[0]).leaf(true).handOverOnShutdown(false).start();
+          leaf.connect("a@127.0.0.1").toCompletableFuture().join();
+          Await.until("the leaf follows", () -> leaf.topology().commander().isPresent());
         }
       }
       map(node).update("n", AtomicProcessTest::plusOne);

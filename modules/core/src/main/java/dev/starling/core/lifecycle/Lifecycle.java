@@ -489,7 +489,11 @@ public final class Lifecycle implements Protocol {
    * node could command at once or none will.
    */
   public boolean mayEndTasks() {
-    return leaving != null && !leaving.preparesSuccessor() && locks.isIdle() && !awaitsCalls() && !atomics.awaitsClosing();
+    return leaving != null
+        && !leaving.preparesSuccessor()
+        && locks.isIdle()
+        && !awaitsCalls()
+        && !atomics.awaitsClosing();
   }
 
   /**
@@ -524,7 +528,10 @@ public final class Lifecycle implements Protocol {
     }
   }
 
-  /** With voters, even a leaf or a node that leaves waits to hear that the term is over. */
+  /**
+   * With voters, even a leaf or a node that leaves waits to hear that the term is over. The calls
+   * of shutdown hooks go before the leaves, which learn it from the exit.
+   */
   private boolean commandsAlone(Now now) {
     Mandate mandate = topology.mandate(now);
     Participation own = topology.participation(now);
@@ -534,7 +541,7 @@ public final class Lifecycle implements Protocol {
     return !mandate.hasLease()
         || sessions.all().stream()
             .map(Session::node)
-            .noneMatch(node -> sessions.isLeaf(node) || own.stageOf(node) != null);
+            .noneMatch(node -> sessions.isLeaf(node) ? !staysOpen : own.stageOf(node) != null);
   }
 
   private boolean mayAnotherLead(Now now) {

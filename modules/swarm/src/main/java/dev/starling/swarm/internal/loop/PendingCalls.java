@@ -24,6 +24,7 @@ public final class PendingCalls {
    */
   private @Nullable Call<?> newest;
 
+  private volatile boolean refusing;
   private volatile boolean ended;
 
   /**
@@ -37,13 +38,22 @@ public final class PendingCalls {
     this.callbacks = callbacks;
   }
 
-  /** Returns a new call, which has already failed if the node has ended. */
+  /** Returns a new call, which has already failed if the node refuses new ones. */
   public <T extends @Nullable Object> CompletableFuture<T> open() {
     return open(callbacks);
   }
 
   /** Same as {@link #open()}, but runs functions that depend on the call on {@code attached}. */
   public <T extends @Nullable Object> CompletableFuture<T> open(Executor attached) {
+    CompletableFuture<T> call = openUntilEnd(attached);
+    if (refusing) {
+      fail(call);
+    }
+    return call;
+  }
+
+  /** Same as {@link #open(Executor)}, for a call that also works during the handover. */
+  public <T extends @Nullable Object> CompletableFuture<T> openUntilEnd(Executor attached) {
     Call<T> call = new Call<>(attached);
     add(call);
     if (ended) {
@@ -54,7 +64,7 @@ public final class PendingCalls {
 
   /** Refuses a call that has no future through which it could fail, if the node has ended. */
   public void requireOpen() {
-    if (ended) {
+    if (refusing) {
       throw why.get();
     }
   }
@@ -64,19 +74,20 @@ public final class PendingCalls {
     return callbacks;
   }
 
-  /** Fails all future calls. Pending ones may still complete. */
+  /** Fails all future calls but those of {@link #openUntilEnd}. Pending ones may still complete. */
   public void refuseNew() {
-    ended = true;
+    refusing = true;
   }
 
   /** Returns whether new calls fail. */
   public boolean refusesNew() {
-    return ended;
+    return refusing;
   }
 
   /** Fails all pending and future calls. */
   public void end() {
     refuseNew();
+    ended = true;
     pending().forEach(this::fail);
   }
 
