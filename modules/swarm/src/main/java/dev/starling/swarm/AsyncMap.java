@@ -23,8 +23,10 @@ import java.util.function.Function;
  *
  * <p><b>Giving up.</b> To complete a stage yourself, as by {@code cancel}, {@code orTimeout} or
  * {@code completeOnTimeout}, withdraws its call unless the write has left this node. So such a call
- * may count. The same holds for a dependent stage, unless another one still wants the result. To
- * complete a {@code copy()} has no effect on the call.
+ * may count. The same holds for a dependent stage, unless another one still wants the result, and
+ * for a call that the function of its {@code thenCompose} returns. Nothing is withdrawn through a
+ * {@code copy()}, {@code allOf} or {@code anyOf}, or through a stage of another origin. In {@code
+ * a.thenCombine(b, f)} and the like, only {@code a} is withdrawn.
  *
  * <p><b>Limits.</b> A node keeps about 4,000 unfinished calls of one key, and 32,000 in all; fewer
  * if their values are large, or the heap is below 256 MB. A further one fails at once with a {@link

@@ -4,6 +4,7 @@ import static java.time.Duration.ofMillis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.starling.core.api.LockException;
 import dev.starling.core.api.Quorum;
@@ -92,6 +93,29 @@ class CallbackThreadsTest {
     go.release(CALLBACKS);
     for (CompletableFuture<Integer> call : calls) {
       assertEquals(1, call.get());
+    }
+  }
+
+  @Test
+  void aBlockingCallDoesNotMakeALaterWaitCountAgain() throws Exception {
+    CountDownLatch called = new CountDownLatch(CALLBACKS);
+    CompletableFuture<Integer> gate = new CompletableFuture<>();
+    CompletionStage<Integer> further = map.async().update("gate", old -> gate.join());
+    for (int i = 0; i < CALLBACKS; i++) {
+      String key = "k" + i;
+      Runnable waiting =
+          () -> {
+            CompletableFuture<Integer> copy = further.toCompletableFuture();
+            map.update(key, old -> 1);
+            called.countDown();
+            CompletableFuture.allOf(copy).join();
+          };
+      var _ = further.runAfterEither(CompletableFuture.completedStage(1), waiting);
+    }
+    try {
+      assertTrue(called.await(10, TimeUnit.SECONDS));
+    } finally {
+      gate.complete(1);
     }
   }
 

@@ -122,10 +122,10 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
     }
   }
 
-  private PoolSeat leaveSeat() {
+  /** Returns the seat to retake after the wait; none if the thread had left it before. */
+  protected final PoolSeat leaveSeat() {
     PoolSeat seat = isDone() ? PoolSeat.NONE : PoolSeat.CURRENT.orElse(PoolSeat.NONE);
-    seat.leave();
-    return seat;
+    return seat.leave() ? seat : PoolSeat.NONE;
   }
 
   /** The JDK would bypass {@link #complete}, through which subclasses learn of the end. */
@@ -210,7 +210,21 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
   @Override
   public <U extends @Nullable Object> CompletableFuture<U> thenCompose(
       Function<? super T, ? extends CompletionStage<U>> function) {
-    return isDone() ? super.thenCompose(function) : thenComposeAsync(function, executor);
+    return isDone()
+        ? this.<T, U>compose(function, super::thenCompose)
+        : thenComposeAsync(function, executor);
+  }
+
+  @Override
+  public <U extends @Nullable Object> CompletableFuture<U> thenComposeAsync(
+      Function<? super T, ? extends CompletionStage<U>> function) {
+    return this.<T, U>compose(function, super::thenComposeAsync);
+  }
+
+  @Override
+  public <U extends @Nullable Object> CompletableFuture<U> thenComposeAsync(
+      Function<? super T, ? extends CompletionStage<U>> function, Executor runner) {
+    return this.<T, U>compose(function, inner -> super.thenComposeAsync(inner, runner));
   }
 
   @Override
@@ -234,8 +248,64 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
   public CompletableFuture<T> exceptionallyCompose(
       Function<Throwable, ? extends CompletionStage<T>> function) {
     return isDone()
-        ? super.exceptionallyCompose(function)
+        ? this.<Throwable, T>compose(function, super::exceptionallyCompose)
         : exceptionallyComposeAsync(function, executor);
+  }
+
+  @Override
+  public CompletableFuture<T> exceptionallyComposeAsync(
+      Function<Throwable, ? extends CompletionStage<T>> function) {
+    return this.<Throwable, T>compose(function, super::exceptionallyComposeAsync);
+  }
+
+  @Override
+  public CompletableFuture<T> exceptionallyComposeAsync(
+      Function<Throwable, ? extends CompletionStage<T>> function, Executor runner) {
+    return this.<Throwable, T>compose(
+        function, inner -> super.exceptionallyComposeAsync(inner, runner));
+  }
+
+  /** Returns whether this stage depends on a call that is withdrawn once nobody wants it. */
+  protected boolean isWithdrawable() {
+    return false;
+  }
+
+  /** Says that nobody wants the result of this stage, without completing it. */
+  protected void giveUp() {}
+
+  /** Sets what runs once nobody wants the result of this stage. */
+  protected void whenGivenUp(Runnable action) {}
+
+  /** Attaches a function whose stage is given up together with the composed one. */
+  private <A extends @Nullable Object, U extends @Nullable Object> CompletableFuture<U> compose(
+      Function<? super A, ? extends CompletionStage<U>> function,
+      Function<Function<A, CompletionStage<U>>, CompletableFuture<U>> attach) {
+    Objects.requireNonNull(function);
+    if (!isWithdrawable()) {
+      return attach.apply(function::apply);
+    }
+    CompletableFuture<OffloadedFuture<U>> awaited = new CompletableFuture<>();
+    CompletableFuture<U> composed =
+        attach.apply(input -> ownDependent(function.apply(input), awaited));
+    if (composed instanceof OffloadedFuture<U> stage) {
+      stage.whenGivenUp(() -> {
+        var _ = awaited.thenAccept(OffloadedFuture::giveUp);
+      });
+    }
+    return composed;
+  }
+
+  /** Others may want the inner stage, too. So only a dependent of it can be given up. */
+  private static <U extends @Nullable Object> CompletionStage<U> ownDependent(
+      CompletionStage<U> inner, CompletableFuture<OffloadedFuture<U>> awaited) {
+    if (inner instanceof OffloadedFuture<U> stage
+        && stage.isWithdrawable()
+        && stage.<U>thenApplyAsync(value -> value, Runnable::run)
+            instanceof OffloadedFuture<U> dependent) {
+      awaited.complete(dependent);
+      return dependent;
+    }
+    return inner;
   }
 
   /**
@@ -259,6 +329,11 @@ public class OffloadedFuture<T extends @Nullable Object> extends CompletableFutu
     @Override
     public <U extends @Nullable Object> CompletableFuture<U> newIncompleteFuture() {
       return link.newIncompleteFuture();
+    }
+
+    @Override
+    protected boolean isWithdrawable() {
+      return original.isWithdrawable();
     }
 
     @Override

@@ -13,14 +13,20 @@ public interface PoolSeat {
   PoolSeat NONE =
       new PoolSeat() {
         @Override
-        public void leave() {}
+        public boolean leave() {
+          return false;
+        }
 
         @Override
         public void retake() {}
       };
 
-  /** Lets another thread work, until {@link #retake} or the end of the present task. */
-  void leave();
+  /**
+   * Lets another thread work, until {@link #retake} or the end of the present task.
+   *
+   * @return whether this call has given up the seat
+   */
+  boolean leave();
 
   /** Counts this thread again. Does not wait. */
   void retake();

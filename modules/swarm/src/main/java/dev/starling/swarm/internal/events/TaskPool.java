@@ -133,12 +133,14 @@ final class TaskPool implements Executor {
     private boolean away;
 
     @Override
-    public void leave() {
-      if (!away && owner.equals(Thread.currentThread()) && leaves.tryAcquire()) {
-        away = true;
-        permits.release();
-        wakeIfNeeded();
+    public boolean leave() {
+      if (away || !owner.equals(Thread.currentThread()) || !leaves.tryAcquire()) {
+        return false;
       }
+      away = true;
+      permits.release();
+      wakeIfNeeded();
+      return true;
     }
 
     @Override

@@ -1,6 +1,8 @@
 package dev.starling.swarm.internal.loop;
 
 import dev.starling.erldist.callback.OffloadedFuture;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -22,13 +24,15 @@ public final class WriteFuture<T extends @Nullable Object> extends OffloadedFutu
 
   private volatile boolean read;
 
-  /** Only of the origin; null if the write cannot be withdrawn. */
-  private final @Nullable Runnable withdraw;
+  private final boolean withdrawable;
 
   /** The dependent stages that the program has not given up. Guarded by the origin. */
   private int wanted;
 
   private boolean givenUp;
+
+  /** What runs when this stage is given up. Guarded by the origin. */
+  private @Nullable Runnable onGiveUp;
 
   public WriteFuture(Executor callbacks) {
     this(callbacks, null, null);
@@ -49,8 +53,9 @@ public final class WriteFuture<T extends @Nullable Object> extends OffloadedFutu
     super(callbacks);
     this.callbacks = callbacks;
     this.origin = source == null ? this : source.origin;
-    this.withdraw = withdraw;
-    this.source = origin.withdraw == null ? null : source;
+    this.onGiveUp = withdraw;
+    this.withdrawable = source == null ? withdraw != null : source.withdrawable;
+    this.source = withdrawable ? source : null;
   }
 
   /** Completes this stage with the result of its call. */
@@ -79,25 +84,40 @@ public final class WriteFuture<T extends @Nullable Object> extends OffloadedFutu
   }
 
   private boolean giveUpIf(boolean completed) {
-    Runnable action = origin.withdraw;
-    if (completed && action != null && leavesOriginUnwanted()) {
-      action.run();
+    if (completed && withdrawable) {
+      giveUp();
     }
     return completed;
   }
 
-  private boolean leavesOriginUnwanted() {
+  @Override
+  protected boolean isWithdrawable() {
+    return withdrawable;
+  }
+
+  @Override
+  protected void whenGivenUp(Runnable action) {
+    synchronized (origin) {
+      onGiveUp = action;
+    }
+  }
+
+  /** Also gives up the earlier stages that no other one wants. */
+  @Override
+  protected void giveUp() {
+    List<Runnable> actions = new ArrayList<>();
     synchronized (origin) {
       for (WriteFuture<?> stage = this; !stage.givenUp; stage = stage.source) {
         stage.givenUp = true;
-        if (stage.source == null) {
-          return true;
-        } else if (--stage.source.wanted > 0) {
-          return false;
+        if (stage.onGiveUp != null) {
+          actions.add(stage.onGiveUp);
+        }
+        if (stage.source == null || --stage.source.wanted > 0) {
+          break;
         }
       }
-      return false;
     }
+    actions.forEach(Runnable::run);
   }
 
   /** The purpose of a copy is that its completion has no effect on this stage. */
@@ -108,7 +128,7 @@ public final class WriteFuture<T extends @Nullable Object> extends OffloadedFutu
   }
 
   private void countDependent() {
-    if (origin.withdraw != null) {
+    if (withdrawable) {
       synchronized (origin) {
         wanted++;
       }
