@@ -49,7 +49,7 @@ public final class BackgroundLogger implements System.Logger {
             1,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(MAX_PENDING),
-            Daemons.named("starling-log"),
+            Daemons.shared("starling-log"),
             (task, executor) -> LOST.increment());
     writer.allowCoreThreadTimeOut(true);
     return writer;

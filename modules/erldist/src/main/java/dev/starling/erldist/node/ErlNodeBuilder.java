@@ -30,10 +30,6 @@ public final class ErlNodeBuilder {
   private static final long MAX_CREATION = 0xffff_ffffL;
   private static final int MAX_PORT = 0xffff;
 
-  /** Uses as many threads as there are running callbacks, so that a slow one delays no other. */
-  private static final Executor CALLBACKS =
-      Executors.newCachedThreadPool(Daemons.named("erl-callback"));
-
   /** Smaller creations were used by old nodes, whose creations had two bits. */
   private static final long MIN_DEFAULT_CREATION = 4;
 
@@ -48,7 +44,10 @@ public final class ErlNodeBuilder {
   @Nullable FixedPorts fixedPorts;
   NodeLimits limits = NodeLimits.DEFAULTS;
   boolean busyPolling;
-  Executor callbackExecutor = CALLBACKS;
+
+  /** Uses as many threads as there are running callbacks, so that a slow one delays no other. */
+  Executor callbackExecutor = Executors.newCachedThreadPool(Daemons.named("erl-callback"));
+
   Consumer<DistEndpointBuilder> connections = endpoint -> {};
 
   ErlNodeBuilder(String name, Cookie cookie) {

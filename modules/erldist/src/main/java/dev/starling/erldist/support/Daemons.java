@@ -1,6 +1,7 @@
 package dev.starling.erldist.support;
 
 import java.util.concurrent.ThreadFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates threads that do not keep the JVM alive. They inherit no thread-locals, such as the user
@@ -22,7 +23,15 @@ public final class Daemons {
 
   /** Returns a factory whose threads have this name, and the present context class loader. */
   public static ThreadFactory named(String name) {
-    ClassLoader loader = Thread.currentThread().getContextClassLoader();
+    return named(name, Thread.currentThread().getContextClassLoader());
+  }
+
+  /** Returns a factory for a static pool, which must not keep the loader of its first user. */
+  public static ThreadFactory shared(String name) {
+    return named(name, Daemons.class.getClassLoader());
+  }
+
+  private static ThreadFactory named(String name, @Nullable ClassLoader loader) {
     ThreadFactory threads =
         Thread.ofPlatform().name(name).daemon().inheritInheritableThreadLocals(false).factory();
     return work -> {
