@@ -24,6 +24,9 @@ public final class ModelReader {
   /** Maximum accepted time by which a writer's clock is ahead of the local clock. */
   private static final long LEEWAY_MILLIS = 60_000;
 
+  /** The dashboard writes a move within this time. A later write with its note is a report. */
+  private static final long MOVE_MILLIS = 15_000;
+
   private ModelReader() {}
 
   /** Converts the responses of the routes with these names. */
@@ -190,8 +193,6 @@ public final class ModelReader {
   private static Place place(Place.Kind kind, String id, JsonNode value, long seenAt) {
     String label = text(value, "label");
     Double heading = number(value, "heading");
-    long updated = value.path("last_updated").asLong(0);
-    boolean isTime = updated >= MIN_EPOCH_MILLIS && updated <= seenAt + LEEWAY_MILLIS;
     return new Place(
         kind,
         id,
@@ -200,7 +201,19 @@ public final class ModelReader {
         heading == null || heading.isInfinite() ? null : heading,
         text(value, "status"),
         summary(value),
-        isTime ? Math.min(seenAt, updated) : seenAt);
+        Math.min(seenAt, reportedAt(value, seenAt)));
+  }
+
+  /** Returns {@code last_updated}, or else the time of the last write that was no move. */
+  private static long reportedAt(JsonNode value, long writtenAt) {
+    long updated = value.path("last_updated").asLong(0);
+    if (updated >= MIN_EPOCH_MILLIS && updated <= writtenAt + LEEWAY_MILLIS) {
+      return updated;
+    }
+    JsonNode move = value.path("dashboard_move");
+    long reported = move.path("last_report").asLong(0);
+    boolean isMove = move.path("at").asLong(0) > writtenAt - MOVE_MILLIS;
+    return isMove && reported > 0 ? reported : writtenAt;
   }
 
   /** Formats an object for people: {@code speed 80, driver Ann}. */

@@ -74,6 +74,17 @@ class MapPaneTest {
   }
 
   @Test
+  void aMoveOnTheDashboardIsNoReport() {
+    String moved =
+        "{'label':'Alpha','position':[8.50,47.41],'dashboard_move':{'at':%d,'last_report':%d}}"
+            .formatted(NOW, NOW - 60_000);
+    Fixture.write(model, "uav-1", moved, NOW);
+    assertTrue(map(NOW).contains("✕ Alpha offline"), map(NOW));
+    Fixture.write(model, "uav-1", moved, NOW + 15_000);
+    assertTrue(map(NOW + 15_000).contains("● Alpha"), map(NOW + 15_000));
+  }
+
+  @Test
   void fitsAgainOnlyWhenAPlaceLeavesTheView() {
     List<Integer> bravo = find(map(NOW), "● Bravo");
     Fixture.write(model, "uav-1", "{'label':'Alpha','position':[8.51,47.405]}", NOW);
