@@ -18,7 +18,7 @@ defmodule Starling do
   @typedoc """
   Why a request has failed:
 
-    * `:noconnection`: no node answers. Nothing was sent.
+    * `:noconnection`: no node answers, or its connection stays full. Nothing was sent.
     * `:noproc`: the node is still starting, or is not a Starling node.
     * `{:no_client, name}`: no client of that name runs.
     * `{:not_ready, text}`: for 20 seconds, all nodes lacked the data or were leaving. The request

@@ -31,6 +31,7 @@ defmodule Starling.Request do
 
   @catch_up_ms 2_000
   @busy_pause_ms 5
+  @longest_pause_ms 100
   @boot_pause_ms 20
 
   # The functions and requests that can replace a value. An addition to a counter cannot.
@@ -262,8 +263,9 @@ defmodule Starling.Request do
     do: Enum.find(Client.routes(client), route, &(&1.node == route.node))
 
   # One reference is both monitor and alias, so that `receive` skips all older messages.
-  @spec exchange(Peer.route(), term(), integer()) :: term()
-  defp exchange(route, request, deadline) do
+  # A request that has waited for room still gets its whole time for the answer.
+  @spec exchange(Peer.route(), term(), integer(), non_neg_integer()) :: term()
+  defp exchange(route, request, deadline, waited_ms \\ 0) do
     id = :erlang.monitor(:process, route.watcher, alias: :reply_demonitor)
 
     case Process.alive?(route.watcher) && post(route, id, request) do
@@ -276,15 +278,16 @@ defmodule Starling.Request do
           {:DOWN, ^id, _, _, _} ->
             unanswered(route, id, "it is gone or silent")
         after
-          Wire.left(deadline) -> unanswered(route, id, "timeout")
+          Wire.left(deadline + waited_ms) -> unanswered(route, id, "timeout")
         end
 
       unsent ->
         Process.demonitor(id, [:flush])
 
         if unsent == {:error, :busy} and Wire.now() < deadline do
-          Process.sleep(@busy_pause_ms)
-          exchange(route, request, deadline)
+          began = Wire.now()
+          Process.sleep(min(@busy_pause_ms + div(waited_ms, 4), @longest_pause_ms))
+          exchange(route, request, deadline, waited_ms + Wire.now() - began)
         else
           {:error, :noconnection}
         end
@@ -294,7 +297,7 @@ defmodule Starling.Request do
   # Couriers would pile up behind a silent node, one for each caller.
   @spec post(Peer.route(), reference(), term()) :: :ok | {:error, :noconnection | :busy}
   defp post(%{state: :silent} = route, id, request), do: Wire.offer(route.node, id, request)
-  defp post(route, id, request), do: Wire.post(route.node, id, request)
+  defp post(route, id, request), do: Wire.post(route.node, id, request, route.backlog)
 
   @spec unanswered(Peer.route(), reference(), String.t()) :: term()
   defp unanswered(route, id, why) do

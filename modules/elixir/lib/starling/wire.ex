@@ -8,6 +8,12 @@ defmodule Starling.Wire do
   # Nor does it suffice to try again later: a process that streams refills the buffer as soon as it
   # has room. So a request that does not fit goes to a courier, a process that is suspended in the
   # sender's place. The sender's dictionary has its last courier, which no later request overtakes.
+  #
+  # What couriers carry is ahead of all later requests, also of the question whether the node lives.
+  # So the callers of a client share a limit, beyond which only small requests get a courier.
+
+  @backlog_bytes 1_000_000
+  @small_bytes 1_000
 
   @doc """
   Sends a request. The answer arrives as `{[:alias | id], answer}`. The connection is `:busy` while
@@ -17,7 +23,7 @@ defmodule Starling.Wire do
   def post(node, request) do
     id = :erlang.alias([:reply])
 
-    case post(node, id, request) do
+    case if(full?(node), do: {:error, :busy}, else: deliver(node, call(self(), id, request))) do
       :ok ->
         {:ok, id}
 
@@ -27,13 +33,29 @@ defmodule Starling.Wire do
     end
   end
 
-  @doc "Same as `post/2`, with an alias that the caller has made."
-  @spec post(node(), reference(), term()) :: :ok | {:error, :noconnection | :busy}
-  def post(node, id, request) do
-    if courier(node), do: {:error, :busy}, else: deliver(node, call(self(), id, request))
+  @doc """
+  Same as `post/2`, with an alias that the caller has made. The connection is also `:busy` for a
+  large request while `backlog`, which counts the bytes that couriers carry, is at its limit.
+  """
+  @spec post(node(), reference(), term(), :atomics.atomics_ref()) ::
+          :ok | {:error, :noconnection | :busy}
+  def post(node, id, request, backlog) do
+    message = call(self(), id, request)
+
+    with {:error, :busy} = busy <- send_now(node, message) do
+      bytes = :erlang.external_size(request)
+
+      if full?(node) or (bytes > @small_bytes and :atomics.get(backlog, 1) >= @backlog_bytes) do
+        busy
+      else
+        hand_over(node, message, fn -> :atomics.sub(backlog, 1, bytes) end)
+        # Last, so that a caller that is killed here cannot use up the limit for good.
+        :atomics.add(backlog, 1, bytes)
+      end
+    end
   end
 
-  @doc "Same as `post/3`, but only if the connection has room now."
+  @doc "Same as `post/4`, but only if the connection has room now."
   @spec offer(node(), reference(), term()) :: :ok | {:error, :noconnection | :busy}
   def offer(node, id, request), do: send_now(node, call(self(), id, request))
 
@@ -66,11 +88,21 @@ defmodule Starling.Wire do
 
   @spec deliver(node(), tuple()) :: :ok | {:error, :noconnection}
   defp deliver(node, message) do
-    with {:error, :busy} <- send_now(node, message) do
-      earlier = courier(node)
-      Process.put({__MODULE__, node}, spawn(fn -> carry(earlier, node, message) end))
-      :ok
-    end
+    with {:error, :busy} <- send_now(node, message), do: hand_over(node, message, fn -> :ok end)
+  end
+
+  @spec hand_over(node(), tuple(), (() -> term())) :: :ok
+  defp hand_over(node, message, sent) do
+    earlier = courier(node)
+
+    courier =
+      spawn(fn ->
+        carry(earlier, node, message)
+        sent.()
+      end)
+
+    Process.put({__MODULE__, node}, courier)
+    :ok
   end
 
   @spec send_now(node(), tuple()) :: :ok | {:error, :noconnection | :busy}

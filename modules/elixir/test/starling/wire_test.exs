@@ -42,6 +42,20 @@ defmodule Starling.WireTest do
       else: assert({:lock_lost, ^name, _} = reason)
   end
 
+  test "couriers carry a limited amount of large requests, and any small one", %{a: a} do
+    resume = fill(a)
+    backlog = :atomics.new(1, [])
+    post = &Task.await(Task.async(fn -> Wire.post(a, make_ref(), &1, backlog) end))
+    large = {:put, "m", "k", :binary.copy("x", 50_000)}
+
+    assert Enum.frequencies(for _ <- 1..30, do: post.(large)) ==
+             %{:ok => 20, {:error, :busy} => 10}
+
+    assert post.({:extend, "lock", 1}) == :ok
+    resume.()
+    eventually(fn -> :atomics.get(backlog, 1) == 0 end)
+  end
+
   test "requests wait in order for room, and their sender does not", %{a: a} do
     Fake.observe(a, "order")
     resume = fill(a)

@@ -11,17 +11,35 @@ defmodule Starling.Client.Peer do
   # `place` is the position in the user's list. A `stranger` is connected, but no member names it.
   # `status` is nil until the watcher has an answer, `heard` the tick of the last one.
   # `replies` is a flag that callers set when the node answers their requests.
-  defstruct [:place, :watcher, :status, :error, :replies, stranger: false, heard: 0, retry: 0]
+  # `backlog` counts the bytes of their requests that couriers carry.
+  defstruct [
+    :place,
+    :watcher,
+    :status,
+    :error,
+    :replies,
+    :backlog,
+    stranger: false,
+    heard: 0,
+    retry: 0
+  ]
 
   @type t :: %__MODULE__{}
   @type state :: :ready | :unready | :leaving | :joining | :silent
-  @type route :: %{node: node(), watcher: pid(), state: state(), replies: :atomics.atomics_ref()}
+  @type route :: %{
+          node: node(),
+          watcher: pid(),
+          state: state(),
+          replies: :atomics.atomics_ref(),
+          backlog: :atomics.atomics_ref()
+        }
 
   @doc "Takes note of an answer."
   @spec answered(t(), Starling.Client.Watcher.status(), integer()) :: t()
   def answered(peer, status, tick) do
     replies = peer.replies || :atomics.new(1, [])
-    %{peer | status: status, error: nil, heard: tick, replies: replies}
+    backlog = peer.backlog || :atomics.new(1, [])
+    %{peer | status: status, error: nil, heard: tick, replies: replies, backlog: backlog}
   end
 
   @doc "Takes note, in a caller's process, that the node has answered a request."
@@ -61,7 +79,13 @@ defmodule Starling.Client.Peer do
       {@ranks[state], apart?, peer.place, node != current, lot}
     end)
     |> Enum.map(fn {node, peer, state} ->
-      %{node: node, watcher: peer.watcher, state: state, replies: peer.replies}
+      %{
+        node: node,
+        watcher: peer.watcher,
+        state: state,
+        replies: peer.replies,
+        backlog: peer.backlog
+      }
     end)
   end
 end
