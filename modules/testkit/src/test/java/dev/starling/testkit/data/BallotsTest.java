@@ -100,7 +100,7 @@ class BallotsTest extends ThreeVoters {
   void theSubscribersOfTheLeaderGetEachValueOfOneProposal() {
     swarm.nodes().forEach(node -> swarm.link(node).roundTrip(ofMillis(10)));
     List<String> changes = new ArrayList<>();
-    var unused = map("a").subscribe(it -> changes.add(it.before() + ">" + it.after()));
+    var _ = map("a").subscribe(it -> changes.add(it.before() + ">" + it.after()));
     List<CompletionStage<?>> calls = new ArrayList<>();
     IntStream.range(0, 3).forEach(i -> calls.add(map("b").async().update("n", old -> i)));
     calls.add(map("b").async().take("n"));
@@ -194,7 +194,7 @@ class BallotsTest extends ThreeVoters {
     var process = worldOf(swarm).requireProcess(leader);
     process.lose((to, message) -> message instanceof OverlayMessage.Changes);
     for (int i = 0; i < 60; i++) {
-      var unused = texts.async().putIfAbsent(i, "x".repeat(10_000)).exceptionally(why -> null);
+      var _ = texts.async().putIfAbsent(i, "x".repeat(10_000)).exceptionally(why -> null);
       swarm.advance(ofMillis(10));
     }
     long bytes = process.core().overlay().staged().heapBytes();

@@ -156,7 +156,7 @@ class AtomicRolloutTest {
     for (boolean back : List.of(false, true)) {
       for (String name : order.split(" ", -1)) {
         stop(name);
-        var unused = back ? earlier.add(name) : earlier.remove(name);
+        var _ = back ? earlier.add(name) : earlier.remove(name);
         String witness = name.equals("a") ? "b" : "a";
         awaitCalls(witness);
         start(name);

@@ -32,9 +32,9 @@ public enum AtomicHistories {
     void play(ScriptedSwarm swarm) {
       swarm.start(3);
       List<Integer> shown = new ArrayList<>();
-      var unused = swarm.map("a").subscribe(change -> shown.add(change.after()));
+      var _ = swarm.map("a").subscribe(change -> shown.add(change.after()));
       swarm.lose("a", ScriptedSwarm::carriesData);
-      swarm.claim("a", 1);
+      var _ = swarm.claim("a", 1);
       swarm.isolate("a");
       assertEquals(Optional.empty(), swarm.map("b").putIfAbsent(KEY, 2));
       swarm.recover();
@@ -117,7 +117,7 @@ public enum AtomicHistories {
     void play(ScriptedSwarm swarm) {
       swarm.start(3);
       swarm.lose("a", ScriptedSwarm::carriesData);
-      swarm.claim("a", 1);
+      var _ = swarm.claim("a", 1);
       swarm.nodes.kill("a");
       assertEquals(Optional.empty(), swarm.map("b").putIfAbsent(KEY, 2));
       assertEquals(Optional.of(2), swarm.map("b").take(KEY));
@@ -134,7 +134,7 @@ public enum AtomicHistories {
     void play(ScriptedSwarm swarm) {
       swarm.start(3);
       swarm.lose("a", ScriptedSwarm::carriesData);
-      swarm.claim("a", 1);
+      var _ = swarm.claim("a", 1);
       swarm.advance(ofSeconds(130));
       Optional<Integer> shown = swarm.map("a").get(KEY);
       swarm.nodes.kill("a");
@@ -166,7 +166,7 @@ public enum AtomicHistories {
       swarm.start(3);
       List<Optional<Integer>> read = new ArrayList<>();
       for (String node : List.of("b", "c")) {
-        var unused =
+        var _ =
             swarm
                 .nodes
                 .node(node)
@@ -200,7 +200,7 @@ public enum AtomicHistories {
     void play(ScriptedSwarm swarm) {
       swarm.start(3);
       swarm.lose("a", ScriptedSwarm::carriesData);
-      swarm.claim("a", 1);
+      var _ = swarm.claim("a", 1);
       long term = swarm.termOf("a");
       swarm.nodes.nodes().forEach(node -> swarm.nodes.stepClock(node, ofSeconds(30)));
       swarm.advance(ofSeconds(3));
@@ -215,7 +215,7 @@ public enum AtomicHistories {
       swarm.start(3);
       Lease lease = swarm.await(swarm.lock("c").atMost(ofSeconds(1)).acquireAsync(ofSeconds(5)));
       swarm.lose("a", ScriptedSwarm::carriesData);
-      var unused = swarm.map("c").guardedBy(lease).async().putIfAbsent(KEY, 1);
+      var _ = swarm.map("c").guardedBy(lease).async().putIfAbsent(KEY, 1);
       assertHolderReadsWhatStays(swarm, ofSeconds(4));
     }
   },
@@ -228,7 +228,7 @@ public enum AtomicHistories {
       swarm.await(swarm.lock("b").acquireAsync(ofSeconds(5))).close();
       Lease lease = swarm.await(swarm.lock("c").acquireAsync(ofSeconds(5)));
       swarm.lose("a", ScriptedSwarm::carriesAppliedDelta);
-      var unused = swarm.map("c").guardedBy(lease).async().putIfAbsent(KEY, 1);
+      var _ = swarm.map("c").guardedBy(lease).async().putIfAbsent(KEY, 1);
       swarm.advance(ofMillis(100));
       assertEquals(Optional.of(1), swarm.map("a").get(KEY));
       swarm.await(lease.closeAsync());

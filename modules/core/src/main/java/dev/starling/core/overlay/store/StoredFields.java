@@ -1,5 +1,6 @@
 package dev.starling.core.overlay.store;
 
+import java.util.Objects;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.MessageCheck;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ public final class StoredFields {
 
   private static <T extends Value> T as(Class<T> type, @Nullable Value value) {
     require(type.isInstance(value));
-    return type.cast(value);
+    return type.cast(Objects.requireNonNull(value));
   }
 
   public boolean hasNext() {

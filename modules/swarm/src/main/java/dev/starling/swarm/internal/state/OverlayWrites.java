@@ -222,6 +222,7 @@ final class OverlayWrites {
       loop.afterInput(this::end);
     }
 
+    @SuppressWarnings("NullAway") // A write without a result completes with null.
     private void end() {
       if (!call.complete(true)) {
         return;
