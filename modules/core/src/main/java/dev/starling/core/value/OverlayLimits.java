@@ -66,7 +66,7 @@ public record OverlayLimits(int maxValueBytes, int maxDepth, int maxKeys) {
   public static OverlayException tooManyLike(OverlayKey key) {
     return new OverlayException(
         Reason.BAD_ID,
-        "at most %d ids may have the same hash code, and there are as many like %s"
+        "at most %s ids may have the same hash code, and there are as many like %s"
             .formatted(MAX_KEYS_OF_A_HASH, key.id()));
   }
 

@@ -126,7 +126,7 @@ final class Unapplied {
     if (change.listBytes() > Proposal.MAX_LIST_BYTES) {
       throw new OverlayException(
           OverlayException.Reason.TOO_LARGE,
-          "%d nodes have written the key at once; first replace their values with a plain write"
+          "%s nodes have written the key at once; first replace their values with a plain write"
               .formatted(change.replaced().size()));
     }
     if (value != null) {
