@@ -87,7 +87,10 @@ record Proposal(
               AtomicEntries.slotKey(slots.get(i)), List.of(dotOfEntry(first, i)), List.of()));
     }
     return new Delta<>(
-        List.of(new Delta.Span(previous.replica(), /* after= */ previous.upTo(), /* upTo= */ last().counter())), entries);
+        List.of(
+            new Delta.Span(
+                previous.replica(), /* after= */ previous.upTo(), /* upTo= */ last().counter())),
+        entries);
   }
 
   private static Dot dotOfEntry(Dot first, int index) {

@@ -1,12 +1,12 @@
 package dev.starling.core.overlay.store;
 
-import java.util.Objects;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.MessageCheck;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
