@@ -50,12 +50,8 @@ class RestrictedCommonKeysTest extends RestrictedFleet {
   }
 
   private void putMany(String name, String prefix, int count, String value) {
-    map(A, name)
-        .asMap()
-        .putAll(
-            IntStream.range(0, count)
-                .boxed()
-                .collect(Collectors.toMap(i -> prefix + i, i -> value)));
+    var map = map(A, name);
+    IntStream.range(0, count).forEach(i -> map.put(prefix + i, value));
   }
 
   private Map<String, String> entriesOf(String node) {

@@ -166,7 +166,7 @@ class RestrictedLossTest extends RestrictedFleet {
     for (int i = 0; i < 2; i++) {
       loseAPosition(() -> map(TRUCK, "own").asMap().putAll(entries(2_000)));
       String position = map(TRUCK, "own").asMap().get("position");
-      entries(1_999).keySet().forEach(map(B, "own").asMap()::remove);
+      entries(1_999).keySet().forEach(map(B, "own")::remove);
       swarm.leave(TRUCK);
       swarm.start(TRUCK);
       swarm.heal(B, TRUCK);
@@ -248,7 +248,7 @@ class RestrictedLossTest extends RestrictedFleet {
     assertEquals(8, opened.stream().mapToInt(open -> open.asked().size()).max().orElseThrow());
     swarm.start(B);
     loseAPosition(() -> {});
-    entries(20).keySet().forEach(map(B, "own").asMap()::remove);
+    entries(20).keySet().forEach(map(B, "own")::remove);
     swarm.heal(B, TRUCK);
     settle();
     assertEquals(1, map(TRUCK, "own").size());
