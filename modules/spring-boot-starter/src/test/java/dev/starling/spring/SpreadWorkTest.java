@@ -158,7 +158,8 @@ class SpreadWorkTest {
     a.stop();
     assertEquals(Set.of(), first.shards);
     await("all shards on b", () -> second.shards.size() == 4);
-    assertEquals(Set.of("b@127.0.0.1"), swarm.topic("prices", String.class).subscribers());
+    var prices = swarm.topic("prices", String.class);
+    await("only b subscribes", () -> prices.subscribers().equals(Set.of("b@127.0.0.1")));
     a.start();
     await("two shards again", () -> first.shards.size() == 2);
     a.close();
