@@ -225,7 +225,7 @@ class MixUpdateBeamTest {
       elixir.eval(
           """
           waiter = spawn(fn -> T.add(jvm, "killed", wait: :infinity) end)
-          T.await(fn -> Process.info(waiter, :current_function) == {:current_function, {Starling.Request, :exchange, 3}} end)
+          T.await(fn -> match?({_, {Starling.Request, :exchange, _}}, Process.info(waiter, :current_function)) end)
           for pid <- [waiter, holder], do: Process.exit(pid, :kill)
           """);
       assertEquals(2 * round, map.update("killed", old -> old.orElseThrow() + 1));
