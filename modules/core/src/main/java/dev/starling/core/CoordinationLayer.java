@@ -122,12 +122,13 @@ final class CoordinationLayer {
             topology::mandate,
             locks::quorum,
             new AtomicManager.Locks(
-                locks::floor, locks::isPassingCommand, locks::knowsLeases, locks::lasts),
+                locks::floor, locks::isPassingCommand, locks::knowsLeases, locks::lasts, locks::leftMillis),
             data.overlay,
             network.peers,
             config.health().forgetAfter(),
             network.output);
     locks.follow(atomics::mayLead, atomics::leasedWrites);
+    locks.watch(data.overlay.stamped().ownedEntries()::handleLockChanged);
   }
 
   /** Returns the last vote that was given to the journal. */

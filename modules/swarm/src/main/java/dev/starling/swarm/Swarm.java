@@ -1,5 +1,7 @@
 package dev.starling.swarm;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Problem;
@@ -124,6 +126,75 @@ public interface Swarm extends AutoCloseable {
   default <K, V> SharedMap<K, V> map(String name, Class<K> keyType, Codec<V> values) {
     return SharedData.withCodec(map(name, keyType, Value.class), values);
   }
+
+  /** Same as {@link #transact(Duration, Function)} with a wait of 30 s. */
+  default <R extends @Nullable Object> R transact(Function<Transaction, R> function) {
+    return transact(SharedData.UPDATE_WAIT, function);
+  }
+
+  /**
+   * Reads and writes keys of any maps as one atomic call, and returns the result of the function.
+   * Blocks and fails as {@link SharedMap#update(Object, Duration, Function)} does.
+   *
+   * <pre>{@code
+   * boolean paid = swarm.transact(tx -> {
+   *   long has = tx.get(accounts, "ada").orElse(0L);
+   *   if (has < 30) {
+   *     return false;
+   *   }
+   *   tx.put(accounts, "ada", has - 30);
+   *   tx.put(accounts, "bob", tx.get(accounts, "bob").orElse(0L) + 30);
+   *   return true;
+   * });
+   * }</pre>
+   *
+   * <p>With voters, transactions and atomic calls take effect one at a time, each between its begin
+   * and its end. A reader that has seen one key of a transaction sees the others, too, unless it is
+   * on a restricted leaf. A listener gets them key by key.
+   *
+   * @param wait limits all runs and their confirmation together
+   * @param function runs on the calling thread, and <b>runs again</b> if one of its keys has
+   *     changed. So act on its result, and not within it. Each run sees a state that has existed.
+   *     Only a result or an exception whose reads are confirmed passes, and after an exception
+   *     nothing is written. A run can end early by an {@link Error}, which it need not handle
+   * @throws IllegalStateException if the function uses a map, set or counter of this node other
+   *     than through its {@link Transaction}, or writes to the overlay
+   */
+  <R extends @Nullable Object> R transact(Duration wait, Function<Transaction, R> function);
+
+  /** Same as {@link #transactAsync(Duration, Function)} with a wait of 30 s. */
+  default <R extends @Nullable Object> CompletionStage<R> transactAsync(
+      Function<Transaction, R> function) {
+    return transactAsync(SharedData.UPDATE_WAIT, function);
+  }
+
+  /**
+   * Same as {@link #transact(Duration, Function)} without blocking. The first run of the function
+   * is on the calling thread, and further ones on the threads of listeners. The stage is like those
+   * of {@link AsyncMap}, but calls that overlap take effect in any order.
+   */
+  <R extends @Nullable Object> CompletionStage<R> transactAsync(
+      Duration wait, Function<Transaction, R> function);
+
+  /** Same as {@link #sync(Duration)} with a wait of 30 s. */
+  default void sync() {
+    sync(SharedData.UPDATE_WAIT);
+  }
+
+  /**
+   * Blocks until this node's copy has each atomic call and each write to a majority that had
+   * succeeded before, on any node. Reads and listings then see them; listeners get them a little
+   * later. Fails as {@link SharedMap#getLatest} does.
+   */
+  void sync(Duration wait);
+
+  /** Same as {@link #syncAsync(Duration)} with a wait of 30 s. */
+  default CompletionStage<Void> syncAsync() {
+    return syncAsync(SharedData.UPDATE_WAIT);
+  }
+
+  /** Same as {@link #sync(Duration)} without blocking. */
+  CompletionStage<Void> syncAsync(Duration wait);
 
   /** Returns a set that all nodes share. Its name and type are as for {@link #map}. */
   <E> SharedSet<E> set(String name, Class<E> elementType);

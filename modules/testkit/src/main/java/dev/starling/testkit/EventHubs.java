@@ -1,5 +1,6 @@
 package dev.starling.testkit;
 
+import dev.starling.swarm.internal.state.Deciding;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
@@ -242,7 +243,7 @@ final class EventHubs {
         updateTasks(); // Nothing else marks the end of a pause, or that a task is stuck.
       }
       while (!due.isEmpty()) {
-        due.remove().run();
+        Deciding.outside(due.remove()); // Time may pass within the function of an update.
       }
     }
 

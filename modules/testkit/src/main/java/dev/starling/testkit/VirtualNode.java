@@ -1,5 +1,8 @@
 package dev.starling.testkit;
 
+import dev.starling.swarm.Transaction;
+import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Problem;
@@ -136,6 +139,27 @@ public final class VirtualNode implements Swarm {
   @Override
   public <E> SharedSet<E> set(String name, Class<E> elementType) {
     return shared().set(name, elementType);
+  }
+
+  @Override
+  public <R extends @Nullable Object> R transact(Duration wait, Function<Transaction, R> function) {
+    return shared().transact(wait, function);
+  }
+
+  @Override
+  public <R extends @Nullable Object> CompletionStage<R> transactAsync(
+      Duration wait, Function<Transaction, R> function) {
+    return shared().transactAsync(wait, function);
+  }
+
+  @Override
+  public void sync(Duration wait) {
+    shared().sync(wait);
+  }
+
+  @Override
+  public CompletionStage<Void> syncAsync(Duration wait) {
+    return shared().syncAsync(wait);
   }
 
   @Override

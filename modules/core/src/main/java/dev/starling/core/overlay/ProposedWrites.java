@@ -29,16 +29,16 @@ public final class ProposedWrites {
   }
 
   /**
-   * Checks a value against the limits of the store.
+   * Checks values against the limits of the store.
    *
-   * @param moreBytes by how much it makes the store grow
+   * @param moreBytes by how much they make the store grow
    * @param promisedBytes the same for the changes that were checked before, and are in no proposal
    *     yet
-   * @throws OverlayException if it is not accepted
+   * @throws OverlayException if they are not accepted
    */
   public void check(
-      Now now, OverlayKey key, Value.Dictionary value, long moreBytes, long promisedBytes) {
-    replica.limits().checkOrdinary(now, Map.of(key, value), replica.staged());
+      Now now, Map<OverlayKey, Value.Dictionary> values, long moreBytes, long promisedBytes) {
+    replica.limits().checkOrdinary(now, values, replica.staged());
     replica.limits().checkGrowth(replica.staged().heapBytes() + promisedBytes, moreBytes);
   }
 

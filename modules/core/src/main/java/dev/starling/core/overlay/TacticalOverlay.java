@@ -1,5 +1,6 @@
 package dev.starling.core.overlay;
 
+import java.util.function.Consumer;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
@@ -413,6 +414,11 @@ public final class TacticalOverlay implements Protocol {
    */
   public void watchEntries(BiConsumer<OverlayKey, Value.@Nullable Dictionary> watcher) {
     replica.watchEntries(watcher);
+  }
+
+  /** See {@link OverlayReplica#showTogether}. */
+  public void showTogether(Consumer<Runnable> atOnce) {
+    replica.showTogether(atOnce);
   }
 
   /**

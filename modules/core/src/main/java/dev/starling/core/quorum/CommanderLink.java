@@ -134,7 +134,7 @@ public final class CommanderLink {
   }
 
   /** Returns whether the commander is known to be of protocol 2, which adopts no proposals. */
-  boolean hasOlderCommander() {
+  public boolean hasOlderCommander() {
     Commander commander = mandate.commander();
     return commander != null && peers.protocolOf(commander.node()) == ProtocolNumber.OLDEST;
   }

@@ -12,13 +12,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param value the value in a map; {@code true} for an element of a set
  * @param ttlMillis how long the entry lives after it was written, in milliseconds; 0 for ever
+ * @param owner the lease with which it ends; null for none
  */
-public record SharedEntry(Value value, long ttlMillis) {
+public record SharedEntry(Value value, long ttlMillis, @Nullable Owner owner) {
   /** Maximum life of an entry that expires. */
   public static final Duration MAX_TTL = Duration.ofDays(3_650);
 
   private static final Value VALUE = Value.of("value");
   private static final Value TTL = Value.of("ttl");
+
+  /** Creates an entry without an owner. */
+  public SharedEntry(Value value, long ttlMillis) {
+    this(value, ttlMillis, null);
+  }
 
   /**
    * Creates an entry that expires. Its life is rounded up to whole milliseconds.
@@ -39,9 +45,12 @@ public record SharedEntry(Value value, long ttlMillis) {
       return null;
     }
     Value value = stored.entries().get(VALUE);
-    return value == null
-        ? null
-        : new SharedEntry(value, stored.entries().size() == 1 ? 0 : ttlMillis(stored));
+    if (value == null) {
+      return null;
+    }
+    return stored.entries().size() == 1
+        ? new SharedEntry(value, 0, null)
+        : new SharedEntry(value, ttlMillis(stored), Owner.of(stored));
   }
 
   /** Returns how long an entry lives after it was written, in milliseconds; 0 for ever. */
@@ -55,6 +64,12 @@ public record SharedEntry(Value value, long ttlMillis) {
 
   /** Returns the value under which the entry is stored. */
   public Value.Dictionary toStored() {
+    if (owner != null) {
+      return ttlMillis > 0
+          ? Value.map(
+              List.of(VALUE, TTL, Owner.FIELD), List.of(value, Value.of(ttlMillis), owner.toStored()))
+          : Value.map(List.of(VALUE, Owner.FIELD), List.of(value, owner.toStored()));
+    }
     return ttlMillis > 0
         ? Value.map(List.of(VALUE, TTL), List.of(value, Value.of(ttlMillis)))
         : Value.map(List.of(VALUE), List.of(value));

@@ -1,5 +1,7 @@
 package dev.starling.swarm.internal;
 
+import dev.starling.swarm.Transaction;
+import java.util.function.Function;
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.NodeHealth;
@@ -533,6 +535,27 @@ public final class SwarmNode implements Swarm, HostedNode {
   @Override
   public <E> SharedSet<E> set(String name, Class<E> elementType) {
     return views.shared.set(name, elementType);
+  }
+
+  @Override
+  public <R extends @Nullable Object> R transact(Duration wait, Function<Transaction, R> function) {
+    return views.shared.transact(wait, function);
+  }
+
+  @Override
+  public <R extends @Nullable Object> CompletionStage<R> transactAsync(
+      Duration wait, Function<Transaction, R> function) {
+    return views.shared.transactAsync(wait, function);
+  }
+
+  @Override
+  public void sync(Duration wait) {
+    views.shared.sync(wait);
+  }
+
+  @Override
+  public CompletionStage<Void> syncAsync(Duration wait) {
+    return views.shared.syncAsync(wait);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package dev.starling.testkit.support;
 
+import dev.starling.swarm.Transaction;
+import java.util.function.Function;
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Link;
@@ -282,6 +284,27 @@ public final class FakeSwarm implements Swarm {
   @Override
   public <E> SharedSet<E> set(String name, Class<E> elementType) {
     return shared.set(name, elementType);
+  }
+
+  @Override
+  public <R extends @Nullable Object> R transact(Duration wait, Function<Transaction, R> function) {
+    return shared.transact(wait, function);
+  }
+
+  @Override
+  public <R extends @Nullable Object> CompletionStage<R> transactAsync(
+      Duration wait, Function<Transaction, R> function) {
+    return shared.transactAsync(wait, function);
+  }
+
+  @Override
+  public void sync(Duration wait) {
+    shared.sync(wait);
+  }
+
+  @Override
+  public CompletionStage<Void> syncAsync(Duration wait) {
+    return shared.syncAsync(wait);
   }
 
   @Override

@@ -114,7 +114,7 @@ public final class Ballot implements Engine {
     // After a rollback, an older leader may have changed the keys of the proposals that were left.
     this.adoption = new Adoption(store, head != null && epoch <= head.ballot() ? head : null);
     long stamp = Math.max(adoption.stamp, older.reservation());
-    this.unapplied = new Unapplied(writer, stamp, store, parts.proposed());
+    this.unapplied = new Unapplied(writer, stamp, parts);
     this.pipeline = new Pipeline(parts, unapplied);
     this.keys = new KeyWriter(ballot, parts, unapplied, pipeline, written -> written == epoch);
     if (mandate.hasVoters() && Head.termOf(ballot) > parts.term()) {
@@ -190,7 +190,7 @@ public final class Ballot implements Engine {
     }
     if (phase == Phase.SETTLED) {
       phase = Phase.OPEN;
-      keys.commit(now, true);
+      keys.commit(now, true, () -> {});
     } else if (phase == Phase.DRAINING && !parts.batches().hasUnconfirmed()) {
       close(now);
     }
@@ -262,6 +262,7 @@ public final class Ballot implements Engine {
   @Override
   public void commit(Now now) {
     assert phase == Phase.OPEN : "only an open ballot proposes";
+    keys.sweep(now);
     keys.commit(now);
     if (store.atomicEntries().hasProposals() && now.nanos() - dropNanos >= 0) {
       dropVoid(now);

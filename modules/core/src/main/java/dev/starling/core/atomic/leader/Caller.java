@@ -71,7 +71,7 @@ public final class Caller {
 
   /** Returns whether an earlier leader or ballot may have changed the key for a write. */
   public boolean mayHaveTwin(Step write) {
-    return write.value() != null && (write.ask() == Ask.REPEAT || isInDoubt(write));
+    return write.changes() && (write.ask() == Ask.REPEAT || isInDoubt(write));
   }
 
   boolean isInDoubt(Step write) {

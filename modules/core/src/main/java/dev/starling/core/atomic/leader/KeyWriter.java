@@ -1,5 +1,7 @@
 package dev.starling.core.atomic.leader;
 
+import org.jspecify.annotations.Nullable;
+import java.util.LinkedHashMap;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
@@ -29,16 +31,25 @@ final class KeyWriter {
    */
   private record Accepted(Caller caller, Step step, boolean changes) {}
 
+  /** So many batches with removals of orphans wait at most, and so hold up the calls behind them. */
+  private static final int MAX_SWEEPS = 8;
+
+  /** The most keys of orphans that one input looks at. */
+  private static final int SWEEP_KEYS = 512;
+
   private final long ballot;
   private final Engine.Parts parts;
   private final Unapplied unapplied;
   private final Pipeline pipeline;
   private final LongPredicate isLastEpoch;
+  private final Orphans orphans;
   private final Map<OverlayKey, Receipts> receipts = new HashMap<>();
   private List<Accepted> batch = new ArrayList<>();
 
-  /** The writes that the batch has read or replaced. */
+  /** The writes that the batch has read, and does not replace. */
   private final List<Dot> read = new ArrayList<>();
+
+  private int sweeps;
 
   /** Creates the writer of a ballot, which believes the receipts of one term of protocol 2. */
   KeyWriter(
@@ -52,6 +63,7 @@ final class KeyWriter {
     this.unapplied = unapplied;
     this.pipeline = pipeline;
     this.isLastEpoch = isLastEpoch;
+    this.orphans = new Orphans(parts);
   }
 
   /** The head has settled what counts, so a write without a receipt has never counted. */
@@ -60,20 +72,29 @@ final class KeyWriter {
       commit(now);
     }
     Replies replies = parts.replies();
-    Receipts own = step.value() == null ? null : receiptsOf(caller);
+    Receipts own = step.changes() ? receiptsOf(caller) : null;
     if (own != null && own.has(step.id())) {
       accept(new Accepted(caller, step, false));
     } else if (own != null && own.isUnsure(step.id())) {
       replies.end(caller, Reply.to(step, Result.UNKNOWN));
     } else if (!parts.leased().last(now, caller.node, step.leases())) {
       refuse(caller, step, Reply.afterLease(step));
-    } else if (parts.turns().allows(caller, step, unapplied.present(now, step.key()))) {
+    } else if (isAllowed(now, caller, step)) {
       write(now, caller, step);
     } else if (step.ask() == Ask.WRITE) {
       replies.add(caller, Reply.to(step, Result.AGAIN));
     } else {
       replies.end(caller, Reply.to(step, Result.CONFLICT));
     }
+  }
+
+  private boolean isAllowed(Now now, Caller caller, Step step) {
+    for (Step each : step.ofKeys()) {
+      if (!parts.turns().allows(caller, each, unapplied.present(now, each.key()))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private Receipts receiptsOf(Caller caller) {
@@ -92,27 +113,34 @@ final class KeyWriter {
   }
 
   private void write(Now now, Caller caller, Step step) {
-    OverlayKey key = step.key();
-    Value.Dictionary value = step.value();
-    List<Write<OverlayKey, Value.Dictionary>> writes = unapplied.writes(key);
-    if (value != null) {
-      try {
-        unapplied.change(now, key, value.equals(AtomicMessage.REMOVAL) ? null : value);
-      } catch (OverlayException full) {
-        refuse(caller, step, Reply.refusing(step, full));
-        return;
+    Map<OverlayKey, Value.@Nullable Dictionary> values = new LinkedHashMap<>();
+    for (Step each : step.ofKeys()) {
+      Value.Dictionary value = each.value();
+      if (value != null) {
+        // A write that has kept the owner of its entry counts just before the end of that lease.
+        boolean removes = value.equals(AtomicMessage.REMOVAL) || parts.leased().isOrphan(now, value);
+        values.put(each.key(), removes ? null : value);
+      } else if (unapplied.isStale(now, each.key())) {
+        // Its life is over here. The next leader reads other clocks, and must not find it alive.
+        values.put(each.key(), null);
+      } else {
+        unapplied.writes(each.key()).forEach(write -> read.add(write.dot()));
       }
+    }
+    try {
+      unapplied.change(now, values);
+    } catch (OverlayException full) {
+      refuse(caller, step, Reply.refusing(step, full));
+      return;
+    }
+    if (step.changes()) {
       Receipts own = receiptsOf(caller);
       own.set(step.id(), true);
       unapplied.set(caller.receiptsKey, own.toStored(ballot));
       parts.leased().handleDecided(caller.node, step.leases());
-    } else if (!writes.isEmpty() && unapplied.present(now, key) == null) {
-      // It has expired here. The next leader reads other clocks, and must not find it alive.
-      unapplied.set(key, null);
     }
-    writes.forEach(write -> read.add(write.dot()));
-    accept(new Accepted(caller, step, value != null));
-    parts.turns().handleWritten(now, caller, step);
+    accept(new Accepted(caller, step, step.changes()));
+    step.ofKeys().forEach(each -> parts.turns().handleWritten(now, caller, each));
   }
 
   private void accept(Accepted write) {
@@ -135,14 +163,33 @@ final class KeyWriter {
     }
   }
 
+  /** Proposes the removal of some entries whose lease has ended. */
+  void sweep(Now now) {
+    orphans.advance(now);
+    if (!orphans.mayHaveNext() || sweeps == MAX_SWEEPS || pipeline.isFull()) {
+      return;
+    }
+    for (int left = SWEEP_KEYS; left > 0 && orphans.mayHaveNext() && !unapplied.isFull(); left--) {
+      OverlayKey key = orphans.next();
+      if (key != null && unapplied.isStale(now, key)) {
+        unapplied.set(key, null);
+      }
+    }
+    if (unapplied.hasFresh()) {
+      sweeps++;
+      commit(now, true, () -> sweeps--);
+    }
+    parts.alarm().setWithin(now, 0);
+  }
+
   /** Ends the batch, if it has anything. */
   void commit(Now now) {
     if (!batch.isEmpty() || unapplied.hasFresh()) {
-      commit(now, unapplied.hasFresh());
+      commit(now, unapplied.hasFresh(), () -> {});
     }
   }
 
-  void commit(Now now, boolean proposes) {
+  void commit(Now now, boolean proposes, Runnable ended) {
     List<Accepted> writes = batch;
     batch = new ArrayList<>();
     Proposal proposal = proposes ? unapplied.propose(parts.time().applyAsLong(now)) : null;
@@ -157,8 +204,10 @@ final class KeyWriter {
         now,
         proposal,
         needs,
-        (then, outcome, secured, applied) ->
-            writes.forEach(write -> answer(then, write, outcome, secured, applied)));
+        (then, outcome, secured, applied) -> {
+          ended.run();
+          writes.forEach(write -> answer(then, write, outcome, secured, applied));
+        });
   }
 
   private void answer(

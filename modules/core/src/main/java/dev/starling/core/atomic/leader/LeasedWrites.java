@@ -1,5 +1,8 @@
 package dev.starling.core.atomic.leader;
 
+import java.util.function.ToLongBiFunction;
+import dev.starling.core.api.Value;
+import dev.starling.core.value.Owner;
 import dev.starling.core.message.LeaseId;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.VersionVector;
@@ -24,15 +27,17 @@ public final class LeasedWrites {
 
   private final BooleanSupplier isTableKnown;
   private final Table table;
+  private final ToLongBiFunction<Now, Owner> leftMillis;
 
   /** The number of writes under each lease that may count, and are not applied. */
   private final Map<Held, Integer> open = new HashMap<>();
 
   private VersionVector applied = VersionVector.EMPTY;
 
-  public LeasedWrites(BooleanSupplier isTableKnown, Table table) {
+  public LeasedWrites(BooleanSupplier isTableKnown, Table table, ToLongBiFunction<Now, Owner> leftMillis) {
     this.isTableKnown = isTableKnown;
     this.table = table;
+    this.leftMillis = leftMillis;
   }
 
   boolean mayCheck() {
@@ -41,6 +46,17 @@ public final class LeasedWrites {
 
   boolean last(Now now, String holder, List<LeaseId> leases) {
     return leases.stream().allMatch(lease -> table.lasts(now, holder, lease));
+  }
+
+  /** Returns 0 if a lease has ended for good; otherwise when to ask again. */
+  long leftMillis(Now now, Owner owner) {
+    return leftMillis.applyAsLong(now, owner);
+  }
+
+  /** Returns whether an entry belongs to a lease that has ended. */
+  boolean isOrphan(Now now, Value.Dictionary entry) {
+    Owner owner = Owner.of(entry);
+    return owner != null && leftMillis(now, owner) == 0;
   }
 
   void handleDecided(String holder, List<LeaseId> leases) {

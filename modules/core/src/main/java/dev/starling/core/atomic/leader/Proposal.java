@@ -2,6 +2,8 @@ package dev.starling.core.atomic.leader;
 
 import static dev.starling.core.overlay.store.StoredFields.require;
 
+import dev.starling.core.mapping.Texts;
+import java.util.Objects;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Value;
@@ -35,8 +37,11 @@ import org.jspecify.annotations.Nullable;
  */
 record Proposal(
     Delta.Span previous, long stamp, List<Change> changes, Dot first, List<Integer> slots) {
-  /** The list of changes holds up its connection, and must fit the limits of a value. */
-  static final long MAX_LIST_BYTES = 32 << 10;
+  /** A longer list of changes takes no further call, since it holds up its connection. */
+  static final long FULL_LIST_BYTES = 16 << 10;
+
+  /** What one call may add to that, so that the list still fits the limits of a value. */
+  static final long MAX_CALL_BYTES = 44 << 10;
 
   /** A larger value gets its own entry. This one cannot be nested too deeply for the list. */
   private static final long INLINE_BYTES = 1 << 10;
@@ -49,19 +54,27 @@ record Proposal(
    * The change of one key.
    *
    * @param value null to remove it
+   * @param isLarge whether the value has an entry of its own
    */
-  record Change(OverlayKey key, List<Dot> replaced, Value.@Nullable Dictionary value) {
-    boolean isLarge() {
-      return value != null && value.heapBytes() > INLINE_BYTES;
+  record Change(
+      OverlayKey key, List<Dot> replaced, Value.@Nullable Dictionary value, boolean isLarge) {
+    /** Creates one of so many changes of a call, whose small values share the room of a list. */
+    static Change of(
+        OverlayKey key, List<Dot> replaced, Value.@Nullable Dictionary value, int changes) {
+      boolean isLarge =
+          value != null
+              && (value.heapBytes() > INLINE_BYTES
+                  || (changes > 1 && OverlayLimits.size(value) > FULL_LIST_BYTES / changes));
+      return new Change(key, replaced, value, isLarge);
     }
 
-    /** Returns at least what it adds to the list. A character has up to three bytes. */
+    /** Returns at least what it adds to the list. */
     long listBytes() {
-      long bytes = CHANGE_BYTES + 3L * key.id().length();
+      long bytes = CHANGE_BYTES + Texts.utf8Length(key.id());
       for (Dot dot : replaced) {
-        bytes += CHANGE_BYTES + 3L * dot.replica().node().length();
+        bytes += CHANGE_BYTES + Texts.utf8Length(dot.replica().node());
       }
-      return bytes + (value == null ? 0 : Math.min(OverlayLimits.size(value), INLINE_BYTES));
+      return bytes + (value == null ? 0 : OverlayLimits.size(isLarge ? restOf(value) : value));
     }
   }
 
@@ -106,11 +119,9 @@ record Proposal(
       List<Value> row = new ArrayList<>(List.of(Value.of(change.key().id()), pack(change)));
       Value.Dictionary value = change.value();
       if (value != null && change.isLarge()) {
-        // The entry of the value must not expire, so its other fields stay in the list.
-        Map<Value, Value> rest = new HashMap<>(value.entries());
         int slot = slots.get(items.size() + 1);
-        items.add(item(slot, new Value.Dictionary(Map.of(VALUE, rest.remove(VALUE)))));
-        row.addAll(List.of(new Value.Dictionary(rest), Value.of(slot)));
+        items.add(item(slot, new Value.Dictionary(Map.of(VALUE, Objects.requireNonNull(value.entries().get(VALUE))))));
+        row.addAll(List.of(restOf(value), Value.of(slot)));
       } else if (value != null) {
         row.add(value);
       }
@@ -126,6 +137,13 @@ record Proposal(
             new Value.Sequence(rows));
     items.addFirst(item(slots.getFirst(), expires ? aging(list) : list));
     return items;
+  }
+
+  /** The entry of a large value must not expire, so its other fields stay in the list. */
+  private static Value.Dictionary restOf(Value.Dictionary large) {
+    Map<Value, Value> rest = new HashMap<>(large.entries());
+    rest.remove(VALUE);
+    return new Value.Dictionary(rest);
   }
 
   /** Replicas measure the age of an entry that expires, without wall clocks where they can. */
@@ -186,7 +204,8 @@ record Proposal(
       replaced.add(new Dot(Replica.of(dots.text(), dots.number()), dots.count()));
     }
     Value.Dictionary value = row.hasNext() ? row.next(Value.Dictionary.class) : null;
-    if (value != null && row.hasNext()) {
+    boolean isLarge = row.hasNext();
+    if (value != null && isLarge) {
       Dot dot = dotOfEntry(first, slots.size());
       slots.add(Math.toIntExact(row.count()));
       Map<Value, Value> fields = new HashMap<>(value.entries());
@@ -201,6 +220,6 @@ record Proposal(
       OverlayLimits.DEFAULT.checkValue(value);
     }
     require(AtomicEntries.isProposable(key) || MessageCheck.isEntryOfMap(key, value));
-    return new Change(key, replaced, value);
+    return new Change(key, replaced, value, isLarge);
   }
 }

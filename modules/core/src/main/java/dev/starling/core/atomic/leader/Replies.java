@@ -82,7 +82,7 @@ public final class Replies {
   }
 
   /** Answers a step without applying it. */
-  void turnAway(Caller caller, Step step, Reply why) {
+  public void turnAway(Caller caller, Step step, Reply why) {
     if (step.ask() == AtomicMessage.Ask.WAIT) {
       add(caller, why);
     } else if (step.ask().isWrite() && !isRepeated(caller, step)) {

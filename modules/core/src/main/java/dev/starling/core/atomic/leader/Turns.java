@@ -1,5 +1,6 @@
 package dev.starling.core.atomic.leader;
 
+import dev.starling.core.value.Owner;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.AtomicMessage;
@@ -99,7 +100,7 @@ public final class Turns {
     // A write under a lease yields only to what the next holder may have done.
     boolean harmless =
         present == null
-            ? read != null && SharedEntry.ttlMillis(read) > 0
+            ? read != null && (SharedEntry.ttlMillis(read) > 0 || Owner.of(read) != null)
             : present.dot().replica().node().equals(caller.node);
     return (admits(caller, write) && Objects.equals(read, valueOf(present)))
         || (harmless && continues(caller, write));

@@ -1,5 +1,6 @@
 package dev.starling.core.atomic.leader;
 
+import java.util.Set;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
@@ -44,6 +45,7 @@ final class Unapplied {
   private final Replica writer;
   private final StampedWrites store;
   private final ProposedWrites applier;
+  private final LeasedWrites leased;
   private final Map<OverlayKey, Latest> proposed = new HashMap<>();
 
   /** The changes that are in no proposal yet. Each key keeps its last value. */
@@ -63,11 +65,12 @@ final class Unapplied {
   private long stamp;
 
   /** Begins without changes. All timestamps will be above the given one. */
-  Unapplied(Replica writer, long stamp, StampedWrites store, ProposedWrites applier) {
+  Unapplied(Replica writer, long stamp, Engine.Parts parts) {
     this.writer = writer;
     this.stamp = stamp;
-    this.store = store;
-    this.applier = applier;
+    this.store = parts.store();
+    this.applier = parts.proposed();
+    this.leased = parts.leased();
   }
 
   long stamp() {
@@ -85,7 +88,7 @@ final class Unapplied {
 
   /** Returns whether the next proposal should take no further call. */
   boolean isFull() {
-    return Math.max(listBytes, freshBytes / 2) >= Proposal.MAX_LIST_BYTES / 2;
+    return Math.max(listBytes, freshBytes / 2) >= Proposal.FULL_LIST_BYTES;
   }
 
   /** Returns the writes of a key once all proposals are applied. */
@@ -103,7 +106,7 @@ final class Unapplied {
     return dot.replica().equals(writer);
   }
 
-  /** Returns the write that a key has after all changes; null if it is absent or has expired. */
+  /** Returns the write that a key has after all changes; null if it is absent or its life is over. */
   @Nullable Write<OverlayKey, Value.Dictionary> present(Now now, OverlayKey key) {
     Change change = fresh.get(key);
     if (change != null) {
@@ -112,42 +115,67 @@ final class Unapplied {
     }
     return writes(key).stream()
         .max(NEWER)
-        .filter(write -> !applier.hasExpired(now, write))
+        .filter(write -> !applier.hasExpired(now, write) && !leased.isOrphan(now, write.value()))
         .orElse(null);
   }
 
+  /** Returns whether a key still has an entry whose life is over. */
+  boolean isStale(Now now, OverlayKey key) {
+    return !fresh.containsKey(key) && present(now, key) == null && !writes(key).isEmpty();
+  }
+
   /**
-   * Changes the key of a call. A null value removes it.
+   * Changes the keys of a call. A null value removes one.
    *
-   * @throws OverlayException if the store would not take the change; nothing changes then
+   * @throws OverlayException if the store would not take the changes; nothing changes then
    */
-  void change(Now now, OverlayKey key, Value.@Nullable Dictionary value) {
-    Change change = changeOf(key, value);
-    if (change.listBytes() > Proposal.MAX_LIST_BYTES) {
+  void change(Now now, Map<OverlayKey, Value.@Nullable Dictionary> values) {
+    List<Change> changes = new ArrayList<>(values.size());
+    values.forEach((key, value) -> changes.add(changeOf(key, value, values.size())));
+    check(now, changes);
+    for (Change change : changes) {
+      Change before = fresh.get(change.key());
+      if (before != null) {
+        passed
+            .computeIfAbsent(counter, it -> new HashMap<>())
+            .computeIfAbsent(change.key(), it -> new ArrayList<>())
+            .add(Optional.ofNullable(before.value()));
+      }
+      add(change);
+    }
+  }
+
+  private void check(Now now, List<Change> changes) {
+    Map<OverlayKey, Value.Dictionary> written = HashMap.newHashMap(changes.size());
+    long listed = 0;
+    long moreBytes = 0;
+    for (Change change : changes) {
+      Write<OverlayKey, Value.Dictionary> old = present(now, change.key());
+      listed += change.listBytes();
+      moreBytes += bytesOf(change) - bytesOf(change.key(), old == null ? null : old.value());
+      Value.Dictionary value = change.value();
+      if (value != null) {
+        checkCollisions(change.key(), written.keySet());
+        written.put(change.key(), value);
+      }
+    }
+    if (listed > Proposal.MAX_CALL_BYTES) {
       throw new OverlayException(
           OverlayException.Reason.TOO_LARGE,
-          "%s nodes have written the key at once; first replace their values with a plain write"
-              .formatted(change.replaced().size()));
+          "too many nodes have written its keys at once, or their names are too long; first"
+              + " replace their values with a plain write, or use fewer keys");
     }
-    if (value != null) {
-      Write<OverlayKey, Value.Dictionary> old = present(now, key);
-      long moreBytes = bytesOf(key, value) - bytesOf(key, old == null ? null : old.value());
-      applier.check(now, key, value, moreBytes, freshBytes);
-      checkCollisions(key);
+    if (!written.isEmpty()) {
+      applier.check(now, written, moreBytes, freshBytes);
     }
-    Change before = fresh.get(key);
-    if (before != null) {
-      passed
-          .computeIfAbsent(counter, it -> new HashMap<>())
-          .computeIfAbsent(key, it -> new ArrayList<>())
-          .add(Optional.ofNullable(before.value()));
-    }
-    add(change);
   }
 
   /** The store would leave such a key out when it applies the delta. */
-  private void checkCollisions(OverlayKey key) {
+  private void checkCollisions(OverlayKey key, Set<OverlayKey> ofSameCall) {
     int others = hashes.getOrDefault(key.hashCode(), 0);
+    for (OverlayKey other : ofSameCall) {
+      others += other.hashCode() == key.hashCode() && !isChanged(other) ? 1 : 0;
+    }
     if (others > 0
         && !isChanged(key)
         && store.staged().get(key) == null
@@ -158,11 +186,11 @@ final class Unapplied {
 
   /** The same for a hidden entry, or a removal, which no limit refuses. */
   void set(OverlayKey key, Value.@Nullable Dictionary value) {
-    add(changeOf(key, value));
+    add(changeOf(key, value, 1));
   }
 
-  private Change changeOf(OverlayKey key, Value.@Nullable Dictionary value) {
-    return new Change(key, writes(key).stream().map(Write::dot).toList(), value);
+  private Change changeOf(OverlayKey key, Value.@Nullable Dictionary value, int changes) {
+    return Change.of(key, writes(key).stream().map(Write::dot).toList(), value, changes);
   }
 
   private boolean isChanged(OverlayKey key) {

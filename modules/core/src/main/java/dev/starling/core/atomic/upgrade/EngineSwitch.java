@@ -121,6 +121,7 @@ public final class EngineSwitch implements Engine.Source {
   @Override
   public boolean needsLeader(Now now, Mandate mandate) {
     return Ballot.isNeeded(now, entries, mandate)
+        || (!store.ownedEntries().isEmpty() && !needsProtocol2(now, null))
         || expectsLateWrites(null)
         || (isHeadOpen(now) && needsProtocol2(now, null));
   }

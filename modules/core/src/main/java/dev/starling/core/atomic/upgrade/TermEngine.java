@@ -1,5 +1,7 @@
 package dev.starling.core.atomic.upgrade;
 
+import dev.starling.core.message.AtomicMessage;
+import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.atomic.leader.Batches;
@@ -98,7 +100,13 @@ final class TermEngine implements Engine {
 
   @Override
   public void decide(Now now, Caller caller, Step write) {
-    writer.decide(now, own, time(now), caller, write);
+    if (write.needsBallot()) {
+      parts.turns().spoil(write.key());
+      var why = new OverlayException(OverlayException.Reason.NOT_ALLOWED, AtomicMessage.DURING_UPGRADE);
+      parts.replies().turnAway(caller, write, AtomicMessage.Reply.refusing(write, why));
+    } else {
+      writer.decide(now, own, time(now), caller, write);
+    }
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.starling.core.lock.server;
 
 import static dev.starling.core.lock.table.LockTable.NANOS_PER_MILLI;
 
+import java.util.HashMap;
 import dev.starling.core.api.Token;
 import dev.starling.core.lock.data.JobStamps;
 import dev.starling.core.lock.data.LeaseStamps;
@@ -82,6 +83,9 @@ public final class LockServer {
 
   /** The claims of the last leases that were freed by force, whose releases must fail. */
   private final Queue<Long> forced = new ArrayDeque<>();
+
+  /** The versions that free leases by force, and may not count yet. */
+  private final Map<Token, Long> forcing = new HashMap<>();
 
   private final Alarm expiry = new Alarm();
   private final Alarm patience = new Alarm();
@@ -407,9 +411,16 @@ public final class LockServer {
       forced.remove();
     }
     forced.add(entry.claim());
+    forcing.values().removeIf(version -> version <= replication.confirmed());
+    forcing.put(entry.token(), table.version());
     stamps.handleCutShort(now, 0);
     tellGone(now, entry);
     return Result.DONE;
+  }
+
+  /** Returns whether a lease that the table lacks could still return under the next commander. */
+  public boolean mayReturn(Token token) {
+    return !replication.isSettled() || forcing.getOrDefault(token, 0L) > replication.confirmed();
   }
 
   private void tellGone(Now now, LockEntry entry) {

@@ -1,5 +1,6 @@
 package dev.starling.core.lock.table;
 
+import java.util.function.Consumer;
 import dev.starling.core.message.LeaseId;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
@@ -65,6 +66,7 @@ public final class LockTable {
   /** The slots of the locks by their claims. */
   private final Map<Long, Slot> claims = new HashMap<>();
 
+  private Consumer<String> changed = lock -> {};
   private long term;
   private long version;
   private int lockBytes;
@@ -87,6 +89,11 @@ public final class LockTable {
 
   private boolean wasLarge;
   private long reserved;
+
+  /** Reports the name of each lock whose entry is written from now on. */
+  public void watch(Consumer<String> lockChanged) {
+    changed = lockChanged;
+  }
 
   public long term() {
     return term;
@@ -349,6 +356,7 @@ public final class LockTable {
 
   /** In a whole table an entry may have run out, and a new commander may still renew it. */
   private void put(Now now, LockEntry entry, boolean keep) {
+    changed.accept(entry.name());
     Slot slot = new Slot(entry, clock(now));
     boolean stays = keep || entry.freeMillis() > 0;
     Slot before = stays ? slots.put(entry.key(), slot) : slots.remove(entry.key());

@@ -125,6 +125,11 @@ public final class Replication {
     return recovered;
   }
 
+  /** Returns whether no change of an earlier commander can still come or go. */
+  public boolean isSettled() {
+    return recovered && (table.term() == 0 || confirmed > 0);
+  }
+
   /** Returns the last version that counts. */
   public long confirmed() {
     return confirmed;

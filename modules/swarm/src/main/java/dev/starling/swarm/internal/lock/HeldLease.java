@@ -1,5 +1,6 @@
 package dev.starling.swarm.internal.lock;
 
+import dev.starling.core.message.LeaseId;
 import dev.starling.core.api.Token;
 import dev.starling.core.lock.client.Claim;
 import dev.starling.core.lock.client.Deadline;
@@ -106,6 +107,15 @@ final class HeldLease implements Lease, Claim.Holder, LeaseScope.Derived, Exclus
     locks.waits.begin(this);
     var unused = granted.whenComplete((lease, failure) -> locks.waits.end(this));
     return granted;
+  }
+
+  boolean isOf(Locks node) {
+    return locks.equals(node);
+  }
+
+  /** Only for the event loop, and after the grant. */
+  LeaseId id() {
+    return Objects.requireNonNull(claim).leaseId();
   }
 
   /** Nobody waits for the grant any more. */

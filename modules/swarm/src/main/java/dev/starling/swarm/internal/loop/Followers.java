@@ -1,5 +1,10 @@
 package dev.starling.swarm.internal.loop;
 
+import java.util.TreeMap;
+import java.util.NavigableMap;
+import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.internal.loop.SharedIndex.Draft;
@@ -7,43 +12,64 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /** The followers of a {@link SharedIndex}, whose monitor guards all but {@link #afterInput}. */
 final class Followers {
-  private final List<Follower> all = new CopyOnWriteArrayList<>();
-  private final Map<Follower, Set<Draft>> awaited = new HashMap<>();
+  private final Map<String, List<Follower>> byPrefix = new HashMap<>();
+
+  /** How many followers have a prefix of each length. */
+  private final NavigableMap<Integer, Integer> lengths = new TreeMap<>();
+
+  private final Map<Follower, Set<Draft>> awaited = new LinkedHashMap<>();
+
+  /** The followers with news. Guarded by itself. */
+  private final Set<Follower> told = new LinkedHashSet<>();
+
   private volatile boolean hasNews;
 
   /** Lets a node without followers pay nothing for a change. */
   boolean any;
 
   void add(Follower follower) {
-    all.add(follower);
+    byPrefix.computeIfAbsent(follower.prefix(), _ -> new ArrayList<>(1)).add(follower);
+    lengths.merge(follower.prefix().length(), 1, Integer::sum);
     any = true;
   }
 
   void remove(Follower follower) {
-    all.remove(follower);
+    if (has(follower)) {
+      String prefix = follower.prefix();
+      byPrefix.computeIfPresent(prefix, (_, all) -> all.remove(follower) && all.isEmpty() ? null : all);
+      lengths.computeIfPresent(prefix.length(), (_, count) -> count == 1 ? null : count - 1);
+    }
     awaited.remove(follower);
-    any = !all.isEmpty();
+    any = !byPrefix.isEmpty();
+  }
+
+  private boolean has(Follower follower) {
+    return byPrefix.getOrDefault(follower.prefix(), List.of()).contains(follower);
   }
 
   void await(Follower follower, Set<Draft> drafts) {
     if (drafts.isEmpty()) {
       follower.handleSettled();
-    } else if (all.contains(follower)) {
+    } else if (has(follower)) {
       awaited.put(follower, drafts);
     }
   }
 
   void mark(OverlayKey key, boolean exists) {
-    if (SharedKey.isShared(key)) {
-      for (Follower follower : all) {
-        if (key.id().startsWith(follower.prefix())) {
-          follower.mark(key.id(), exists);
-          hasNews = true;
-        }
+    if (!SharedKey.isShared(key)) {
+      return;
+    }
+    String id = key.id();
+    for (int length : lengths.keySet()) {
+      if (length > id.length()) {
+        break;
+      }
+      for (Follower follower : byPrefix.getOrDefault(id.substring(0, length), List.of())) {
+        follower.mark(id, exists);
+        tell(follower);
       }
     }
   }
@@ -52,21 +78,33 @@ final class Followers {
     if (awaited.isEmpty()) {
       return;
     }
-    for (Follower follower : all) {
+    for (Follower follower : List.copyOf(awaited.keySet())) {
       Set<Draft> drafts = awaited.get(follower);
       if (drafts != null && drafts.remove(draft) && drafts.isEmpty()) {
         awaited.remove(follower);
         follower.handleSettled();
-        hasNews = true;
+        tell(follower);
       }
+    }
+  }
+
+  private void tell(Follower follower) {
+    synchronized (told) {
+      told.add(follower);
+      hasNews = true;
     }
   }
 
   /** Only for the event loop. */
   void afterInput() {
     if (hasNews) {
-      hasNews = false;
-      all.forEach(Follower::afterNews);
+      List<Follower> due;
+      synchronized (told) {
+        hasNews = false;
+        due = List.copyOf(told);
+        told.clear();
+      }
+      due.forEach(Follower::afterNews);
     }
   }
 }

@@ -94,6 +94,22 @@ final class TextTable<V> {
     return ids;
   }
 
+  /** The same for the keys that start with a text. Only all of them can do without the order. */
+  List<String> ids(String start) {
+    if (start.isEmpty()) {
+      return ids();
+    }
+    List<String> ids = new ArrayList<>();
+    for (var each = keys().from(start); each.hasNext(); ) {
+      String key = each.next().getKey();
+      if (!key.startsWith(start)) {
+        break;
+      }
+      ids.add(prefix + key);
+    }
+    return ids;
+  }
+
   private void sort() {
     synchronized (sorting) {
       List<String> due = takeChanged();

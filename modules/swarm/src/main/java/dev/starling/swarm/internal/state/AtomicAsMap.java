@@ -28,7 +28,9 @@ final class AtomicAsMap<K, V> extends JavaViews.AsMap<K, V> implements Concurren
 
   /** A node that has just started may learn only from the call that it is not allowed. */
   private <R extends @Nullable Object> R atomicOrPlain(Supplier<R> atomic, Supplier<R> plain) {
-    if (calls.areAllowed() && !calls.isOnLeaf()) {
+    if (calls.isOwned()) {
+      return atomic.get();
+    } else if (calls.areAllowed() && !calls.isOnLeaf()) {
       try {
         return atomic.get();
       } catch (LockException e) {
@@ -102,7 +104,7 @@ final class AtomicAsMap<K, V> extends JavaViews.AsMap<K, V> implements Concurren
     }
     Rule<V, Boolean> rule =
         new Rule<>(
-            true,
+            CallKind.RULE,
             calls.bytesOf((V) value),
             old ->
                 old.isPresent() && isSame(old.get(), value)
@@ -166,7 +168,7 @@ final class AtomicAsMap<K, V> extends JavaViews.AsMap<K, V> implements Concurren
 
   private @Nullable V once(K key, Function<Optional<V>, Verdict<V, Optional<V>>> verdict) {
     Objects.requireNonNull(key, "key");
-    return calls.block(key, new Rule<>(false, 0, verdict)).orElse(null);
+    return calls.block(key, new Rule<>(CallKind.COMPUTE, 0, verdict)).orElse(null);
   }
 
   private Verdict<V, Optional<V>> setTo(@Nullable V next) {

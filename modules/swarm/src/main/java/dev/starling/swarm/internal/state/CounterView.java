@@ -4,7 +4,6 @@ import dev.starling.core.api.Ack;
 import dev.starling.swarm.SharedCounter;
 import dev.starling.swarm.Subscription;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
 
@@ -28,15 +27,14 @@ final class CounterView implements SharedCounter {
 
   @Override
   public long value() {
+    Deciding.checkOutsideTransaction(data.index());
     return data.index().counterValue(name());
   }
 
   @Override
   public CompletionStage<Void> add(long amount) {
     return data.writes()
-        .write(
-            0,
-            List.of(data.index().counterDraft(name(), amount)),
+        .count(data.index().counterDraft(name(), amount),
             (overlay, now, outcome) -> {
               overlay.count(now, name(), amount, outcome);
               return null;
@@ -46,9 +44,7 @@ final class CounterView implements SharedCounter {
   @Override
   public CompletionStage<Boolean> remove() {
     return data.writes()
-        .write(
-            0,
-            List.of(data.index().counterDraft(name(), null)),
+        .count(data.index().counterDraft(name(), null),
             (overlay, now, outcome) -> overlay.removeCounter(now, name(), outcome));
   }
 

@@ -1,25 +1,35 @@
 package dev.starling.swarm.internal.state;
 
-import dev.starling.core.api.Value;
-import dev.starling.core.value.OverlayLimits;
-import dev.starling.core.value.SharedEntry;
+import dev.starling.core.api.OverlayKey;
 import dev.starling.core.value.SharedKey;
-import dev.starling.swarm.internal.host.Verdict;
 import dev.starling.swarm.internal.loop.SharedIndex;
+import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The time in which a thread acts for the function of an atomic call. They can be nested. */
+/**
+ * The time in which a thread acts for the function of an atomic call. They can be nested. Refuses
+ * what that function must not do on the same node, since it would count also if the call does not.
+ */
 public final class Deciding implements AutoCloseable {
   private static final ThreadLocal<@Nullable Deciding> INNERMOST = new ThreadLocal<>();
 
+  /** Lets the reads of a program without transactions pay nothing. */
+  private static volatile boolean anyTransaction;
+
   private final KeyCall call;
+  private final CallKind kind;
   private @Nullable Deciding enclosing;
 
   /** The time to live of the function's last {@code put} of its key; otherwise 0. */
   private long putTtlMillis;
 
-  Deciding(KeyCall call) {
+  Deciding(KeyCall call, CallKind kind) {
     this.call = call;
+    this.kind = kind;
+    if (kind == CallKind.TRANSACTION && !anyTransaction) {
+      anyTransaction = true;
+    }
   }
 
   Deciding enter() {
@@ -34,13 +44,85 @@ public final class Deciding implements AutoCloseable {
     INNERMOST.set(enclosing);
   }
 
-  private static @Nullable Deciding of(SharedIndex node, SharedKey place) {
+  /** Runs what a real node would run on another thread than that of a function. */
+  public static void outside(Runnable task) {
+    Deciding innermost = INNERMOST.get();
+    INNERMOST.set(null);
+    try {
+      task.run();
+    } finally {
+      INNERMOST.set(innermost);
+    }
+  }
+
+  long putTtlMillis() {
+    return putTtlMillis;
+  }
+
+  private static @Nullable Deciding find(SharedIndex node, Predicate<Deciding> wanted) {
     Deciding each = INNERMOST.get();
-    while (each != null
-        && !(each.call.place.equals(place) && each.call.data.index().equals(node))) {
+    while (each != null && !(each.call.data.index().equals(node) && wanted.test(each))) {
       each = each.enclosing;
     }
     return each;
+  }
+
+  private static @Nullable Deciding of(SharedIndex node, SharedKey place) {
+    return find(node, each -> each.call.place.equals(place));
+  }
+
+  /** Throws within a transaction, whose leader would not know of this use of the shared data. */
+  static void checkOutsideTransaction(SharedIndex node) {
+    if (anyTransaction && find(node, each -> each.kind == CallKind.TRANSACTION) != null) {
+      throw new IllegalStateException(
+          "cannot use shared data directly within a transaction, where that would not be atomic."
+              + " Use get, put and remove of the Transaction, and do all else before or after it");
+    }
+  }
+
+  /** Throws within a function, unless the write is that of its own key. */
+  static void checkPlainWrite(SharedIndex node, Guards.Write write) {
+    Deciding any = find(node, _ -> true);
+    if (any != null) {
+      checkOutsideTransaction(node);
+      List<OverlayKey> keys = write.keys();
+      SharedKey place = keys.size() == 1 ? SharedKey.of(keys.getFirst()) : null;
+      if (place == null || of(node, place) == null) {
+        throw any.refuseOtherKey();
+      }
+    }
+  }
+
+  /** The same for an atomic call. Libraries nest their caches, so those may use other maps. */
+  static void checkCall(SharedIndex node, SharedKey place, CallKind kind) {
+    checkOutsideTransaction(node);
+    Deciding other =
+        kind == CallKind.READ
+            ? null
+            : find(node, each -> !each.call.place.equals(place) && !each.mayNest(place));
+    if (other != null) {
+      throw other.refuseOtherKey();
+    }
+  }
+
+  /** The same for a key of the innermost transaction. */
+  static void checkKeyOfTransaction(SharedIndex node, SharedKey place) {
+    Deciding other = find(node, each -> each.kind != CallKind.TRANSACTION && !each.mayNest(place));
+    if (other != null) {
+      throw other.refuseOtherKey();
+    }
+  }
+
+  private boolean mayNest(SharedKey place) {
+    return kind == CallKind.COMPUTE && !call.place.collection().equals(place.collection());
+  }
+
+  private IllegalStateException refuseOtherKey() {
+    return new IllegalStateException(
+        "cannot write other keys within the update of "
+            + KeyCall.describe(call.place)
+            + ", because they would not count together with it. Use transact for all of them, or"
+            + " write them after the update has returned");
   }
 
   static void handlePut(SharedIndex node, SharedKey place, long ttlMillis) {
@@ -68,20 +150,5 @@ public final class Deciding implements AutoCloseable {
       throw new IllegalStateException(
           own.call.refused("this thread is already updating that key, and would wait for itself"));
     }
-  }
-
-  /**
-   * Returns the entry that the function's result makes.
-   *
-   * @param ttlMillis 0 for a permanent entry; {@link Verdict#USUAL_TTL} for the time of a {@code
-   *     put} within the function, or else that of the old entry
-   * @throws OverlayException if it is too large
-   */
-  Value.Dictionary toStored(@Nullable SharedEntry old, Value value, long ttlMillis) {
-    long usual = putTtlMillis > 0 || old == null ? putTtlMillis : old.ttlMillis();
-    Value.Dictionary stored =
-        new SharedEntry(value, ttlMillis == Verdict.USUAL_TTL ? usual : ttlMillis).toStored();
-    OverlayLimits.DEFAULT.checkValue(stored);
-    return stored;
   }
 }

@@ -54,6 +54,18 @@ record Guards(
     return new Guards(with(named, guard), acquired, allTerms, scoped);
   }
 
+  /** Adds the leases of a further key of a transaction. */
+  Guards and(Guards more) {
+    if (more.isEmpty() && more.terms.isEmpty()) {
+      return this;
+    }
+    return new Guards(
+        Stream.concat(named.stream(), more.named.stream()).distinct().toList(),
+        more.acquired == null ? acquired : more.acquired,
+        Stream.concat(terms.stream(), more.terms.stream()).distinct().toList(),
+        scoped);
+  }
+
   /** Returns the guards that a write of the calling thread has now, for a write that follows. */
   Guards fix(SharedIndex node, OverlayKey key) {
     List<TaskTerm> allTerms = new ArrayList<>(terms);

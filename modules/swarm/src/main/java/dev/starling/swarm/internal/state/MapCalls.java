@@ -1,5 +1,7 @@
 package dev.starling.swarm.internal.state;
 
+import java.util.function.BiFunction;
+import dev.starling.core.value.SharedEntry;
 import dev.starling.core.api.Value;
 import dev.starling.core.atomic.client.AtomicCall.Mode;
 import dev.starling.core.value.SharedKey;
@@ -25,11 +27,10 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
   /**
    * How a call decides.
    *
-   * @param repeatable whether it may do so more than once, since it has no function of the program
    * @param argumentBytes what it keeps of the caller's values
    */
   record Rule<V, R>(
-      boolean repeatable, long argumentBytes, Function<Optional<V>, Verdict<V, R>> verdict) {}
+      CallKind kind, long argumentBytes, Function<Optional<V>, Verdict<V, R>> verdict) {}
 
   /** How many calls of one {@link #putAll} overlap at most, and what their values may take. */
   private static final int MAX_OVERLAPPING = 256;
@@ -51,7 +52,7 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
   Rule<V, V> update(Function<Optional<V>, V> change) {
     Objects.requireNonNull(change, "change");
     return new Rule<>(
-        false,
+        CallKind.UPDATE,
         0,
         old -> {
           V next =
@@ -66,24 +67,24 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
   Rule<V, Optional<V>> putIfAbsent(V value) {
     Objects.requireNonNull(value, "value");
     return new Rule<>(
-        true,
+        CallKind.RULE,
         values.bytesOf(value),
         old -> old.isPresent() ? Verdict.keep(old) : Verdict.put(value, old));
   }
 
   Rule<V, Optional<V>> take() {
-    return new Rule<>(true, 0, Verdict::remove);
+    return new Rule<>(CallKind.RULE, 0, Verdict::remove);
   }
 
   Rule<V, Optional<V>> getLatest() {
-    return new Rule<>(true, 0, Verdict::keep);
+    return new Rule<>(CallKind.READ, 0, Verdict::keep);
   }
 
   Rule<V, Boolean> replace(V expected, V next) {
     Objects.requireNonNull(expected, "expected");
     Objects.requireNonNull(next, "next");
     return new Rule<>(
-        true,
+        CallKind.RULE,
         values.bytesOf(expected) + values.bytesOf(next),
         old -> is(old, expected) ? Verdict.put(next, true) : Verdict.keep(false));
   }
@@ -91,7 +92,7 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
   Rule<V, Boolean> remove(V expected) {
     Objects.requireNonNull(expected, "expected");
     return new Rule<>(
-        true,
+        CallKind.RULE,
         values.bytesOf(expected),
         old -> is(old, expected) ? Verdict.remove(true) : Verdict.keep(false));
   }
@@ -99,7 +100,7 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
   Rule<V, Optional<V>> replace(V value) {
     Objects.requireNonNull(value, "value");
     return new Rule<>(
-        true,
+        CallKind.RULE,
         values.bytesOf(value),
         old -> old.isPresent() ? Verdict.put(value, old) : Verdict.keep(old));
   }
@@ -135,12 +136,16 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
 
   private <R> StoredRule<R> stored(SharedKey place, Rule<V, R> rule) {
     return new StoredRule<>(
-        rule.repeatable(), rule.argumentBytes(), old -> apply(place, rule, old));
+        rule.kind(), rule.argumentBytes(), old -> apply(place, rule, old));
   }
 
   /** Returns whether the settings of the swarm allow atomic calls, as far as this node knows. */
   boolean areAllowed() {
     return data.loop().lockRefusal() == null && !data.loop().followsStore();
+  }
+
+  boolean isOwned() {
+    return data.session() != null;
   }
 
   boolean isOnLeaf() {
@@ -155,23 +160,51 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
    * @return the stored value that it has replaced
    */
   Optional<Value> exchange(K key, @Nullable V value) {
-    return beginExchange(new WaitingThread(), key, value).await();
+    return beginExchange(new WaitingThread(), place(key), value).await();
   }
 
-  private RuleCall<Optional<Value>> beginExchange(WaitingThread thread, K key, @Nullable V value) {
-    SharedKey place = place(key);
-    StoredRule<Optional<Value>> rule =
-        new StoredRule<>(
-            true,
-            value == null ? 0 : values.bytesOf(value),
-            old ->
-                value == null
-                    ? Verdict.remove(Optional.ofNullable(old))
-                    : Verdict.put(
-                        values.encodeForPut(place.key(), old, value),
-                        ttlMillis,
-                        Optional.ofNullable(old)));
-    return RuleCall.beginOn(thread, data, place, SharedData.UPDATE_WAIT, rule);
+  /** The same without blocking, and in the order of the calls of {@link AsyncMap}. */
+  CompletionStage<Void> putAsync(K key, V value) {
+    // As a plain put does, it throws at once for a value that cannot be converted.
+    var _ = values.encodeForPut(SharedKey.textOf(key), null, Objects.requireNonNull(value, "value"));
+    return this.<@Nullable Void>exchangeAsync(place(key), value, _ -> null);
+  }
+
+  CompletionStage<Boolean> removeAsync(K key) {
+    return exchangeAsync(place(key), null, Optional::isPresent);
+  }
+
+  private <R extends @Nullable Object> CompletableFuture<R> exchangeAsync(
+      SharedKey place, @Nullable V value, Function<Optional<Value>, R> result) {
+    StoredRule<R> rule = exchanging(place, value, result);
+    return RuleCall.begin(
+        data, place, SharedData.UPDATE_WAIT, Mode.ORDERED, rule, UnaryOperator.identity());
+  }
+
+  private RuleCall<Optional<Value>> beginExchange(
+      WaitingThread thread, SharedKey place, @Nullable V value) {
+    return RuleCall.beginOn(
+        thread, data, place, SharedData.UPDATE_WAIT, exchanging(place, value, old -> old));
+  }
+
+  private <R extends @Nullable Object> StoredRule<R> exchanging(
+      SharedKey place, @Nullable V value, Function<Optional<Value>, R> result) {
+    return new StoredRule<>(
+        CallKind.RULE,
+        value == null ? 0 : values.bytesOf(value),
+        old ->
+            value == null
+                ? Verdict.remove(result.apply(Optional.ofNullable(old)))
+                : Verdict.put(
+                    values.encodeForPut(place.key(), old, value),
+                    ttlMillis,
+                    result.apply(Optional.ofNullable(old))));
+  }
+
+  /** Returns the entry that a transaction writes through this view. */
+  Value.Dictionary toStored(@Nullable SharedEntry old, V value) {
+    Value next = values.encodeOver(old == null ? null : old.value(), value);
+    return data.toStored(old, next, Verdict.USUAL_TTL, ttlMillis);
   }
 
   /** Returns null also for a value that does not fit the type. */
@@ -183,14 +216,29 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
 
   /** Puts each entry with a call of its own. After a failure it begins no more, and throws that. */
   void putAll(Map<? extends K, ? extends V> entries) {
+    overlap(
+        entries.entrySet(),
+        (thread, entry) ->
+            beginExchange(
+                thread,
+                place(Objects.requireNonNull(entry.getKey(), "key")),
+                Objects.requireNonNull(entry.getValue(), "value")));
+  }
+
+  /** The same for removals. */
+  void removeAll(Iterable<String> keys) {
+    overlap(
+        keys,
+        (thread, key) -> beginExchange(thread, new SharedKey(data.kind(), data.name(), key), null));
+  }
+
+  private static <T> void overlap(Iterable<T> all, BiFunction<WaitingThread, T, RuleCall<?>> begin) {
     WaitingThread thread = new WaitingThread();
     Queue<RuleCall<?>> open = new ArrayDeque<>();
     long openBytes = 0;
     try {
-      for (Map.Entry<? extends K, ? extends V> entry : entries.entrySet()) {
-        K key = Objects.requireNonNull(entry.getKey(), "key");
-        RuleCall<?> call =
-            beginExchange(thread, key, Objects.requireNonNull(entry.getValue(), "value"));
+      for (T each : all) {
+        RuleCall<?> call = begin.apply(thread, each);
         open.add(call);
         openBytes += call.argumentBytes();
         while (open.size() >= MAX_OVERLAPPING || openBytes > MAX_OVERLAPPING_BYTES) {
@@ -218,7 +266,7 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
     }
   }
 
-  private SharedKey place(K key) {
+  SharedKey place(K key) {
     return new SharedKey(data.kind(), data.name(), SharedKey.textOf(key));
   }
 
@@ -236,7 +284,7 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
 
   @Override
   public <R> R decide(K key, Duration wait, Function<Optional<V>, Verdict<V, R>> rule) {
-    return block(key, wait, new Rule<>(true, 0, rule));
+    return block(key, wait, new Rule<>(CallKind.RULE, 0, rule));
   }
 
   @Override
@@ -247,7 +295,7 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
       Function<Optional<V>, Verdict<V, R>> rule,
       UnaryOperator<RuntimeException> translate) {
     SharedKey place = place(key);
-    StoredRule<R> stored = stored(place, new Rule<>(true, argumentBytes, rule));
+    StoredRule<R> stored = stored(place, new Rule<>(CallKind.RULE, argumentBytes, rule));
     return RuleCall.begin(data, place, wait, Mode.USUAL, stored, translate);
   }
 

@@ -1,5 +1,12 @@
 package dev.starling.swarm.internal.state;
 
+import dev.starling.core.value.OverlayLimits;
+import dev.starling.core.value.Owner;
+import dev.starling.swarm.internal.host.Verdict;
+import dev.starling.swarm.internal.lock.Session;
+import dev.starling.swarm.Lease;
+import java.util.ArrayList;
+import java.util.Map;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.SharedKind;
@@ -26,7 +33,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A map, set or counter with keys as text and values that are not converted. */
+/**
+ * A map, set or counter with keys as text and values that are not converted.
+ *
+ * @param session null unless the entries that it writes end with a lease
+ */
 record NamedCollection(
     SharedKind kind,
     String name,
@@ -34,7 +45,8 @@ record NamedCollection(
     SharedIndex index,
     EventHub events,
     Locks locks,
-    OverlayWrites writes) {
+    OverlayWrites writes,
+    @Nullable Session session) {
 
   static String describe(SharedKind kind, String name) {
     return switch (kind) {
@@ -50,11 +62,36 @@ record NamedCollection(
 
   NamedCollection withAck(Ack ack, Duration timeout) {
     return new NamedCollection(
-        kind, name, loop, index, events, locks, writes.withAck(ack, timeout));
+        kind, name, loop, index, events, locks, writes.withAck(ack, timeout), session);
   }
 
   NamedCollection guardedBy(Object lease) {
-    return new NamedCollection(kind, name, loop, index, events, locks, writes.guardedBy(lease));
+    return new NamedCollection(kind, name, loop, index, events, locks, writes.guardedBy(lease), session);
+  }
+
+  NamedCollection ownedBy(Lease lease) {
+    return new NamedCollection(
+        kind, name, loop, index, events, locks, writes, new Session(lease, locks));
+  }
+
+  /**
+   * Returns the entry that an atomic call makes. Without a session, it keeps its owner.
+   *
+   * @param ttlMillis 0 for a permanent entry; {@link Verdict#USUAL_TTL} for {@code putTtlMillis} if
+   *     that is not 0, or else for the time of the old entry
+   * @throws dev.starling.core.api.OverlayException if it is too large
+   */
+  Value.Dictionary toStored(@Nullable SharedEntry old, Value value, long ttlMillis, long putTtlMillis) {
+    long usual = putTtlMillis > 0 || old == null ? putTtlMillis : old.ttlMillis();
+    Owner kept = old == null ? null : old.owner();
+    Value.Dictionary stored =
+        new SharedEntry(
+                value,
+                ttlMillis == Verdict.USUAL_TTL ? usual : ttlMillis,
+                session == null ? kept : session.owner())
+            .toStored();
+    OverlayLimits.DEFAULT.checkValue(stored);
+    return stored;
   }
 
   /** Refuses a view whose methods could not tell the outcome that its writes wait for. */
@@ -66,6 +103,7 @@ record NamedCollection(
   }
 
   @Nullable Value get(String key) {
+    Deciding.checkOutsideTransaction(index);
     return index.get(kind, name, key);
   }
 
@@ -74,16 +112,52 @@ record NamedCollection(
   }
 
   int size() {
+    Deciding.checkOutsideTransaction(index);
     return index.size(kind, name);
   }
 
   NameMap<Boolean> keys() {
+    Deciding.checkOutsideTransaction(index);
     return index.keys(kind, name);
   }
 
   <T> Page<T> page(PageQuery query, Function<String, @Nullable T> item) {
+    Deciding.checkOutsideTransaction(index);
     return Pages.of(
         index.keys(kind, name, query.prefix()), query, (key, present) -> item.apply(key));
+  }
+
+  /** Returns a page of entries as they were at one instant. */
+  Page<Map.Entry<String, Value>> entries(PageQuery query) {
+    return index.atOneInstant(() -> page(query, this::entry));
+  }
+
+  private Map.@Nullable Entry<String, Value> entry(String key) {
+    Value value = index.getListed(kind, name, key);
+    return value == null ? null : Map.entry(key, value);
+  }
+
+  /** The same for all keys with a prefix. More than a page of them may be of several instants. */
+  List<Map.Entry<String, Value>> entries(String prefix) {
+    Deciding.checkOutsideTransaction(index);
+    List<Map.Entry<String, Value>> few = index.atOneInstant(() -> entries(prefix, PageQuery.MAX_LIMIT + 1));
+    return few.size() <= PageQuery.MAX_LIMIT ? few : entries(prefix, Integer.MAX_VALUE);
+  }
+
+  private List<Map.Entry<String, Value>> entries(String prefix, int most) {
+    List<Map.Entry<String, Value>> entries = new ArrayList<>();
+    var keys = index.keys(kind, name, prefix).from(prefix);
+    while (keys.hasNext() && entries.size() < most) {
+      String key = keys.next().getKey();
+      if (!key.startsWith(prefix)) {
+        break;
+      }
+      Map.Entry<String, Value> entry = entry(key);
+      if (entry != null) {
+        entries.add(entry);
+      }
+    }
+    return entries;
   }
 
   CompletionStage<Void> put(String key, SharedEntry entry) {

@@ -124,6 +124,10 @@ final class OverlayWrites {
     return new OverlayWrites(loop, index, calls, refusals, target, ack, timeout, other);
   }
 
+  String target() {
+    return target;
+  }
+
   Guards guards() {
     return guards;
   }
@@ -162,7 +166,16 @@ final class OverlayWrites {
    */
   <T> CompletionStage<T> write(long bytes, List<Draft> drafts, Action<T> action) {
     refusals.checkThread();
-    return new AnyWrite<>(bytes, drafts, action).submit();
+    AnyWrite<T> write = new AnyWrite<>(bytes, drafts, action);
+    Deciding.checkPlainWrite(index, write);
+    return write.submit();
+  }
+
+  /** The same for a counter, which the function of an update may change. */
+  <T> CompletionStage<T> count(Draft draft, Action<T> action) {
+    refusals.checkThread();
+    Deciding.checkOutsideTransaction(index);
+    return new AnyWrite<>(0, List.of(draft), action).submit();
   }
 
   /** Same as {@link #write(long, Action)} for an action that only looks at the staged writes. */
@@ -178,7 +191,9 @@ final class OverlayWrites {
   /** Same as {@link #write} for one value. The write may become part of a group. */
   CompletionStage<Void> put(OverlayKey key, Value.Dictionary value, List<Draft> drafts) {
     refusals.checkThread();
-    return new Put(key, value, drafts).submit();
+    Put put = new Put(key, value, drafts);
+    Deciding.checkPlainWrite(index, put);
+    return put.submit();
   }
 
   /** Same as {@link #write} for the removal of one key. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class RemoteUpdate extends KeyCall {
   private final long ttlMillis;
   private final CompletableFuture<Optional<Value>> granted = new CompletableFuture<>();
-  private final Deciding scope = new Deciding(this);
+  private final Deciding scope = new Deciding(this, CallKind.UPDATE);
   private Value.@Nullable Dictionary read;
 
   /**
@@ -39,16 +39,18 @@ public final class RemoteUpdate extends KeyCall {
 
   static RemoteUpdate begin(NamedCollection data, String key, Options options) {
     long waitNanos = Locks.waitNanos(options.turnWait());
+    SharedKey place = new SharedKey(data.kind(), data.name(), key);
+    Deciding.checkCall(data.index(), place, CallKind.UPDATE);
     RemoteUpdate update =
         new RemoteUpdate(
             data.withAck(options.ack(), options.ackTimeout()),
-            new SharedKey(data.kind(), data.name(), key),
+            place,
             Objects.requireNonNullElse(options.ttlMillis(), Verdict.USUAL_TTL));
     var unused =
         update.ended.exceptionally(
             why -> update.granted.completeExceptionally(update.explain(why)));
     var _ = update.ownCopy();
-    if (update.admit(0) != null) {
+    if (update.admit(update.place, 0) != null) {
       update.request(waitNanos, false);
     }
     return update;
@@ -77,7 +79,7 @@ public final class RemoteUpdate extends KeyCall {
    * @throws OverlayException if the value is too large. The update is still open then
    */
   public CompletionStage<Boolean> finish(@Nullable Value value) {
-    commit(read, value == null ? null : scope.toStored(SharedEntry.of(read), value, ttlMillis));
+    commit(read, value == null ? null : data.toStored(SharedEntry.of(read), value, ttlMillis, scope.putTtlMillis()));
     return ended.exceptionally(why -> {
       throw explain(why);
     });

@@ -1,5 +1,14 @@
 package dev.starling.swarm.internal.state;
 
+import dev.starling.core.atomic.client.AtomicCall.Mode;
+import dev.starling.swarm.Transaction;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.Objects;
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
@@ -34,6 +43,9 @@ public final class SharedData {
   private final Locks locks;
   private final OverlayWrites writes;
 
+  /** For the calls that belong to no single map. */
+  private final NamedCollection node;
+
   /**
    * Creates a view of the core that {@code loop} runs.
    *
@@ -45,6 +57,9 @@ public final class SharedData {
     this.events = events;
     this.locks = locks;
     this.writes = new OverlayWrites(loop, calls, locks, "a collection");
+    this.node =
+        new NamedCollection(
+            SharedKind.MAP, "", loop, index, events, locks, writes.to("the shared maps"), null);
   }
 
   @SuppressWarnings("unchecked") // V is Value.
@@ -78,7 +93,38 @@ public final class SharedData {
     OverlayWrites own = writes.to(NamedCollection.describe(kind, name));
     // Additions to a counter hide nothing.
     return new NamedCollection(
-        kind, name, loop, index, events, locks, kind == SharedKind.COUNTER ? own.unguarded() : own);
+        kind, name, loop, index, events, locks, kind == SharedKind.COUNTER ? own.unguarded() : own, null);
+  }
+
+  /** Implements {@link dev.starling.swarm.Swarm#transact}. */
+  public <R extends @Nullable Object> R transact(Duration wait, Function<Transaction, R> function) {
+    return ResultCall.beginOn(new WaitingThread(), wait, transaction(function)).await();
+  }
+
+  public <R extends @Nullable Object> CompletionStage<R> transactAsync(
+      Duration wait, Function<Transaction, R> function) {
+    return ResultCall.begin(node, wait, Mode.USUAL, transaction(function), UnaryOperator.identity());
+  }
+
+  private <R extends @Nullable Object> BiFunction<Executor, Mode, ResultCall<R>> transaction(
+      Function<Transaction, R> function) {
+    Objects.requireNonNull(function, "function");
+    Deciding.checkCall(index, KeyCall.NO_PLACE, CallKind.TRANSACTION);
+    return (executor, mode) -> new TransactionCall<>(node, executor, mode, function);
+  }
+
+  /** Implements {@link dev.starling.swarm.Swarm#sync}. */
+  public void sync(Duration wait) {
+    ResultCall.beginOn(new WaitingThread(), wait, syncCall()).await();
+  }
+
+  public CompletionStage<Void> syncAsync(Duration wait) {
+    return ResultCall.<@Nullable Void>begin(node, wait, Mode.USUAL, syncCall(), UnaryOperator.identity());
+  }
+
+  private BiFunction<Executor, Mode, ResultCall<@Nullable Void>> syncCall() {
+    Deciding.checkOutsideTransaction(index);
+    return (executor, mode) -> new SyncCall(node, executor, mode);
   }
 
   /** Asks for the turn of a key, for a function that runs in another process. */

@@ -42,7 +42,7 @@ final class AtomicCodec {
                       in.integer("term"),
                       in.integer("session"),
                       in.integer("oldest"),
-                      steps(in),
+steps(in, in.list("steps"), listOrNone(in, "leases"), listOrNone(in, "parts")),
                       vector(in, "needs"),
                       in.get("has") == null ? null : vector(in, "has"))),
           MessageType.of(
@@ -81,23 +81,38 @@ final class AtomicCodec {
       putVector(out, "needs", message.needs());
     }
     out.put("oldest", message.oldest());
+    if (message.steps().stream().anyMatch(step -> !step.parts().isEmpty())) {
+      TermBuffer terms = out.field("parts");
+      terms.list(message.steps(), step -> putSteps(terms, step.parts()));
+    }
     out.put("session", message.session());
-    TermBuffer terms = out.field("steps");
+    putSteps(out.field("steps"), message.steps());
+    out.put("term", message.term());
+  }
+
+  private static void putSteps(TermBuffer terms, List<Step> steps) {
     terms.list(
-        message.steps(),
+        steps,
         step -> {
           terms.tuple(7).integer(ASKS.indexOf(step.ask())).integer(step.id()).text(step.key().id());
           terms.integer(step.turn()).integer(step.index());
           putValue(terms, step.read());
           putValue(terms, step.value());
         });
-    out.put("term", message.term());
   }
 
-  private static List<Step> steps(FieldReader in) throws FieldException {
+  private static List<Term> listOrNone(FieldReader in, String field) throws FieldException {
+    return in.get(field) == null ? List.of() : in.list(field);
+  }
+
+  /** The leases and the parts of a step stand at its index in their lists. */
+  private static List<Step> steps(
+      FieldReader in, List<Term> elements, List<Term> leases, List<Term> parts)
+      throws FieldException {
     List<Step> steps = new ArrayList<>();
-    List<Term> leases = in.get("leases") == null ? List.of() : in.list("leases");
-    for (Term element : in.list("steps")) {
+    for (Term element : elements) {
+      int at = steps.size();
+      List<Term> ownParts = at < parts.size() ? FieldReader.list("parts", parts.get(at)) : List.of();
       TupleTerm step = FieldReader.tuple("steps", element, 7);
       steps.add(
           new Step(
@@ -108,7 +123,8 @@ final class AtomicCodec {
               FieldReader.integer("index", step.get(4)),
               value(in, step.get(5)),
               value(in, step.get(6)),
-              steps.size() < leases.size() ? leases(leases.get(steps.size())) : List.of()));
+              at < leases.size() ? leases(leases.get(at)) : List.of(),
+ ownParts.isEmpty() ? List.of() : steps(in, ownParts, List.of(), List.of())));
     }
     return steps;
   }
@@ -210,7 +226,7 @@ final class AtomicCodec {
 
   private static VersionVector vector(FieldReader in, String field) throws FieldException {
     Map<Replica, Long> counters = new HashMap<>();
-    for (Term element : in.get(field) == null ? List.<Term>of() : in.list(field)) {
+    for (Term element : listOrNone(in, field)) {
       TupleTerm entry = FieldReader.tuple(field, element, 3);
       counters.put(OverlayCodec.readReplica(entry, in), FieldReader.integer(field, entry.get(2)));
     }

@@ -68,7 +68,7 @@ class CollectionWatchTest {
   void onlyKeysThatExistOrWereDeliveredWait() throws InterruptedException {
     put("delivered", 0);
     CollectionWatch watch =
-        CollectionWatch.begin(data, (key, value) -> changes.add(key + "=" + value));
+        CollectionWatch.begin(data, "", (key, value) -> changes.add(key + "=" + value));
     Runnable load = runs.take();
     assertEquals(
         List.of(), changes, "the event loop and the caller leave the listing to the listener");
@@ -99,7 +99,7 @@ class CollectionWatchTest {
     put("stays", 0);
     CollectionWatch watch =
         CollectionWatch.begin(
-            data,
+            data, "",
             (key, value) -> {
               changes.add(key);
               if (value == null && away.get()) {
@@ -136,7 +136,7 @@ class CollectionWatchTest {
     put("k", 0);
     var unused =
         CollectionWatch.begin(
-            data,
+            data, "",
             (key, value) -> {
               changes.add(key + "=" + value);
               remove(key);
