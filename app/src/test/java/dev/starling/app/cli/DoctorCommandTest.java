@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Runs the doctor against a real node that has one difference. The tests wait for discovery, all at
  * the same time.
  */
-@Execution(ExecutionMode.CONCURRENT)
+// Its tests mostly wait, so they overlap. The class must not, since other ones read the log.
 @Tag("full")
 class DoctorCommandTest {
   private static String gossipPort;
@@ -66,6 +66,7 @@ class DoctorCommandTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   @Tag("long")
   void aLeafNeedsNoConnectionToTheDoctor() throws Exception {
     int port = Ports.free();
@@ -81,6 +82,7 @@ class DoctorCommandTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void nothingIsWrongWithTheSettingsOfANodeThatRuns() throws IOException {
     String ownGossipPort = Integer.toString(Ports.free());
     Run run;
@@ -102,6 +104,7 @@ class DoctorCommandTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void starlingNodesMayMixLongAndShortNames() {
     String ownGossipPort = Integer.toString(Ports.free());
     try (Swarm ignored = start("e@localhost", ownGossipPort)) {
@@ -112,6 +115,7 @@ class DoctorCommandTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aConnectedNodeNeedsNoDns() throws IOException {
     String ownGossipPort = Integer.toString(Ports.free());
     try (Swarm ignored = start("d@nowhere.invalid", ownGossipPort)) {
@@ -123,6 +127,7 @@ class DoctorCommandTest {
   }
 
   @ParameterizedTest
+  @Execution(ExecutionMode.CONCURRENT)
   @CsvSource({
     "b@127.0.0.1 --cookie wrong, connection, give both nodes the same cookie",
     "x@127.0.0.1 --cookie right, connection, does not know x@127.0.0.1; start the node",
@@ -143,12 +148,14 @@ class DoctorCommandTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void listsWhatDiscoveryFinds() {
     Run run = doctor(gossipPort, "--cookie", "right");
     assertTrue(run.out().contains("ok     found       b@127.0.0.1\n"), run.out());
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void acceptsTheCommandLineOfANode() {
     String ofNode = "--voters 3 --lease=1s --cookie right --http 127.0.0.1:1 --data-dir /nowhere";
     Run run = doctor(gossipPort, ofNode.split(" ", -1));
@@ -158,6 +165,7 @@ class DoctorCommandTest {
   }
 
   @ParameterizedTest
+  @Execution(ExecutionMode.CONCURRENT)
   @CsvSource(
       delimiter = '|',
       value = {
@@ -198,6 +206,7 @@ class DoctorCommandTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void waitsForATailscaleThatAnswersLate(@TempDir Path directory) throws IOException {
     FakeCommand tailscale = new FakeCommand(directory);
     tailscale.answers(StatusJson.running().toString().replace("\"TUN\": true", "\"TUN\": false"));
@@ -215,6 +224,7 @@ class DoctorCommandTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aSlowHandshakeIsNoFaultOfDiscovery() throws IOException {
     try (ServerSocket silent =
         new ServerSocket(0, 5, InetAddress.getByAddress(new byte[] {127, 0, 0, 2}))) {
@@ -227,6 +237,7 @@ class DoctorCommandTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aNodeThatRefusesUnlistedNamesStillAnswersTheTestOfThePath() throws IOException {
     String name = "guarded@127.0.0.1";
     Rights rights = Rights.parse("guarded@* all\nunlisted refuse");

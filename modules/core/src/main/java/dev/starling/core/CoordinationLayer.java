@@ -122,7 +122,11 @@ final class CoordinationLayer {
             topology::mandate,
             locks::quorum,
             new AtomicManager.Locks(
-                locks::floor, locks::isPassingCommand, locks::knowsLeases, locks::lasts, locks::leftMillis),
+                locks::floor,
+                locks::isPassingCommand,
+                locks::knowsLeases,
+                locks::lasts,
+                locks::leftMillis),
             data.overlay,
             network.peers,
             config.health().forgetAfter(),

@@ -1,7 +1,5 @@
 package dev.starling.swarm;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Problem;
@@ -22,6 +20,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node of a swarm, running in this process. The node and the objects that its methods return are

@@ -1,6 +1,5 @@
 package dev.starling.testkit;
 
-import dev.starling.swarm.internal.state.Deciding;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.comms.CommsManager;
@@ -23,6 +22,7 @@ import dev.starling.swarm.internal.messaging.InboxClient;
 import dev.starling.swarm.internal.messaging.InboxProblems;
 import dev.starling.swarm.internal.messaging.MessageInbox;
 import dev.starling.swarm.internal.outbox.OutboxView;
+import dev.starling.swarm.internal.state.Deciding;
 import dev.starling.swarm.internal.topic.TopicHub;
 import dev.starling.swarm.internal.topic.Topics;
 import dev.starling.testkit.world.CoreInput;

@@ -1,8 +1,5 @@
 package dev.starling.testkit;
 
-import dev.starling.swarm.Transaction;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Problem;
@@ -33,6 +30,7 @@ import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.Topic;
 import dev.starling.swarm.Topology;
+import dev.starling.swarm.Transaction;
 import dev.starling.swarm.internal.StartWatch;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.label.MonitorView;
@@ -54,6 +52,8 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node of a {@link VirtualSwarm}, for code that takes a {@link Swarm}.

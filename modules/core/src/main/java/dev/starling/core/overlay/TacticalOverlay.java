@@ -1,6 +1,5 @@
 package dev.starling.core.overlay;
 
-import java.util.function.Consumer;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
@@ -51,6 +50,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 

@@ -67,7 +67,8 @@ public record SharedEntry(Value value, long ttlMillis, @Nullable Owner owner) {
     if (owner != null) {
       return ttlMillis > 0
           ? Value.map(
-              List.of(VALUE, TTL, Owner.FIELD), List.of(value, Value.of(ttlMillis), owner.toStored()))
+              List.of(VALUE, TTL, Owner.FIELD),
+              List.of(value, Value.of(ttlMillis), owner.toStored()))
           : Value.map(List.of(VALUE, Owner.FIELD), List.of(value, owner.toStored()));
     }
     return ttlMillis > 0

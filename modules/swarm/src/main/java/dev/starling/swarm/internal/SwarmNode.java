@@ -1,7 +1,5 @@
 package dev.starling.swarm.internal;
 
-import dev.starling.swarm.Transaction;
-import java.util.function.Function;
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.NodeHealth;
@@ -49,6 +47,7 @@ import dev.starling.swarm.Swarm;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.Topic;
 import dev.starling.swarm.Topology;
+import dev.starling.swarm.Transaction;
 import dev.starling.swarm.discovery.DiscoveryStrategy;
 import dev.starling.swarm.internal.beam.BeamErrors;
 import dev.starling.swarm.internal.beam.BeamView;
@@ -94,6 +93,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,5 @@
 package dev.starling.testkit.support;
 
-import dev.starling.swarm.Transaction;
-import java.util.function.Function;
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.HeldLock;
 import dev.starling.core.api.Link;
@@ -41,6 +39,7 @@ import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.TagUpdate;
 import dev.starling.swarm.TaggedMember;
 import dev.starling.swarm.Topic;
+import dev.starling.swarm.Transaction;
 import dev.starling.swarm.internal.host.WatchedSending;
 import dev.starling.testkit.VirtualSwarm;
 import java.time.Duration;
@@ -60,6 +59,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests that JVM nodes and nodes with a Raxol overlay end with the same shared data. */
-@Execution(ExecutionMode.CONCURRENT) // Each test mostly waits for the next search for overlays.
+// Its tests mostly wait, so they overlap. The class must not, since other ones read the log.
 @Tag("full")
 class RaxolPeerBeamTest {
   private static final String COOKIE = "raxol-peer-test";
@@ -102,6 +102,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void changesOfBothSidesReachAllNodes() {
     a.overlay().updateEntity("truck", speed(1)).toCompletableFuture().join();
     cast(x, "{:update_entity, :unit, %{speed: 2}}");
@@ -125,6 +126,7 @@ class RaxolPeerBeamTest {
 
   /** The stamps of two Raxol nodes cannot be compared: each clock starts with its node. */
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void theLastWriteWinsWhicheverNodeWasStartedFirst() {
     a.overlay().updateEntity("truck", speed(1)).toCompletableFuture().join();
     awaitView("{%{\"truck\" => %{\"speed\" => 1}}, [], %{}}");
@@ -142,6 +144,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void waypointsAreAddedReplacedAndRemovedFromBothSides() {
     cast(x, "{:add_waypoint, %{id: \"wp1\", label: \"Alpha\"}}");
     awaitView("{%{}, [%{id: \"wp1\", label: \"Alpha\"}], %{}}");
@@ -164,6 +167,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aRestartedOverlayIsFilledAgainAndSendsItsChanges() {
     a.overlay().updateEntity("truck", speed(1)).toCompletableFuture().join();
     cast(x, "{:add_waypoint, %{id: \"wp1\"}}");
@@ -179,6 +183,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aRemovedEntityIsMarkedOnRaxolNodesAndDoesNotReturn() {
     a.overlay().updateEntity("truck", speed(1)).toCompletableFuture().join();
     awaitView("{%{\"truck\" => %{\"speed\" => 1}}, [], %{}}");
@@ -202,6 +207,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void changesOfTheJvmNodeRemainWhenItFindsTheOverlaysAgain() {
     a.overlay().updateEntity("truck", speed(1)).toCompletableFuture().join();
     awaitView("{%{\"truck\" => %{\"speed\" => 1}}, [], %{}}");
@@ -226,6 +232,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aChangeThatIsUndoneAtOnceStaysUndone() {
     cast(x, "{:update_entity, :unit, %{speed: 1}}");
     cast(x, "{:add_waypoint, %{id: \"wp\"}}");
@@ -253,6 +260,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aWriteRightAfterTheStateWasReadIsShared() throws Exception {
     try (Elixir z = raxolWithOutdatedAnswer(FIRST_SPEED, SECOND_SPEED)) {
       z.eval("send(Raxol.Swarm.TacticalOverlay, :answer)");
@@ -262,6 +270,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   @Tag("long")
   void waypointChangesRightAfterTheStateWasReadAreShared() throws Exception {
     try (Elixir z =
@@ -279,6 +288,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   @Tag("long")
   void aRestartRightAfterTheStateWasReadRemovesNoWaypoints() throws Exception {
     try (Elixir z = raxolWithOutdatedAnswer("{:add_waypoint, %{id: :kept}}", "")) {
@@ -298,6 +308,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void aRestartedOverlayDoesNotGetAWaypointThatWasRemovedMeanwhile() {
     cast(x, "{:add_waypoint, %{id: :old}}");
     awaitView("{%{}, [%{id: :old}], %{}}");
@@ -311,6 +322,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   @Tag("long")
   void anEntityThatWasRemovedDuringADisconnectIsMarkedAfterwards() {
     a.overlay().updateEntity("truck", speed(1)).toCompletableFuture().join();
@@ -322,6 +334,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void entriesThatCannotBeSharedSurviveAReconnect() {
     cast(x, "{:add_waypoint, %{id: :camp, owner: self()}}");
     cast(x, "{:update_entity, :unit, %{owner: self()}}");
@@ -339,6 +352,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void anEntryHasOneIdWhoeverWritesFirstAndItsFieldsHaveRaxolsTypes() {
     Value.Dictionary flat =
         Value.map(Map.of("position", Value.list(Value.of(45.0), Value.of(7.5))));
@@ -383,6 +397,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void changesOfBothSidesSurviveTheTimeWithoutASharingNode() {
     for (String id : List.of("raxol", "java")) {
       b.overlay().updateEntity(id, speed(1));
@@ -461,6 +476,7 @@ class RaxolPeerBeamTest {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   @Tag("long")
   void anOutdatedStateDoesNotReplaceWhatAnotherNodeHasSharedSince() throws Exception {
     List<Value> speeds = new CopyOnWriteArrayList<>();

@@ -498,12 +498,7 @@ class RaxolSharerBeamTest {
         List.of(
             "cannot read some entries of the Raxol overlay of partly@127.0.0.1",
             "cannot read the state of the Raxol overlay of newer@127.0.0.1"),
-        warnings.stream()
-            // The nodes of other test classes in this JVM have the same logger.
-            .filter(text -> text.matches("(?s).*\\b(hq|newer|partly|plain)" + HOST + ".*"))
-            .map(text -> text.split(",", 2)[0])
-            .sorted()
-            .toList());
+        warnings.stream().map(text -> text.split(",", 2)[0]).sorted().toList());
   }
 
   private List<String> recordWarnings() {

@@ -1,8 +1,8 @@
 package dev.starling.core.atomic.client;
 
-import java.util.List;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.AtomicMessage;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +31,8 @@ public record Decision(
 
   /** Estimates the memory of all values. */
   public long heapBytes() {
-    return AtomicMessage.bytesOf(read) + AtomicMessage.bytesOf(value) + AtomicMessage.bytesOf(parts);
+    return AtomicMessage.bytesOf(read)
+        + AtomicMessage.bytesOf(value)
+        + AtomicMessage.bytesOf(parts);
   }
 }

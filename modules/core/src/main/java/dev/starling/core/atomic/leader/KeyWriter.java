@@ -1,7 +1,5 @@
 package dev.starling.core.atomic.leader;
 
-import org.jspecify.annotations.Nullable;
-import java.util.LinkedHashMap;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
@@ -15,12 +13,13 @@ import dev.starling.core.overlay.store.LeaderWriters;
 import dev.starling.core.port.Now;
 import dev.starling.crdt.Dot;
 import dev.starling.crdt.VersionVector;
-import dev.starling.crdt.Write;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** Decides the writes of an open ballot, and answers them when their batch is confirmed. */
 final class KeyWriter {
@@ -31,7 +30,9 @@ final class KeyWriter {
    */
   private record Accepted(Caller caller, Step step, boolean changes) {}
 
-  /** So many batches with removals of orphans wait at most, and so hold up the calls behind them. */
+  /**
+   * So many batches with removals of orphans wait at most, and so hold up the calls behind them.
+   */
   private static final int MAX_SWEEPS = 8;
 
   /** The most keys of orphans that one input looks at. */
@@ -118,7 +119,8 @@ final class KeyWriter {
       Value.Dictionary value = each.value();
       if (value != null) {
         // A write that has kept the owner of its entry counts just before the end of that lease.
-        boolean removes = value.equals(AtomicMessage.REMOVAL) || parts.leased().isOrphan(now, value);
+        boolean removes =
+            value.equals(AtomicMessage.REMOVAL) || parts.leased().isOrphan(now, value);
         values.put(each.key(), removes ? null : value);
       } else if (unapplied.isStale(now, each.key())) {
         // Its life is over here. The next leader reads other clocks, and must not find it alive.

@@ -1,15 +1,15 @@
 package dev.starling.core.atomic.leader;
 
-import java.util.function.ToLongBiFunction;
 import dev.starling.core.api.Value;
-import dev.starling.core.value.Owner;
 import dev.starling.core.message.LeaseId;
 import dev.starling.core.port.Now;
+import dev.starling.core.value.Owner;
 import dev.starling.crdt.VersionVector;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +34,8 @@ public final class LeasedWrites {
 
   private VersionVector applied = VersionVector.EMPTY;
 
-  public LeasedWrites(BooleanSupplier isTableKnown, Table table, ToLongBiFunction<Now, Owner> leftMillis) {
+  public LeasedWrites(
+      BooleanSupplier isTableKnown, Table table, ToLongBiFunction<Now, Owner> leftMillis) {
     this.isTableKnown = isTableKnown;
     this.table = table;
     this.leftMillis = leftMillis;

@@ -2,11 +2,10 @@ package dev.starling.core.atomic.leader;
 
 import static dev.starling.core.overlay.store.StoredFields.require;
 
-import dev.starling.core.mapping.Texts;
-import java.util.Objects;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.OverlayKind;
 import dev.starling.core.api.Value;
+import dev.starling.core.mapping.Texts;
 import dev.starling.core.message.FeedMessage.Item;
 import dev.starling.core.message.MessageCheck;
 import dev.starling.core.overlay.store.AtomicEntries;
@@ -23,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,7 +120,11 @@ record Proposal(
       Value.Dictionary value = change.value();
       if (value != null && change.isLarge()) {
         int slot = slots.get(items.size() + 1);
-        items.add(item(slot, new Value.Dictionary(Map.of(VALUE, Objects.requireNonNull(value.entries().get(VALUE))))));
+        items.add(
+            item(
+                slot,
+                new Value.Dictionary(
+                    Map.of(VALUE, Objects.requireNonNull(value.entries().get(VALUE))))));
         row.addAll(List.of(restOf(value), Value.of(slot)));
       } else if (value != null) {
         row.add(value);

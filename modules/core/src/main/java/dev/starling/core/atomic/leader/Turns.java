@@ -1,6 +1,5 @@
 package dev.starling.core.atomic.leader;
 
-import dev.starling.core.value.Owner;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.AtomicMessage;
@@ -9,6 +8,7 @@ import dev.starling.core.message.AtomicMessage.Result;
 import dev.starling.core.message.AtomicMessage.Step;
 import dev.starling.core.port.Now;
 import dev.starling.core.time.Alarm;
+import dev.starling.core.value.Owner;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.crdt.Write;
 import java.util.ArrayDeque;

@@ -1,6 +1,5 @@
 package dev.starling.core.atomic.leader;
 
-import java.util.Set;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The changes that a ballot has decided and not applied. It decides on the store plus these. */
@@ -106,7 +106,9 @@ final class Unapplied {
     return dot.replica().equals(writer);
   }
 
-  /** Returns the write that a key has after all changes; null if it is absent or its life is over. */
+  /**
+   * Returns the write that a key has after all changes; null if it is absent or its life is over.
+   */
   @Nullable Write<OverlayKey, Value.Dictionary> present(Now now, OverlayKey key) {
     Change change = fresh.get(key);
     if (change != null) {

@@ -1,12 +1,12 @@
 package dev.starling.core.atomic.upgrade;
 
-import dev.starling.core.message.AtomicMessage;
 import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.Value;
 import dev.starling.core.atomic.leader.Batches;
 import dev.starling.core.atomic.leader.Caller;
 import dev.starling.core.atomic.leader.Engine;
+import dev.starling.core.message.AtomicMessage;
 import dev.starling.core.message.AtomicMessage.Ask;
 import dev.starling.core.message.AtomicMessage.Step;
 import dev.starling.core.message.FeedMessage.Item;
@@ -102,7 +102,8 @@ final class TermEngine implements Engine {
   public void decide(Now now, Caller caller, Step write) {
     if (write.needsBallot()) {
       parts.turns().spoil(write.key());
-      var why = new OverlayException(OverlayException.Reason.NOT_ALLOWED, AtomicMessage.DURING_UPGRADE);
+      var why =
+          new OverlayException(OverlayException.Reason.NOT_ALLOWED, AtomicMessage.DURING_UPGRADE);
       parts.replies().turnAway(caller, write, AtomicMessage.Reply.refusing(write, why));
     } else {
       writer.decide(now, own, time(now), caller, write);

@@ -2,7 +2,6 @@ package dev.starling.core.lock.server;
 
 import static dev.starling.core.lock.table.LockTable.NANOS_PER_MILLI;
 
-import java.util.HashMap;
 import dev.starling.core.api.Token;
 import dev.starling.core.lock.data.JobStamps;
 import dev.starling.core.lock.data.LeaseStamps;
@@ -24,6 +23,7 @@ import dev.starling.core.port.Now;
 import dev.starling.core.time.Alarm;
 import dev.starling.crdt.VersionVector;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;

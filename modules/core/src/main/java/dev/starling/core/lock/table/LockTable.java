@@ -1,6 +1,5 @@
 package dev.starling.core.lock.table;
 
-import java.util.function.Consumer;
 import dev.starling.core.message.LeaseId;
 import dev.starling.core.message.LockChanges;
 import dev.starling.core.message.LockEntry;
@@ -17,6 +16,7 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param value the next value; null unless the call writes one
  * @param ttlMillis the life of that value; {@link #USUAL_TTL} for the one that an update gives
  */
-public record Verdict<V, R extends @Nullable Object>(@Nullable V value, boolean removes, long ttlMillis, R result) {
+public record Verdict<V, R extends @Nullable Object>(
+    @Nullable V value, boolean removes, long ttlMillis, R result) {
   public static final long USUAL_TTL = -1;
 
   /** Leaves the entry and its deadline as they are. */
@@ -22,7 +23,8 @@ public record Verdict<V, R extends @Nullable Object>(@Nullable V value, boolean 
   }
 
   /** Writes a value that lives for so many milliseconds; with 0, for ever. */
-  public static <V, R extends @Nullable Object> Verdict<V, R> put(V value, long ttlMillis, R result) {
+  public static <V, R extends @Nullable Object> Verdict<V, R> put(
+      V value, long ttlMillis, R result) {
     return new Verdict<>(Objects.requireNonNull(value, "value"), false, ttlMillis, result);
   }
 

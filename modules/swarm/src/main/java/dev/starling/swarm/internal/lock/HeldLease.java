@@ -1,11 +1,11 @@
 package dev.starling.swarm.internal.lock;
 
-import dev.starling.core.message.LeaseId;
 import dev.starling.core.api.Token;
 import dev.starling.core.lock.client.Claim;
 import dev.starling.core.lock.client.Deadline;
 import dev.starling.core.lock.client.LockClient;
 import dev.starling.core.lock.client.LockTerms;
+import dev.starling.core.message.LeaseId;
 import dev.starling.core.overlay.store.WriteGuard;
 import dev.starling.core.port.Now;
 import dev.starling.erldist.callback.OffloadedFuture;

@@ -1,17 +1,17 @@
 package dev.starling.swarm.internal.loop;
 
-import java.util.TreeMap;
-import java.util.NavigableMap;
-import java.util.LinkedHashSet;
-import java.util.LinkedHashMap;
-import java.util.ArrayList;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.internal.loop.SharedIndex.Draft;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** The followers of a {@link SharedIndex}, whose monitor guards all but {@link #afterInput}. */
 final class Followers {
@@ -39,7 +39,8 @@ final class Followers {
   void remove(Follower follower) {
     if (has(follower)) {
       String prefix = follower.prefix();
-      byPrefix.computeIfPresent(prefix, (_, all) -> all.remove(follower) && all.isEmpty() ? null : all);
+      byPrefix.computeIfPresent(
+          prefix, (_, all) -> all.remove(follower) && all.isEmpty() ? null : all);
       lengths.computeIfPresent(prefix.length(), (_, count) -> count == 1 ? null : count - 1);
     }
     awaited.remove(follower);

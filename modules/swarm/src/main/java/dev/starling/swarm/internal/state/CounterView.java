@@ -34,7 +34,8 @@ final class CounterView implements SharedCounter {
   @Override
   public CompletionStage<Void> add(long amount) {
     return data.writes()
-        .count(data.index().counterDraft(name(), amount),
+        .count(
+            data.index().counterDraft(name(), amount),
             (overlay, now, outcome) -> {
               overlay.count(now, name(), amount, outcome);
               return null;
@@ -44,7 +45,8 @@ final class CounterView implements SharedCounter {
   @Override
   public CompletionStage<Boolean> remove() {
     return data.writes()
-        .count(data.index().counterDraft(name(), null),
+        .count(
+            data.index().counterDraft(name(), null),
             (overlay, now, outcome) -> overlay.removeCounter(now, name(), outcome));
   }
 

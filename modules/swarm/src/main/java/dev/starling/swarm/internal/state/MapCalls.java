@@ -1,9 +1,8 @@
 package dev.starling.swarm.internal.state;
 
-import java.util.function.BiFunction;
-import dev.starling.core.value.SharedEntry;
 import dev.starling.core.api.Value;
 import dev.starling.core.atomic.client.AtomicCall.Mode;
+import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.AsyncMap;
 import dev.starling.swarm.internal.host.AtomicMap;
@@ -18,6 +17,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -135,8 +135,7 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
   }
 
   private <R> StoredRule<R> stored(SharedKey place, Rule<V, R> rule) {
-    return new StoredRule<>(
-        rule.kind(), rule.argumentBytes(), old -> apply(place, rule, old));
+    return new StoredRule<>(rule.kind(), rule.argumentBytes(), old -> apply(place, rule, old));
   }
 
   /** Returns whether the settings of the swarm allow atomic calls, as far as this node knows. */
@@ -166,7 +165,8 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
   /** The same without blocking, and in the order of the calls of {@link AsyncMap}. */
   CompletionStage<Void> putAsync(K key, V value) {
     // As a plain put does, it throws at once for a value that cannot be converted.
-    var _ = values.encodeForPut(SharedKey.textOf(key), null, Objects.requireNonNull(value, "value"));
+    var _ =
+        values.encodeForPut(SharedKey.textOf(key), null, Objects.requireNonNull(value, "value"));
     return this.<@Nullable Void>exchangeAsync(place(key), value, _ -> null);
   }
 
@@ -232,7 +232,8 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
         (thread, key) -> beginExchange(thread, new SharedKey(data.kind(), data.name(), key), null));
   }
 
-  private static <T> void overlap(Iterable<T> all, BiFunction<WaitingThread, T, RuleCall<?>> begin) {
+  private static <T> void overlap(
+      Iterable<T> all, BiFunction<WaitingThread, T, RuleCall<?>> begin) {
     WaitingThread thread = new WaitingThread();
     Queue<RuleCall<?>> open = new ArrayDeque<>();
     long openBytes = 0;

@@ -1,12 +1,5 @@
 package dev.starling.swarm.internal.state;
 
-import dev.starling.core.value.OverlayLimits;
-import dev.starling.core.value.Owner;
-import dev.starling.swarm.internal.host.Verdict;
-import dev.starling.swarm.internal.lock.Session;
-import dev.starling.swarm.Lease;
-import java.util.ArrayList;
-import java.util.Map;
 import dev.starling.core.api.Ack;
 import dev.starling.core.api.OverlayKey;
 import dev.starling.core.api.SharedKind;
@@ -16,17 +9,24 @@ import dev.starling.core.api.SwarmEvent.SharedChanged;
 import dev.starling.core.api.Value;
 import dev.starling.core.api.ValueException;
 import dev.starling.core.slice.NameMap;
+import dev.starling.core.value.OverlayLimits;
+import dev.starling.core.value.Owner;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
+import dev.starling.swarm.Lease;
 import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.Subscription;
 import dev.starling.swarm.internal.events.EventHub;
+import dev.starling.swarm.internal.host.Verdict;
 import dev.starling.swarm.internal.lock.Locks;
+import dev.starling.swarm.internal.lock.Session;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -66,7 +66,8 @@ record NamedCollection(
   }
 
   NamedCollection guardedBy(Object lease) {
-    return new NamedCollection(kind, name, loop, index, events, locks, writes.guardedBy(lease), session);
+    return new NamedCollection(
+        kind, name, loop, index, events, locks, writes.guardedBy(lease), session);
   }
 
   NamedCollection ownedBy(Lease lease) {
@@ -81,7 +82,8 @@ record NamedCollection(
    *     that is not 0, or else for the time of the old entry
    * @throws dev.starling.core.api.OverlayException if it is too large
    */
-  Value.Dictionary toStored(@Nullable SharedEntry old, Value value, long ttlMillis, long putTtlMillis) {
+  Value.Dictionary toStored(
+      @Nullable SharedEntry old, Value value, long ttlMillis, long putTtlMillis) {
     long usual = putTtlMillis > 0 || old == null ? putTtlMillis : old.ttlMillis();
     Owner kept = old == null ? null : old.owner();
     Value.Dictionary stored =
@@ -140,7 +142,8 @@ record NamedCollection(
   /** The same for all keys with a prefix. More than a page of them may be of several instants. */
   List<Map.Entry<String, Value>> entries(String prefix) {
     Deciding.checkOutsideTransaction(index);
-    List<Map.Entry<String, Value>> few = index.atOneInstant(() -> entries(prefix, PageQuery.MAX_LIMIT + 1));
+    List<Map.Entry<String, Value>> few =
+        index.atOneInstant(() -> entries(prefix, PageQuery.MAX_LIMIT + 1));
     return few.size() <= PageQuery.MAX_LIMIT ? few : entries(prefix, Integer.MAX_VALUE);
   }
 

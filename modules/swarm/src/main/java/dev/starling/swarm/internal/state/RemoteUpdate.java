@@ -79,7 +79,11 @@ public final class RemoteUpdate extends KeyCall {
    * @throws OverlayException if the value is too large. The update is still open then
    */
   public CompletionStage<Boolean> finish(@Nullable Value value) {
-    commit(read, value == null ? null : data.toStored(SharedEntry.of(read), value, ttlMillis, scope.putTtlMillis()));
+    commit(
+        read,
+        value == null
+            ? null
+            : data.toStored(SharedEntry.of(read), value, ttlMillis, scope.putTtlMillis()));
     return ended.exceptionally(why -> {
       throw explain(why);
     });

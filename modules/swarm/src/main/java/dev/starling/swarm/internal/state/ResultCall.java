@@ -1,9 +1,9 @@
 package dev.starling.swarm.internal.state;
 
 import dev.starling.core.api.OverlayException;
+import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.loop.WriteFuture;
-import dev.starling.core.value.SharedKey;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

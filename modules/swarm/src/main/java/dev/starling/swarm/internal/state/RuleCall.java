@@ -1,19 +1,14 @@
 package dev.starling.swarm.internal.state;
 
-import dev.starling.core.api.OverlayException;
 import dev.starling.core.api.Value;
 import dev.starling.core.message.AtomicMessage;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.SwarmException;
 import dev.starling.swarm.internal.host.Verdict;
-import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.loop.CallMemory;
-import dev.starling.swarm.internal.loop.WriteFuture;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -59,7 +54,8 @@ final class RuleCall<R extends @Nullable Object> extends ResultCall<R> {
       UnaryOperator<RuntimeException> translate) {
     var _ = place.toOverlayKey();
     Deciding.checkCall(data.index(), place, rule.kind());
-    return begin(data, wait, mode, (on, _) -> new RuleCall<>(data, place, on, mode, rule), translate);
+    return begin(
+        data, wait, mode, (on, _) -> new RuleCall<>(data, place, on, mode, rule), translate);
   }
 
   long argumentBytes() {

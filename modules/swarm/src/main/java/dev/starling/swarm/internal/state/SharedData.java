@@ -1,31 +1,31 @@
 package dev.starling.swarm.internal.state;
 
-import dev.starling.core.atomic.client.AtomicCall.Mode;
-import dev.starling.swarm.Transaction;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.function.UnaryOperator;
-import java.util.function.BiFunction;
-import java.util.function.Function;
-import java.util.Objects;
 import dev.starling.core.api.Codec;
 import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.Value;
+import dev.starling.core.atomic.client.AtomicCall.Mode;
 import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.Page;
 import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.SharedCounter;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.SharedSet;
+import dev.starling.swarm.Transaction;
 import dev.starling.swarm.internal.events.EventHub;
 import dev.starling.swarm.internal.lock.Locks;
 import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** Creates the named maps, sets and counters of a node. */
 public final class SharedData {
@@ -93,7 +93,14 @@ public final class SharedData {
     OverlayWrites own = writes.to(NamedCollection.describe(kind, name));
     // Additions to a counter hide nothing.
     return new NamedCollection(
-        kind, name, loop, index, events, locks, kind == SharedKind.COUNTER ? own.unguarded() : own, null);
+        kind,
+        name,
+        loop,
+        index,
+        events,
+        locks,
+        kind == SharedKind.COUNTER ? own.unguarded() : own,
+        null);
   }
 
   /** Implements {@link dev.starling.swarm.Swarm#transact}. */
@@ -103,7 +110,8 @@ public final class SharedData {
 
   public <R extends @Nullable Object> CompletionStage<R> transactAsync(
       Duration wait, Function<Transaction, R> function) {
-    return ResultCall.begin(node, wait, Mode.USUAL, transaction(function), UnaryOperator.identity());
+    return ResultCall.begin(
+        node, wait, Mode.USUAL, transaction(function), UnaryOperator.identity());
   }
 
   private <R extends @Nullable Object> BiFunction<Executor, Mode, ResultCall<R>> transaction(
@@ -119,7 +127,8 @@ public final class SharedData {
   }
 
   public CompletionStage<Void> syncAsync(Duration wait) {
-    return ResultCall.<@Nullable Void>begin(node, wait, Mode.USUAL, syncCall(), UnaryOperator.identity());
+    return ResultCall.<@Nullable Void>begin(
+        node, wait, Mode.USUAL, syncCall(), UnaryOperator.identity());
   }
 
   private BiFunction<Executor, Mode, ResultCall<@Nullable Void>> syncCall() {

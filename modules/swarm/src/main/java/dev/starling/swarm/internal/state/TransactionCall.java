@@ -25,7 +25,8 @@ final class TransactionCall<R extends @Nullable Object> extends ResultCall<R> {
     private static final long serialVersionUID = 1L;
 
     NeedsSnapshot() {
-      super("this run of the transaction ends here, and the function runs again", null, false, false);
+      super(
+          "this run of the transaction ends here, and the function runs again", null, false, false);
     }
   }
 

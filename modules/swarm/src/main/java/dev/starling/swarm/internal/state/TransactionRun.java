@@ -36,7 +36,9 @@ final class TransactionRun implements Transaction {
     this.reads = reads;
   }
 
-  /** Returns a part for each key, in their order. Without its writes, it only confirms the reads. */
+  /**
+   * Returns a part for each key, in their order. Without its writes, it only confirms the reads.
+   */
   List<Step> parts(boolean writes) {
     return parts.values().stream()
         .map(part -> writes ? part : Step.part(part.key(), part.read(), null))

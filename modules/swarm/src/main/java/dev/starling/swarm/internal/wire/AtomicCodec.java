@@ -42,7 +42,8 @@ final class AtomicCodec {
                       in.integer("term"),
                       in.integer("session"),
                       in.integer("oldest"),
-steps(in, in.list("steps"), listOrNone(in, "leases"), listOrNone(in, "parts")),
+                      steps(
+                          in, in.list("steps"), listOrNone(in, "leases"), listOrNone(in, "parts")),
                       vector(in, "needs"),
                       in.get("has") == null ? null : vector(in, "has"))),
           MessageType.of(
@@ -112,7 +113,8 @@ steps(in, in.list("steps"), listOrNone(in, "leases"), listOrNone(in, "parts")),
     List<Step> steps = new ArrayList<>();
     for (Term element : elements) {
       int at = steps.size();
-      List<Term> ownParts = at < parts.size() ? FieldReader.list("parts", parts.get(at)) : List.of();
+      List<Term> ownParts =
+          at < parts.size() ? FieldReader.list("parts", parts.get(at)) : List.of();
       TupleTerm step = FieldReader.tuple("steps", element, 7);
       steps.add(
           new Step(
@@ -124,7 +126,7 @@ steps(in, in.list("steps"), listOrNone(in, "leases"), listOrNone(in, "parts")),
               value(in, step.get(5)),
               value(in, step.get(6)),
               at < leases.size() ? leases(leases.get(at)) : List.of(),
- ownParts.isEmpty() ? List.of() : steps(in, ownParts, List.of(), List.of())));
+              ownParts.isEmpty() ? List.of() : steps(in, ownParts, List.of(), List.of())));
     }
     return steps;
   }

@@ -48,7 +48,8 @@ class CollectionWatchTest {
               loop,
               calls,
               new Locks("a@host", loop, CoreLoop::now, calls, Locks.Waiting.REAL),
-              "m"));
+              "m"),
+          null);
   private final List<String> changes = new ArrayList<>();
 
   @AfterEach
@@ -99,7 +100,8 @@ class CollectionWatchTest {
     put("stays", 0);
     CollectionWatch watch =
         CollectionWatch.begin(
-            data, "",
+            data,
+            "",
             (key, value) -> {
               changes.add(key);
               if (value == null && away.get()) {
@@ -136,7 +138,8 @@ class CollectionWatchTest {
     put("k", 0);
     var unused =
         CollectionWatch.begin(
-            data, "",
+            data,
+            "",
             (key, value) -> {
               changes.add(key + "=" + value);
               remove(key);

@@ -26,16 +26,26 @@ import dev.starling.crdt.VersionVector;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class AtomicCodecTest {
-  private static final OverlayKey KEY = new SharedKey(SharedKind.MAP, "m", "k").toOverlayKey();
+  private static final OverlayKey KEY = keyOf("k");
+  private static final OverlayKey OTHER = keyOf("other");
   private static final Value.Dictionary ONE = new SharedEntry(Value.of(1), 0).toStored();
   private static final VersionVector VECTOR = VersionVector.EMPTY.with(Replica.of("a@h", 3), 9);
 
   private static AtomicMessage.Requests requests(Step... steps) {
     return new AtomicMessage.Requests(
         7, 5, 1, List.of(steps), VersionVector.EMPTY, VersionVector.EMPTY);
+  }
+
+  private static OverlayKey keyOf(String key) {
+    return new SharedKey(SharedKind.MAP, "m", key).toOverlayKey();
+  }
+
+  private static Step transaction(Step... parts) {
+    return new Step(Ask.TRY, 3, AtomicMessage.NO_KEY, 0, 0, null, null, List.of(), List.of(parts));
   }
 
   private static Step attempt(OverlayKey key, Value.Dictionary value) {
@@ -59,11 +69,13 @@ class AtomicCodecTest {
     Step wait = new Step(Ask.WAIT, 4, KEY, 0);
     List<LeaseId> leases =
         List.of(new LeaseId(LeaseId.Kind.SHARD, -4, 9), new LeaseId(LeaseId.Kind.JOB, 7, 0));
-    Step swap = new Step(Ask.SWAP, 2, KEY, 8, 1, ONE, AtomicMessage.REMOVAL, leases);
+    Step swap = new Step(Ask.SWAP, 2, KEY, 8, 1, ONE, AtomicMessage.REMOVAL, leases, List.of());
+    Step transaction =
+        transaction(Step.part(KEY, ONE, null), Step.part(OTHER, null, ONE).asking(Ask.SWAP));
     OverlayException full = new OverlayException(OverlayException.Reason.FULL, "no room");
     for (Message message :
         List.of(
-            new AtomicMessage.Requests(7, 5, 1, List.of(wait, swap), VECTOR, null),
+            new AtomicMessage.Requests(7, 5, 1, List.of(wait, transaction, swap), VECTOR, null),
             new AtomicMessage.Requests(7, 5, 1, List.of(), VersionVector.EMPTY, VECTOR),
             new AtomicMessage.Replies(
                 7,
@@ -90,8 +102,16 @@ class AtomicCodecTest {
         Collections.nCopies(LeaseId.MAX_OF_A_WRITE + 1, new LeaseId(LeaseId.Kind.LOCK, 1, 0));
     for (Step step :
         List.of(
-            new Step(Ask.TRY, 1, KEY, 0, 0, null, ONE, List.of(noShard)),
-            new Step(Ask.TRY, 1, KEY, 0, 0, null, ONE, many),
+            new Step(Ask.TRY, 1, KEY, 0, 0, null, ONE, List.of(noShard), List.of()),
+            new Step(Ask.TRY, 1, KEY, 0, 0, null, ONE, many, List.of()),
+            transaction(Step.part(KEY, null, ONE), Step.part(KEY, null, null)),
+            transaction(Step.part(KEY, null, ONE), Step.part(AtomicEntries.HEAD, null, ONE)),
+            transaction(Step.part(KEY, null, ONE).asking(Ask.WRITE)),
+            transaction(
+                IntStream.rangeClosed(0, AtomicMessage.MAX_PARTS)
+                    .mapToObj(i -> Step.part(keyOf("k" + i), null, ONE))
+                    .toArray(Step[]::new)),
+            new Step(Ask.TRY, 1, KEY, 0, 0, null, null, List.of(), List.of(attempt(OTHER, ONE))),
             attempt(AtomicEntries.HEAD, ONE),
             attempt(new OverlayKey(OverlayKind.ANNOTATION, "note"), ONE),
             attempt(new SharedKey(SharedKind.COUNTER, "m", "k").toOverlayKey(), ONE),
