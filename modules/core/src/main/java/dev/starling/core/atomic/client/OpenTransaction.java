@@ -37,8 +37,7 @@ public final class OpenTransaction {
   /** The keys of the last run, in their order. */
   private List<OverlayKey> keys = List.of();
 
-  /** The write that awaits its answer. */
-  private @Nullable Write write;
+  private @Nullable Write unanswered;
 
   /** Whether a node that leaves waits for it. */
   boolean marked;
@@ -100,13 +99,13 @@ public final class OpenTransaction {
   }
 
   private void send(Now now, Write next, List<Step> parts, Ask ask) {
-    write = next;
+    unanswered = next;
     long waitNanos = Math.max(endNanos - now.nanos(), graceNanos);
     client.writeWithoutTurn(now, next, waitNanos, new Decision(null, null, true, parts), ask);
   }
 
   private void takeTurns(Now now) {
-    write = null;
+    unanswered = null;
     giveTurnsBack(now);
     takeNextTurn(now);
   }
@@ -132,7 +131,7 @@ public final class OpenTransaction {
   }
 
   private void runAgain(@Nullable Map<OverlayKey, Optional<Value.Dictionary>> read) {
-    write = null;
+    unanswered = null;
     values.accept(read);
     call.granted(null);
   }
@@ -145,10 +144,10 @@ public final class OpenTransaction {
 
   /** Ends it, unless its write was sent. It does not run again in any case. */
   void cancel(Now now, RuntimeException why) {
-    if (write == null || write.catchesUp) {
+    if (unanswered == null || unanswered.catchesUp) {
       fail(now, why);
     } else {
-      client.cancel(now, write, why);
+      client.cancel(now, unanswered, why);
     }
   }
 
@@ -236,7 +235,7 @@ public final class OpenTransaction {
 
     @Override
     boolean isWanted() {
-      return equals(write);
+      return equals(unanswered);
     }
 
     @Override
