@@ -24,6 +24,7 @@ defmodule Starling do
     * `{:not_ready, text}`: for 20 seconds, all nodes lacked the data or were leaving. The request
       has had no effect.
     * `{:outcome_unknown, text}`: there was no answer in time. A write may still take effect.
+    * `{:unknown_request, request}`: the nodes are older than this package. Nothing was done.
     * text: the node has refused the request.
   """
   @type reason ::
@@ -31,6 +32,7 @@ defmodule Starling do
           | :noproc
           | {:no_client, atom()}
           | {:not_ready | :outcome_unknown, String.t()}
+          | {:unknown_request, term()}
           | String.t()
           | term()
 
@@ -47,6 +49,15 @@ defmodule Starling do
   @spec commander(nodes()) ::
           {:ok, %{node: node(), token: Starling.Lock.token()} | nil} | {:error, reason()}
   def commander(nodes), do: Starling.Request.read(nodes, :commander)
+
+  @doc """
+  Waits until the JVM node in use has each atomic call and each write with `ack: :majority` that
+  has succeeded, on any node. Later reads and listings then see them. It fails as
+  `Starling.Map.get_latest/4` does, after `:wait` milliseconds (default: 30,000).
+  """
+  @spec sync(nodes(), wait: timeout()) :: :ok | {:error, reason()}
+  def sync(nodes, options \\ []),
+    do: Starling.Map.Update.call(nodes, {:sync}, Keyword.validate!(options, [:wait]))
 
   @doc """
   Sends the events of a topic to the calling process as `{:starling, event}`, until that process

@@ -37,6 +37,7 @@ defmodule Starling.Feed do
   @doc "Returns the event that tells of an unknown number of lost ones."
   @spec missed(term()) :: {:starling, tuple()}
   def missed({:via, topic}), do: missed(topic)
+  def missed({:data, _name, _prefix}), do: missed(:data)
   def missed(topic) when is_atom(topic), do: {:starling, {:missed, :unknown}}
   def missed(topic), do: {:starling, {:missed, topic, :unknown}}
 

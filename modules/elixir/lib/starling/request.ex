@@ -35,7 +35,8 @@ defmodule Starling.Request do
   @boot_pause_ms 20
 
   # The functions and requests that can replace a value. An addition to a counter cannot.
-  @guarded [:put, :delete, :add, :remove, :update, :begin_update, :put_new, :take, :replace]
+  @guarded [:put, :delete, :add, :remove, :update, :begin_update, :put_new, :take, :replace] ++
+             [:transact, :begin_transaction]
 
   @typedoc "With `:next`, the request may go to another node. With `:final`, it never does."
   @type attempt ::
@@ -100,14 +101,31 @@ defmodule Starling.Request do
     end
   end
 
-  @doc "Same as `on_any/5` for a function of the package, which it reports to telemetry."
-  @spec run(Starling.nodes(), atom(), non_neg_integer(), attempt(), timeout() | nil) :: term()
-  def run(nodes, name, duration_ms, attempt, limit \\ nil) do
+  @doc """
+  Runs the function of an update or a transaction. Only its node can refuse what that function must
+  not do, so the caller's `:writes`, or `:all` its requests, go to no other node meanwhile.
+  """
+  @spec within(Client.t(), node(), :writes | :all, (() -> result)) :: result when result: term()
+  def within(client, node, which, fun) do
+    key = {__MODULE__, :within, client.name}
+    outer = Process.put(key, {node, which})
+
+    try do
+      fun.()
+    after
+      if outer, do: Process.put(key, outer), else: Process.delete(key)
+    end
+  end
+
+  @doc "Same as `on_any/6` for a function of the package, which it reports to telemetry."
+  @spec run(Starling.nodes(), atom(), non_neg_integer(), attempt(), timeout() | nil, [node()]) ::
+          term()
+  def run(nodes, name, duration_ms, attempt, limit \\ nil, only \\ []) do
     began = System.monotonic_time()
 
     {client, answer} =
       case Client.find(nodes) do
-        {:ok, client} -> {client.name, on_any(client, duration_ms, attempt, limit, name)}
+        {:ok, client} -> {client.name, on_any(client, duration_ms, attempt, limit, name, only)}
         error -> {nodes, error}
       end
 
@@ -123,17 +141,18 @@ defmodule Starling.Request do
   @doc """
   Makes an attempt on one node after the other, until one has a final answer. `limit` is the time
   of the request, or four seconds if it has none. It bounds the wait for a client's first node.
+  A node in `only` rules out all others.
   """
-  @spec on_any(Client.t(), non_neg_integer(), attempt(), timeout() | nil, atom()) :: term()
-  def on_any(client, duration_ms, attempt, limit, name \\ nil) do
+  @spec on_any(Client.t(), non_neg_integer(), attempt(), timeout() | nil, atom(), [node()]) ::
+          term()
+  def on_any(client, duration_ms, attempt, limit, name \\ nil, only \\ []) do
     now = Wire.now()
     lease = Lease.of_caller()
 
     call = %{
       client: client,
       lease: lease,
-      # Another client may be that of another swarm.
-      pinned: lease != nil and lease.client == client.name and name in @guarded,
+      only: only ++ pins(client, lease, name),
       attempt: attempt,
       began: now,
       limit: millis(:timeout, limit || @timeout_ms),
@@ -141,6 +160,16 @@ defmodule Starling.Request do
     }
 
     next(call, [], nil)
+  end
+
+  # Another client may be that of another swarm.
+  @spec pins(Client.t(), Lease.t() | nil, atom()) :: [node()]
+  defp pins(client, lease, name) do
+    of_lease = if lease && lease.client == client.name, do: {lease.node, :writes}
+
+    for {node, which} <- [of_lease, Process.get({__MODULE__, :within, client.name})],
+        which == :all or name in @guarded,
+        do: node
   end
 
   @spec next(map(), [pid()], {:error, term()} | nil) :: term()
@@ -188,10 +217,14 @@ defmodule Starling.Request do
   end
 
   @spec try_on(map(), Peer.route(), [pid()], {:error, term()} | nil) :: term()
-  defp try_on(%{pinned: true} = call, route, tried, earlier) when route.node != call.lease.node,
-    do: next(call, [route.watcher | tried], earlier)
-
   defp try_on(call, route, tried, earlier) do
+    if Enum.all?(call.only, &(&1 == route.node)),
+      do: attempt_on(call, route, tried, earlier),
+      else: next(call, [route.watcher | tried], earlier)
+  end
+
+  @spec attempt_on(map(), Peer.route(), [pid()], {:error, term()} | nil) :: term()
+  defp attempt_on(call, route, tried, earlier) do
     if route.state != :joining, do: catch_up(call.client, route)
 
     case call.attempt.(call.client, route) |> classify() do

@@ -83,6 +83,33 @@ defmodule Starling.UpdateTest do
     end
   end
 
+  test "a transaction without an answer is unknown only if it has changes", %{a: a} do
+    Fake.answer(a, :begin_transaction, {:ok, %{}})
+    Fake.answer(a, :commit_transaction, {:error, {:outcome_unknown, ""}})
+    transact = &Starling.Map.transact(Updating, [{"m", "k"}], &1)
+
+    assert transact.(&{&1, [{:delete, "m", "k"}]}) == {:error, {:outcome_unknown, ""}}
+    assert transact.(&{&1, []}) == {:error, :noconnection}
+    assert transact.(&throw/1) == {:error, :noconnection}
+  end
+
+  test "the writes of a function go to the node that can refuse them", %{a: a, b: b} do
+    Fake.answer(a, :begin_update, {:error, {:unavailable, ""}})
+    Fake.answer(b, :put, {:error, "refused"})
+    put = fn _ -> Starling.Map.put(Updating, "m", "other", 1) end
+
+    assert Starling.Map.update(Updating, "m", "k", 0, put) == {:ok, {:error, "refused"}}
+    assert put.(nil) == :ok
+  end
+
+  test "an owned write goes only to the node of its lock", %{a: a, b: b} do
+    lock = %Starling.Lock{node: b, name: "l", token: {1, 1, b}}
+    assert Starling.Map.put(Updating, "m", "k", 1, owned_by: lock) == :ok
+    assert_received {:asked, ^b, {:begin_update, _, _, %{owned_by: {:lock, "l", {1, 1, ^b}}}}}
+    refute_received {:asked, ^a, _}
+    assert_raise ArgumentError, fn -> Starling.Map.put(Updating, "m", "k", 1, owned_by: nil) end
+  end
+
   test "a node that ends before the grant has written nothing", %{a: a, b: b} do
     Fake.stop(b)
     Fake.answer(a, :begin_update, :silence)

@@ -1,13 +1,14 @@
 defmodule Starling.Map.Update do
   @moduledoc false
-  # The atomic calls of `Starling.Map`. An update takes two requests, and each other call one.
+  # The atomic calls of `Starling.Map`. An update takes two requests, a transaction one more than
+  # it has runs, and each other call one.
   #
   # Only the leader writes, so the caller need not watch a lease. A call may move to another node
   # until its function runs, or until it may have written. From then on it never does.
 
   alias Starling.Client.Peer
   alias Starling.Lock.Losses
-  alias Starling.{Client, Request, Wire}
+  alias Starling.{Client, Lock, Request, Wire}
 
   @default_wait_ms 30_000
 
@@ -29,6 +30,11 @@ defmodule Starling.Map.Update do
   def run(nodes, name, key, change, given),
     do: perform(nodes, :update, %{name: name, key: key, change: change}, given, &attempt/3)
 
+  @spec transact(Starling.nodes(), [Starling.Map.place()], function(), keyword()) ::
+          {:ok, term()} | {:error, Starling.reason()}
+  def transact(nodes, keys, fun, given),
+    do: perform(nodes, :transact, %{keys: keys, fun: fun}, given, &attempt_transaction/3)
+
   @doc "Makes a call without a function. The options become the last element of its request."
   @spec call(Starling.nodes(), tuple(), keyword()) :: term()
   def call(nodes, request, given),
@@ -36,10 +42,11 @@ defmodule Starling.Map.Update do
 
   @spec perform(Starling.nodes(), atom(), map(), keyword(), function()) :: term()
   defp perform(nodes, kind, call, given, attempt) do
-    defaults = [:ttl, ack: :local, timeout: 4_000, wait: @default_wait_ms]
+    defaults = [:ttl, :owned_by, ack: :local, timeout: 4_000, wait: @default_wait_ms]
     options = Map.new(Keyword.validate!(given, defaults))
     wait = Request.millis(:wait, options.wait)
     options = %{options | timeout: Request.millis(:timeout, options.timeout)}
+    {options, only} = with_owner(options)
 
     call =
       Map.merge(call, %{
@@ -47,13 +54,28 @@ defmodule Starling.Map.Update do
         until: if(options.wait == :infinity, do: :infinity, else: Wire.now() + options.wait)
       })
 
-    Request.run(nodes, kind, wait, &attempt.(&1, &2, call), given[:wait] || given[:timeout])
+    limit = given[:wait] || given[:timeout]
+    Request.run(nodes, kind, wait, &attempt.(&1, &2, call), limit, only)
   end
+
+  # Only the node that has granted a lease knows it.
+  @spec with_owner(map()) :: {map(), [node()]}
+  defp with_owner(%{owned_by: %Lock{} = lock} = options),
+    do: {%{options | owned_by: {:lock, to_string(lock.name), lock.token}}, [lock.node]}
+
+  defp with_owner(%{owned_by: other}),
+    do:
+      raise(
+        ArgumentError,
+        ":owned_by is a lock of Starling.Lock.acquire/3, got #{inspect(other)}"
+      )
+
+  defp with_owner(options), do: {options, []}
 
   @spec attempt_call(Client.t(), Peer.route(), map()) :: term()
   defp attempt_call(_client, route, call) do
     Losses.report(route.node, &Request.ask(route, &1))
-    reads? = elem(call.request, 0) == :get_latest
+    reads? = elem(call.request, 0) in [:get_latest, :sync]
     confirm_ms = if reads?, do: 0, else: call.options.timeout + @secure_ms
 
     case ask(route, call, call.request, confirm_ms, @first_pause_ms) do
@@ -65,15 +87,27 @@ defmodule Starling.Map.Update do
 
   @spec attempt(Client.t(), Peer.route(), map()) :: term()
   defp attempt(client, route, update) do
+    update = Map.put(update, :cancel, {:cancel_update, update.name, update.key})
+    begin(client, route, update, {:begin_update, update.name, update.key}, &finish/4)
+  end
+
+  @spec attempt_transaction(Client.t(), Peer.route(), map()) :: term()
+  defp attempt_transaction(client, route, transaction) do
+    transaction = Map.put(transaction, :cancel, :cancel_transaction)
+    begin(client, route, transaction, {:begin_transaction, transaction.keys}, &decide/4)
+  end
+
+  @spec begin(Client.t(), Peer.route(), map(), tuple(), function()) :: term()
+  defp begin(client, route, call, request, finish) do
     Losses.report(route.node, &Request.ask(route, &1))
 
-    case ask(route, update, {:begin_update, update.name, update.key}, 0, @first_pause_ms) do
-      {:ok, old} ->
-        {:final, finish(client, route, update, old)}
+    case ask(route, call, request, 0, @first_pause_ms) do
+      {:ok, read} ->
+        {:final, finish.(client, route, call, read)}
 
       # The turn could still come, but nothing can have been written.
       {:error, {:outcome_unknown, _}} ->
-        cancel(route, update)
+        cancel(route, call)
         {:next, {:error, :noconnection}}
 
       {:error, {:unavailable, _}} = error ->
@@ -115,7 +149,7 @@ defmodule Starling.Map.Update do
     Request.used(client, route.node)
 
     try do
-      update.change.(old)
+      Request.within(client, route.node, :writes, fn -> update.change.(old) end)
     catch
       kind, reason ->
         with :ok <- confirm(Request.refresh(client, route), update),
@@ -147,14 +181,46 @@ defmodule Starling.Map.Update do
     with {:error, reason} <-
            Request.ask(route, {:confirm_update, update.name, update.key}, @secure_ms) do
       cancel(route, update)
-
-      case reason do
-        {:outcome_unknown, _} -> {:error, :noconnection}
-        _ -> {:error, reason}
-      end
+      unwritten(reason)
     end
   end
 
+  @spec unwritten(Starling.reason()) :: {:error, Starling.reason()}
+  defp unwritten({:outcome_unknown, _}), do: {:error, :noconnection}
+  defp unwritten(reason), do: {:error, reason}
+
+  # One run of a transaction. Its result or exception waits until its reads are confirmed.
+  @spec decide(Client.t(), Peer.route(), map(), map()) :: term()
+  defp decide(client, route, transaction, values) do
+    {deliver, changes} = call_function(client, route, transaction.fun, values)
+    route = Request.refresh(client, route)
+    duration_ms = left(transaction) + @election_ms + transaction.options.timeout + @secure_ms
+
+    case Request.ask(route, {:commit_transaction, changes}, duration_ms) do
+      :ok ->
+        # So that later reads are no older, also after an exception and through another node.
+        Request.used(client, route.node)
+        deliver.()
+
+      {:again, values} ->
+        decide(client, route, transaction, values)
+
+      {:error, reason} = error ->
+        cancel(route, transaction)
+        if changes == [], do: unwritten(reason), else: error
+    end
+  end
+
+  @spec call_function(Client.t(), Peer.route(), function(), map()) :: {(() -> term()), list()}
+  defp call_function(client, route, fun, values) do
+    case Request.within(client, route.node, :all, fn -> fun.(values) end) do
+      {result, changes} when is_list(changes) -> {fn -> {:ok, result} end, changes}
+      other -> raise ArgumentError, "expected {result, list_of_changes}, got #{inspect(other)}"
+    end
+  catch
+    kind, reason -> {fn -> :erlang.raise(kind, reason, __STACKTRACE__) end, []}
+  end
+
   @spec cancel(Peer.route(), map()) :: term()
-  defp cancel(route, update), do: Wire.tell(route.node, {:cancel_update, update.name, update.key})
+  defp cancel(route, call), do: Wire.tell(route.node, call.cancel)
 end

@@ -17,6 +17,7 @@ import dev.starling.swarm.internal.beam.ShardRequests;
 import dev.starling.swarm.internal.beam.StarlingRequests;
 import dev.starling.swarm.internal.beam.StatusRequests;
 import dev.starling.swarm.internal.beam.Subscribers;
+import dev.starling.swarm.internal.beam.TransactionRequests;
 import dev.starling.swarm.internal.beam.UpdateRequests;
 import dev.starling.swarm.internal.events.BufferMemory;
 import dev.starling.swarm.internal.loop.CoreLoop;
@@ -66,9 +67,11 @@ public final class BeamServers {
     locks = new LockRequests(node, swarm.locks(), guarded);
     locks.addTo(requests);
     OpenCalls open = new OpenCalls(node, swarm, memory);
-    UpdateRequests updates = new UpdateRequests(swarm, open);
+    UpdateRequests updates = new UpdateRequests(swarm, open, locks);
     updates.addTo(requests);
     new AtomicRequests(node, swarm, updates, open).addTo(requests);
+    TransactionRequests transactions = new TransactionRequests(swarm, updates, open);
+    transactions.addTo(requests);
     // Shards need no such step, since their owners have to ask for them again and again.
     Runnable revoke =
         () -> {
@@ -80,10 +83,13 @@ public final class BeamServers {
     new ShardRequests(node, swarm, guarded).addTo(requests);
     status = new StatusRequests(node, loop);
     status.addTo(requests);
+    requests.wrap((name, handler) -> transactions.underTransactionOfCaller(handler));
     requests.wrap(
         (name, handler) -> locks.underLeasesOfCaller(updates.underUpdatesOfCaller(handler)));
     requests.wrap(new NotReady(loop::knowsSwarm, calls::refusesNew, subscribers)::guard);
-    guarded.addTo(requests); // Its inner request passes the wrappers.
+    // Their inner requests pass the wrappers, whose scopes cannot be entered twice.
+    guarded.addTo(requests);
+    requests.addAcknowledgedWrites();
     requests.registerFunctions(node, STARLING);
     RemoteShell.register(node);
     QuantumProbe.register(node);

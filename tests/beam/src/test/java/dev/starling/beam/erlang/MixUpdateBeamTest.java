@@ -21,15 +21,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code Starling.Map.update} of the Mix package, with real JVM nodes. */
+/** The atomic calls of the Mix package, with real JVM nodes. */
 class MixUpdateBeamTest {
   private static final String COOKIE = "mix-update";
   private static final Duration SOON = Duration.ofSeconds(60);
@@ -47,6 +50,18 @@ class MixUpdateBeamTest {
           pause = fn old -> send(test, {:inside, self()}); receive do: ({:go, fun} -> fun.(old)) end
           update = fn -> send(test, {self(), Starling.Map.update(nodes, "m", key, 0, pause)}) end
           pid = spawn(fn -> around.(update) end)
+          receive do: ({:inside, ^pid} -> pid)
+        end
+
+        # The same for a transaction of the keys "a" and "b", in the run that has their turns.
+        def hold_turns(nodes, map, around \\\\ & &1.()) do
+          test = self()
+          pause = fn values -> send(test, {:inside, self()}); receive do: ({:go, fun} -> fun.(values)) end
+          call = fn -> send(test, {self(), Starling.Map.transact(nodes, [{map, "a"}, {map, "b"}], pause)}) end
+          pid = spawn(fn -> around.(call) end)
+          receive do: ({:inside, ^pid} -> :ok)
+          {:ok, _} = Starling.Map.update(nodes, map, "a", 1, &(&1 + 1))
+          send(pid, {:go, fn _ -> raise "stale" end})
           receive do: ({:inside, ^pid} -> pid)
         end
 
@@ -213,6 +228,10 @@ class MixUpdateBeamTest {
   void aNodeWithoutAChosenQuorumRefuses() {
     try (Swarm plain = builder("plain").start()) {
       checkError("{:not_allowed", "T.add(:\"plain@127.0.0.1\", \"k\")");
+      checkError("{:not_allowed", "Starling.sync(:\"plain@127.0.0.1\")");
+      checkError(
+          "{:not_allowed",
+          "Starling.Map.transact(:\"plain@127.0.0.1\", [{\"m\", \"k\"}], &{&1, [{:put, \"m\", \"k\", 1}]})");
       assertEquals(0, plain.map("m", String.class, Integer.class).size());
     }
   }
@@ -268,6 +287,211 @@ class MixUpdateBeamTest {
     checkError("\"cannot remove", "within.(fn -> Starling.Map.delete(jvm, \"m\", \"own\") end)");
     checkError("\"this process is", "within.(fn -> Starling.Map.take(jvm, \"m\", \"own\") end)");
     assertEquals(Optional.of(1), map.getLatest("own"));
+  }
+
+  @Test
+  void functionsMayNotWriteOtherKeys() {
+    elixir.eval(
+        """
+        {:ok, 1} = T.add(jvm, "outer")
+        writes = fn -> [
+          Starling.Map.put(jvm, "m", "other", 1),
+          Starling.Map.delete(jvm, "m", "other"),
+          T.add(jvm, "other"),
+          Starling.Map.put_new(jvm, "m", "other", 1),
+          Starling.Map.replace(jvm, "m", "other", 1, 2),
+          Starling.Map.take(jvm, "m", "other"),
+          Starling.Map.transact(jvm, [{"m", "other"}], fn _ -> {1, [{:put, "m", "other", 1}]} end),
+          Starling.Set.add(jvm, "others", "e"),
+          Starling.Set.delete(jvm, "others", "e")
+        ] ++ for kind <- [:entity, :waypoint, :annotation], write <- [&Starling.Map.put(&1, &2, "e", %{}), &Starling.Map.delete(&1, &2, "e")],
+          do: write.(jvm, kind) end
+        uses = fn -> [
+          Starling.Map.fetch(jvm, "m", "outer"),
+          Starling.Map.all(jvm, "m", prefix: "outer"),
+          Starling.Map.get_latest(jvm, "m", "other"),
+          Starling.Set.all(jvm, "others"),
+          Starling.Counter.add(jvm, "inner", 1),
+          Starling.Counter.value(jvm, "inner"),
+          Starling.sync(jvm)
+        ] end
+        passed = &Enum.reject(&1, fn answer -> match?({:error, "cannot" <> _}, answer) and elem(answer, 1) =~ "transact" end)
+        {:ok, 1} = Starling.Map.update(jvm, "m", "outer", 0, fn old -> send(self(), {:inner, writes.() ++ uses.()}); old end)
+        """);
+    check(
+        "[{:ok, 1}, {:ok, %{\"outer\" => 1}}, :error, {:ok, MapSet.new([])}, :ok, {:ok, 1}, :ok]",
+        "receive do: ({:inner, answers} -> passed.(answers))");
+    check(
+        "{:ok, []}",
+        "Starling.Map.transact(jvm, [{\"m\", \"outer\"}], fn _ -> {passed.(writes.() ++ uses.()), []} end)");
+    assertEquals(Optional.empty(), map.getLatest("other"));
+    check(":ok", "Starling.Map.put(jvm, \"m\", \"other\", 1)");
+  }
+
+  /** Java goes on until Elixir is done, so a transaction that only tried again would starve. */
+  @Test
+  void transactionsGetTheirTurnBesideJava() {
+    SharedMap<String, Integer> bank = jvm.map("bank", String.class, Integer.class);
+    AtomicBoolean done = new AtomicBoolean();
+    AtomicInteger moved = new AtomicInteger();
+    Runnable move =
+        () -> {
+          while (!done.get()) {
+            jvm.transact(tx -> {
+              tx.put(bank, "b", tx.get(bank, "b").orElse(0) - 1);
+              tx.put(bank, "a", tx.get(bank, "a").orElse(0) + 1);
+              return true;
+            });
+            moved.incrementAndGet();
+          }
+        };
+    CompletableFuture<Void> java = CompletableFuture.runAsync(move, Thread.ofPlatform()::start);
+    try {
+      Await.until("Java has begun", SOON, () -> moved.get() > 0);
+      check(
+          "[ok: 0]",
+          """
+          move = fn %{{"bank", "a"} => a, {"bank", "b"} => b} ->
+            Process.sleep(5)
+            0 = a + b
+            {0, [{:put, "bank", "a", a - 1}, {:put, "bank", "b", b + 1}]}
+          end
+          work = fn -> for _ <- 1..10, do: Starling.Map.transact(jvm, [{"bank", "a"}, {"bank", "b"}], move) end
+          for(_ <- 1..2, do: Task.async(work)) |> Task.await_many(50_000) |> List.flatten() |> Enum.uniq()
+          """);
+    } finally {
+      done.set(true);
+      java.join();
+    }
+    assertEquals(Map.of("a", moved.get() - 20, "b", 20 - moved.get()), bank.entries());
+  }
+
+  @Test
+  void oddTransactionsHaveDefinedAnswers() {
+    elixir.eval(
+        """
+        tx = &Starling.Map.transact(jvm, for(key <- &1, do: {"odd", key}), fn values -> {values, &2} end)
+        puts = &for(key <- &1, do: {:put, "odd", key, &2})
+        keys = &Enum.map(1..&1, fn i -> to_string(i) end)
+        large = String.duplicate("x", 60_000)
+        """);
+    check("{:ok, %{}}", "tx.([], [])");
+    check("{:ok, %{}}", "tx.(keys.(64) ++ keys.(64), [])");
+    String one = "puts.([\"1\"], 1)";
+    checkError("\"a transaction has at most 64 keys", "tx.(keys.(65), " + one + ")");
+    checkError("\"a transaction has at most 256 KiB", "tx.(keys.(5), puts.(keys.(5), large))");
+    checkError("\"cannot make the transaction: it changes maps/odd/2", "tx.([\"1\"], puts.(keys.(2), 1))");
+    checkError("\"cannot make the transaction: it changes", "tx.([], " + one + ")");
+    checkError("\"argument 1", "tx.([\"1\"], " + one + " ++ [:other])");
+    checkError("\"argument 1", "tx.([:atom], [])");
+    checkError("\"", "tx.([\"1\"], puts.([\"1\"], self()))");
+    checkError("\"", "tx.([String.duplicate(\"k\", 10_000)], [])");
+    check(
+        "ArgumentError",
+        "try do Starling.Map.transact(jvm, [{\"odd\", \"1\"}], & &1) rescue e -> e.__struct__ end");
+    check("{:ok, %{}}", "Starling.Map.all(jvm, \"odd\")");
+
+    check("{:ok, %{}}", "tx.([\"1\", \"1\"], " + one + " ++ puts.([\"1\"], nil))");
+    check("{:ok, %{{\"odd\", \"1\"} => nil}}", "tx.([\"1\"], [{:delete, \"odd\", \"1\"}])");
+    check("{:ok, %{}}", "Starling.Map.all(jvm, \"odd\")");
+    elixir.eval("for key <- keys.(5), do: {:ok, _} = tx.([key], puts.([key], large))");
+    checkError("\"a transaction has at most 256 KiB", "tx.(keys.(5), " + one + ")");
+  }
+
+  @Test
+  void aTransactionHasTheOptionsOfUpdate() {
+    elixir.eval(
+        "put = fn key, options -> Starling.Map.transact(jvm, [{\"m\", key}], fn _ -> {1, [{:put, \"m\", key, 1}]} end, options) end");
+    checkError("{:outcome_unknown", "put.(\"tx unacked\", ack: :one, timeout: 100)");
+    check("{:ok, 1}", "put.(\"tx lasting\", ttl: 1_000); put.(\"tx lasting\", ttl: :infinity)");
+    check("{:ok, 1}", "put.(\"tx brief\", ttl: 1_000); put.(\"tx brief\", [])");
+    Await.until("it expires", SOON, () -> map.get("tx brief").isEmpty());
+    assertEquals(Optional.of(1), map.get("tx lasting"));
+  }
+
+  @Test
+  void aTransactionFreesItsTurnsWhenItsCallerOrItsLockIsLost() {
+    SharedMap<String, Integer> turns = jvm.map("turns", String.class, Integer.class);
+    String finish = "T.finish(holder, fn _ -> {0, [{:put, \"turns\", \"b\", 100}]} end)";
+    elixir.eval("holder = T.hold_turns(jvm, \"turns\")");
+    checkError("{:taken", "Starling.Map.take(jvm, \"turns\", \"b\", wait: 50)");
+    elixir.eval("Process.exit(holder, :kill)");
+    assertEquals(1, turns.update("b", old -> old.orElse(0) + 1));
+
+    elixir.eval("holder = T.hold_turns(jvm, \"turns\"); Node.disconnect(jvm)");
+    assertEquals(2, turns.update("b", old -> old.orElse(0) + 1));
+    check("{:ok, 2}", "Starling.Map.get_latest(jvm, \"turns\", \"b\")");
+    checkError("{:unavailable", finish);
+
+    elixir.eval(
+        """
+        holder = T.hold_turns(jvm, "turns", fn transact ->
+          Process.flag(:trap_exit, true)
+          {:ok, _} = Starling.Lock.acquire(jvm, "around", owner: "around")
+          transact.()
+        end)
+        """);
+    force("around");
+    jvm.lock("around").acquireAsync(SOON).join().close();
+    checkError("\"cannot make the transaction: the call is under a lock", finish);
+    assertEquals(3, turns.update("b", old -> old.orElse(0) + 1));
+  }
+
+  @Test
+  void ownedEntriesEndWithTheirLockOrItsProcess() {
+    SharedMap<String, Integer> owned = jvm.map("owned", String.class, Integer.class);
+    elixir.eval(
+        """
+        fill = fn lock ->
+          own = [owned_by: lock]
+          :ok = Starling.Map.put(jvm, "owned", "put", 1, own)
+          :ok = Starling.Map.put_new(jvm, "owned", "new", 1, own)
+          {:ok, 1} = Starling.Map.update(jvm, "owned", "update", 1, & &1, own)
+          {:ok, 1} = Starling.Map.transact(jvm, [{"owned", "tx"}], fn _ -> {1, [{:put, "owned", "tx", 1}]} end, own)
+          :ok = Starling.Map.put(jvm, "owned", "replace", 0)
+          {:ok, true} = Starling.Map.replace(jvm, "owned", "replace", 0, 1, own)
+        end
+        :ok = Starling.Map.put(jvm, "owned", "stays", 1)
+        {:ok, lock} = Starling.Lock.acquire(jvm, "session", data: :none)
+        fill.(lock)
+        """);
+    assertEquals(6, owned.size());
+    checkError("\"", "Starling.Map.put(jvm, \"owned\", \"put\", 2)");
+    check("{:ok, 2}", "Starling.Map.update(jvm, \"owned\", \"put\", 0, &(&1 + 1))");
+    check(":ok", "Starling.Map.delete(jvm, \"owned\", \"new\", owned_by: lock)");
+    assertEquals(5, owned.size());
+    check(":ok", "Starling.Lock.release(lock)");
+    Await.until("they go", SOON, () -> owned.entries().equals(Map.of("stays", 1)));
+    checkError("\"the lease of owned_by", "Starling.Map.put(jvm, \"owned\", \"late\", 1, owned_by: lock)");
+    checkError("\"the lease of owned_by", "Starling.Map.delete(jvm, \"owned\", \"stays\", owned_by: lock)");
+
+    elixir.eval(
+        """
+        {:ok, holder} = Agent.start(fn -> Starling.Lock.acquire(jvm, "session", wait: 30_000) end)
+        {:ok, lock} = Agent.get(holder, & &1)
+        fill.(lock)
+        """);
+    assertEquals(6, owned.size());
+    elixir.eval("Process.exit(holder, :kill)");
+    Await.until("they go", SOON, () -> owned.entries().equals(Map.of("stays", 1)));
+  }
+
+  @Test
+  void aPrefixLimitsListingsAndSubscriptions() {
+    elixir.eval(
+        """
+        {:ok, paths} = Starling.Map.subscribe(jvm, "paths", prefix: "a/")
+        :ok = Starling.Set.add(jvm, "paths", "a/0")
+        for {name, key} <- [{"paths", "a"}, {"paths2", "a/0"}, {"paths", "b/1"}, {"paths", "a/1"}],
+          do: :ok = Starling.Map.put(jvm, name, key, 1)
+        {:ok, units} = Starling.Map.subscribe(jvm, :entity, prefix: "a/")
+        for id <- ["b/1", "a/1"], do: :ok = Starling.Map.put(jvm, :entity, id, %{})
+        events = for _ <- 1..2, do: receive(do: ({:starling, event} -> event))
+        Enum.each([paths, units], &Starling.unsubscribe/1)
+        """);
+    check("[{:put, :entity, \"a/1\", %{}}, {:put, \"paths\", \"a/1\", 1}]", "Enum.sort(events)");
+    check("{:ok, %{\"a/1\" => 1}}", "Starling.Map.all(jvm, \"paths\", prefix: \"a/\")");
+    check("{:ok, %{\"a/1\" => %{}}}", "Starling.Map.all(jvm, :entity, prefix: \"a/\")");
   }
 
   @Test
@@ -381,6 +605,7 @@ class MixUpdateBeamTest {
         """);
     check("{:ok, 1}", "T.add(jvm, \"room\", wait: 0)");
     check(":ok", "Starling.Map.put_new(jvm, \"m\", \"more room\", 1, wait: 0)");
+    checkError("{:full", "Starling.Map.transact(jvm, [{\"m\", \"crowded\"}], &{&1, []}, wait: 0)");
     check("nil", "Task.yield(late, 200)");
     check(
         "{:ok, 2}",

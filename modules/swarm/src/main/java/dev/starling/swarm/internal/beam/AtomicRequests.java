@@ -8,13 +8,14 @@ import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
+import dev.starling.swarm.Lease;
 import dev.starling.swarm.SharedMap;
 import dev.starling.swarm.internal.beam.OpenCalls.Place;
 import dev.starling.swarm.internal.host.AtomicMap;
 import dev.starling.swarm.internal.host.Verdict;
 import dev.starling.swarm.internal.state.RemoteUpdate;
 import dev.starling.swarm.internal.wire.ValueCodec;
-import java.util.Objects;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +61,8 @@ public final class AtomicRequests {
             3,
             args -> call(args, 0, old -> Verdict.remove(MapRequests.toTerm(old))))
         .queryAsync(
-            "get_latest", 3, args -> call(args, 0, old -> Verdict.keep(MapRequests.toTerm(old))));
+            "get_latest", 3, args -> call(args, 0, old -> Verdict.keep(MapRequests.toTerm(old))))
+        .queryAsync("sync", 1, this::sync);
   }
 
   private CompletionStage<Term> putNew(RequestArguments args) {
@@ -92,37 +94,48 @@ public final class AtomicRequests {
     return Math.toIntExact(ValueMemory.bytes(value));
   }
 
-  private static Verdict<Value, Term> put(RequestArguments args, Value value, Term answer) {
-    Long ttlMillis = UpdateRequests.options(args).ttlMillis();
-    return Verdict.put(value, Objects.requireNonNullElse(ttlMillis, Verdict.USUAL_TTL), answer);
+  private Verdict<Value, Term> put(RequestArguments args, Value value, Term answer) {
+    return Verdict.put(value, updates.options(args).ttlMillis(), answer);
+  }
+
+  private CompletionStage<Term> sync(RequestArguments args) {
+    UpdateRequests.checkAtomicCall(args);
+    Duration wait = updates.options(args).turnWait();
+    return calls.open(
+        args.caller(),
+        Place.NONE,
+        0,
+        call -> answer(call, swarm.shared().syncAsync(wait).toCompletableFuture(), _ -> Atom.OK));
   }
 
   /** Makes a call whose rule holds values of so many bytes. */
   private CompletionStage<Term> call(
       RequestArguments args, int bytes, Function<Optional<Value>, Verdict<Value, Term>> rule) {
     Place place = UpdateRequests.place(args);
-    RemoteUpdate.Options options = UpdateRequests.options(args);
+    RemoteUpdate.Options options = updates.options(args);
     updates.checkNotUpdating(args.caller(), place);
     SharedMap<String, Value> map =
         swarm
             .shared()
             .map(place.map(), String.class, Value.class)
             .withAck(options.ack(), options.ackTimeout());
+    Lease owner = options.owner();
+    AtomicMap<String, Value> atomic = AtomicMap.of(owner == null ? map : map.ownedBy(owner));
     return calls.open(
         args.caller(),
         place,
         bytes,
         call ->
             answer(
-                call, AtomicMap.of(map).decideAsync(place.key(), options.turnWait(), bytes, rule)));
+                call, atomic.decideAsync(place.key(), options.turnWait(), bytes, rule), term -> term));
   }
 
-  private CompletionStage<Term> answer(OpenCalls.Call call, CompletableFuture<Term> decided) {
+  private <R> CompletionStage<Term> answer(OpenCalls.Call call, CompletableFuture<R> decided, Function<R, Term> toTerm) {
     call.onCancel(why -> decided.cancel(false));
     return decided.handleAsync(
-        (answer, failure) -> {
+        (result, failure) -> {
           call.close();
-          return failure == null ? answer : error(failure);
+          return failure == null ? toTerm.apply(result) : error(failure);
         },
         loop);
   }

@@ -72,6 +72,9 @@ public final class LockRequests implements ProcessHandler {
   /** Those of each process that have got their lock, also if they have lost it since. */
   private final Map<Pid, List<Holder>> leases = new HashMap<>();
 
+  /** The leases of the {@link #holders}. */
+  private final Map<GuardedRequests.Id, Lease> byId = new HashMap<>();
+
   /** Monitors the holders, also after their links have ended. */
   private final LocalProcess watcher;
 
@@ -97,6 +100,18 @@ public final class LockRequests implements ProcessHandler {
             "locks",
             0,
             args -> locks.list().thenApply(LockRequests::list).exceptionally(LockRequests::error));
+  }
+
+  /** Returns the lease that a process of a node holds as {@code {lock, Name, Token}}, or throws. */
+  Lease lease(String holderNode, Term id) {
+    Lease lease = byId.get(new GuardedRequests.Id(holderNode, id));
+    if (lease == null) {
+      throw new IllegalArgumentException(
+          "the lease of owned_by has ended, or is no {lock, Name, Token} that this node has granted"
+              + " to the caller's node: "
+              + Terms.toErlang(id, 100));
+    }
+    return lease;
   }
 
   /** Returns a handler whose writes are under the locks that the calling process holds. */
@@ -396,6 +411,7 @@ public final class LockRequests implements ProcessHandler {
         endGuards(key.pid, earlier -> earlier.key.equals(key));
         leases.computeIfAbsent(key.pid, first -> new ArrayList<>()).add(this);
         guarded.begin(idOf(granted), Guard.of(granted));
+        byId.put(idOf(granted), granted);
       }
       process.link(key.pid);
       granted.onLost(why -> handleLost(granted, why));
@@ -462,6 +478,7 @@ public final class LockRequests implements ProcessHandler {
         watcher.demonitor(monitor);
         if (lease != null) {
           guarded.end(idOf(lease));
+          byId.remove(idOf(lease));
         }
         if (!keepsGuard) {
           endGuards(key.pid, this::equals);

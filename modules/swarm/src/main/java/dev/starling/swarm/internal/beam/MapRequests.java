@@ -43,11 +43,11 @@ record MapRequests(SharedData shared) {
         .orElse(Atom.of("error"));
   }
 
-  CompletionStage<Term> all(RequestArguments args, Executor reads) {
+  CompletionStage<Term> all(RequestArguments args, String prefix, Executor reads) {
     SharedMap<String, Value> map = map(args);
     // Counting tells the caller's locks of this read, which runs on another thread.
     var unused = map.size();
-    return CompletableFuture.supplyAsync(() -> toTerm(map.entries()), reads);
+    return CompletableFuture.supplyAsync(() -> toTerm(map.entries(prefix)), reads);
   }
 
   static MapTerm toTerm(Map<String, Value> entries) {

@@ -25,6 +25,8 @@ public final class NotReady {
   private static final Set<String> NEED_ALL_DATA =
       Set.of(
           "all",
+          "sync",
+          "begin_transaction",
           "begin_update",
           "put_new",
           "take",
@@ -50,6 +52,8 @@ public final class NotReady {
           "remove",
           "publish",
           "send",
+          "sync",
+          "begin_transaction",
           "begin_update",
           "put_new",
           "take",

@@ -47,7 +47,10 @@ public final class OpenCalls implements ProcessHandler {
 
   private final Map<String, Long> answerBytesByNode = new HashMap<>();
 
-  record Place(String map, String key) {}
+  record Place(String map, String key) {
+    /** For the calls without a key. */
+    static final Place NONE = new Place("", "");
+  }
 
   /** A call that takes a place until it is closed. */
   final class Call {
@@ -92,35 +95,39 @@ public final class OpenCalls implements ProcessHandler {
     this.watcher = node.spawn(this).permanent();
   }
 
-  /** Starts an update if there is a place for it, and returns the answer to its request. */
+  /**
+   * Starts an update or a transaction if there is a place for each of its keys, and returns the
+   * answer to its request.
+   */
   CompletionStage<Term> openUpdate(
-      Pid caller, Place place, Function<Call, CompletionStage<Term>> start) {
-    return open(ofUpdates, caller, place, 0, start);
+      Pid caller, List<Place> keys, Function<Call, CompletionStage<Term>> start) {
+    return open(ofUpdates, caller, keys.isEmpty() ? List.of(Place.NONE) : keys, 0, start);
   }
 
   /** The same for a call without a function, which holds values of so many bytes. */
   CompletionStage<Term> open(
       Pid caller, Place place, int bytes, Function<Call, CompletionStage<Term>> start) {
-    return open(refusal(caller) == null ? ofWriters : ofReaders, caller, place, bytes, start);
+    FairPlaces<Place> places = refusal(caller) == null ? ofWriters : ofReaders;
+    return open(places, caller, List.of(place), bytes, start);
   }
 
   private CompletionStage<Term> open(
       FairPlaces<Place> places,
       Pid caller,
-      Place place,
+      List<Place> keys,
       int bytes,
       Function<Call, CompletionStage<Term>> start) {
     String peer = caller.node().name();
-    long answerBytes = Math.max(bytes, presentBytes(place));
+    long answerBytes = Math.max(bytes, keys.stream().mapToLong(this::presentBytes).sum());
     if (!hasRoomForAnswer(peer, answerBytes)) {
       return full("the answers to the atomic calls of that BEAM node would take too much memory");
-    } else if (!places.tryTake(place, bytes)) {
+    } else if (!tryTakeAll(places, keys, bytes)) {
       return full("too many atomic calls of BEAM processes wait for that key, or on this node");
     }
     expectAnswer(peer, answerBytes);
     Runnable release =
         () -> {
-          places.release(place, bytes);
+          keys.forEach(key -> places.release(key, bytes));
           expectAnswer(peer, -answerBytes);
         };
     Reference monitor;
@@ -138,6 +145,16 @@ public final class OpenCalls implements ProcessHandler {
       call.close();
       throw e;
     }
+  }
+
+  private static boolean tryTakeAll(FairPlaces<Place> places, List<Place> keys, int bytes) {
+    for (int i = 0; i < keys.size(); i++) {
+      if (!places.tryTake(keys.get(i), bytes)) {
+        keys.subList(0, i).forEach(taken -> places.release(taken, bytes));
+        return false;
+      }
+    }
+    return true;
   }
 
   private static CompletionStage<Term> full(String why) {

@@ -123,11 +123,10 @@ public final class Requests {
    * Adds {@code {ack, Level, Write}} and {@code {ack, Level, Millis, Write}}, which answer a write
    * when enough nodes have it.
    */
-  Requests acknowledgedWrites() {
+  public void addAcknowledgedWrites() {
     Entry entry = new Entry(null, this::acknowledged); // The write itself needs the right.
     entries.put(new Signature("ack", 2), entry);
     entries.put(new Signature("ack", 3), entry);
-    return this;
   }
 
   private CompletionStage<Term> acknowledged(RequestArguments args) {

@@ -6,9 +6,11 @@ import dev.starling.core.api.OverlaySnapshot;
 import dev.starling.core.api.Priority;
 import dev.starling.core.api.Right;
 import dev.starling.core.api.SendOutcome;
+import dev.starling.core.api.SharedKind;
 import dev.starling.core.api.SwarmEvent;
 import dev.starling.core.api.Token;
 import dev.starling.core.api.Value;
+import dev.starling.core.value.SharedKey;
 import dev.starling.erldist.term.Atom;
 import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.IntegerTerm;
@@ -32,6 +34,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * of the module {@code starling}. {@code docs/reference/beam-api.md} describes them.
  */
 public final class StarlingRequests {
+  private static final Atom DATA = Atom.of("data");
   private static final Atom ERROR = Atom.of("error");
   private static final Atom MISSED = Atom.of("missed");
   private static final Atom UNKNOWN = Atom.of("unknown");
@@ -74,12 +78,12 @@ public final class StarlingRequests {
   public void addTo(Requests requests) {
     requests
         .query("get", 2, this::get)
-        .queryAsync("all", 1, this::all)
+        .queryAsync("all", 1, args -> all(args, ""))
+        .queryAsync("all", 2, args -> all(args, args.name(1)))
         .command(Right.WRITE, "put", 3, this::put)
         .command(
             Right.WRITE, "put", 4, args -> maps.putWithLifeTime(args).thenApply(done -> Atom.OK))
         .command(Right.WRITE, "delete", 2, this::delete)
-        .acknowledgedWrites()
         .query("commander", 0, args -> commander(swarm.topology().commander().orElse(null)))
         .command(
             Right.SEND,
@@ -103,21 +107,21 @@ public final class StarlingRequests {
     return value == null ? ERROR : TupleTerm.of(Atom.OK, ValueCodec.toTerm(value));
   }
 
-  private CompletionStage<Term> all(RequestArguments args) {
+  private CompletionStage<Term> all(RequestArguments args, String prefix) {
     if (maps.isMap(args)) {
-      return maps.all(args, reads);
+      return maps.all(args, prefix, reads);
     }
     OverlayKind kind = args.constant(0, OverlayKind.class);
     // Counting tells the caller's locks of this read, which runs on another thread.
     var unused = swarm.overlay().size(kind);
     OverlaySnapshot snapshot = swarm.overlay().snapshot();
-    return CompletableFuture.supplyAsync(() -> all(snapshot, kind), reads);
+    return CompletableFuture.supplyAsync(() -> all(snapshot, kind, prefix), reads);
   }
 
-  private static Term all(OverlaySnapshot snapshot, OverlayKind kind) {
+  private static Term all(OverlaySnapshot snapshot, OverlayKind kind, String prefix) {
     Map<Term, Term> entries = new TreeMap<>(Terms.KEY_ORDER);
     snapshot.forEach((key, value) -> {
-      if (key.kind() == kind) {
+      if (key.kind() == kind && key.id().startsWith(prefix)) {
         entries.put(BinaryTerm.utf8(key.id()), ValueCodec.toTerm(value));
       }
     });
@@ -214,17 +218,6 @@ public final class StarlingRequests {
   }
 
   private Subscription source(RequestArguments args, Consumer<Term> events) {
-    if (args.term(0) instanceof TupleTerm tuple) {
-      if (tuple.arity() == 2 && tuple.get(0).equals(TagRequests.TAGS)) {
-        return tags.watch(tuple.get(1), events);
-      } else if (tuple.arity() == 2 && tuple.get(0).equals(TopicRequests.TOPIC)) {
-        return topic(args, tuple, false, events);
-      } else if (tuple.arity() == 2 && tuple.get(0).equals(Via.TAG)) {
-        return sourceWithVia(args, tuple.get(1), events);
-      }
-      throw args.wrong(0, "an atom, {tags, Map} or {topic, Name}");
-    }
-    Topic topic = args.constant(0, Topic.class);
     Consumer<SwarmEvent> listener =
         event -> {
           Term content = content(event);
@@ -232,6 +225,20 @@ public final class StarlingRequests {
             events.accept(content);
           }
         };
+    if (args.term(0) instanceof TupleTerm tuple) {
+      if (tuple.arity() == 2 && tuple.get(0).equals(TagRequests.TAGS)) {
+        return tags.watch(tuple.get(1), events);
+      } else if (tuple.arity() == 2 && tuple.get(0).equals(TopicRequests.TOPIC)) {
+        return topic(args, tuple, false, events);
+      } else if (tuple.arity() == 2 && tuple.get(0).equals(Via.TAG)) {
+        return sourceWithVia(args, tuple.get(1), events);
+      } else if (tuple.arity() == 3 && tuple.get(0).equals(DATA)) {
+        var parts = new RequestArguments(args.node(), args.caller(), tuple.elements().subList(1, 3));
+        return swarm.events().subscribe(changesOf(parts), listener);
+      }
+      throw args.wrong(0, "an atom, {data, Kind, Prefix}, {tags, Map} or {topic, Name}");
+    }
+    Topic topic = args.constant(0, Topic.class);
     return switch (topic) {
       case DATA ->
           swarm
@@ -245,6 +252,25 @@ public final class StarlingRequests {
       case NODES -> swarm.monitor().subscribe(listener);
       case MESSAGES -> messages(args, events, listener);
     };
+  }
+
+  /** The arguments are a map or a kind of the overlay, and a prefix. */
+  private Predicate<SwarmEvent> changesOf(RequestArguments args) {
+    String prefix = args.name(1);
+    if (maps.isMap(args)) {
+      String name = args.name(0);
+      SharedKey.checkName(name);
+      return event ->
+          event instanceof SwarmEvent.SharedChanged change
+              && change.kind() == SharedKind.MAP
+              && change.collection().equals(name)
+              && change.key().startsWith(prefix);
+    }
+    OverlayKind kind = args.constant(0, OverlayKind.class);
+    return event ->
+        event instanceof SwarmEvent.OverlayChanged change
+            && change.kind() == kind
+            && change.id().startsWith(prefix);
   }
 
   private Subscription sourceWithVia(RequestArguments args, Term topic, Consumer<Term> events) {

@@ -12,6 +12,7 @@ import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.beam.OpenCalls.Place;
+import dev.starling.swarm.internal.host.Verdict;
 import dev.starling.swarm.internal.state.Deciding;
 import dev.starling.swarm.internal.state.RemoteUpdate;
 import dev.starling.swarm.internal.state.SharedData;
@@ -34,10 +35,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UpdateRequests {
   private static final List<Term> OPTIONS =
-      Stream.of("wait", "ttl", "ack", "timeout").<Term>map(Atom::of).toList();
+      Stream.of("wait", "ttl", "ack", "timeout", "owned_by").<Term>map(Atom::of).toList();
 
   private final LocalSwarm swarm;
   private final OpenCalls calls;
+  private final LockRequests locks;
 
   /** The updates of each process that wait for their turn or their commit. They can be nested. */
   private final Map<Pid, Map<Place, Open>> byCaller = new HashMap<>();
@@ -47,9 +49,10 @@ public final class UpdateRequests {
    */
   private record Open(RemoteUpdate update, OpenCalls.Call call, CompletableFuture<Term> answer) {}
 
-  public UpdateRequests(LocalSwarm swarm, OpenCalls calls) {
+  public UpdateRequests(LocalSwarm swarm, OpenCalls calls, LockRequests locks) {
     this.swarm = swarm;
     this.calls = calls;
+    this.locks = locks;
   }
 
   /** Adds all requests to {@code requests}. */
@@ -97,7 +100,7 @@ public final class UpdateRequests {
     Pid caller = args.caller();
     RemoteUpdate.Options options = options(args);
     checkNotUpdating(caller, place);
-    return calls.openUpdate(caller, place, call -> start(call, caller, place, options));
+    return calls.openUpdate(caller, List.of(place), call -> start(call, caller, place, options));
   }
 
   private CompletionStage<Term> start(
@@ -175,38 +178,45 @@ public final class UpdateRequests {
     return open;
   }
 
-  static Place place(RequestArguments args) {
+  static void checkAtomicCall(RequestArguments args) {
     if (!args.caller().node().name().equals(args.node())) {
       throw new IllegalArgumentException("a node can update only for its own processes");
     } else if (args.ack() != Ack.LOCAL) {
       throw new IllegalArgumentException("an atomic call takes its ack as an option");
-    } else if (!(args.term(0) instanceof BinaryTerm)) {
+    }
+  }
+
+  static Place place(RequestArguments args) {
+    checkAtomicCall(args);
+    if (!(args.term(0) instanceof BinaryTerm)) {
       throw args.wrong(0, "the name of a shared map, as text");
     }
     return new Place(args.name(0), args.name(1));
   }
 
   /** Reads the last argument. */
-  static RemoteUpdate.Options options(RequestArguments args) {
+  RemoteUpdate.Options options(RequestArguments args) {
     int last = args.terms().size() - 1;
     if (!(LockRequests.asMap(args.term(last)) instanceof MapTerm map
         && OPTIONS.containsAll(map.entries().keySet()))) {
-      throw args.wrong(last, "a map with some of the keys wait, ttl, ack and timeout");
+      throw args.wrong(last, "a map with some of the keys wait, ttl, ack, timeout and owned_by");
     }
+    Term owner = map.get("owned_by");
     return new RemoteUpdate.Options(
         duration(map.get("wait"), SharedData.UPDATE_WAIT),
         ttlMillis(map.get("ttl")),
         ack(map.get("ack")),
-        duration(map.get("timeout"), RequestArguments.ACK_TIMEOUT));
+        duration(map.get("timeout"), RequestArguments.ACK_TIMEOUT),
+        owner == null ? null : locks.lease(args.node(), owner));
   }
 
   private static Duration duration(@Nullable Term option, Duration usual) {
     return option == null ? usual : RequestArguments.duration(option);
   }
 
-  private static @Nullable Long ttlMillis(@Nullable Term option) {
+  private static long ttlMillis(@Nullable Term option) {
     if (option == null) {
-      return null;
+      return Verdict.USUAL_TTL;
     }
     return option.equals(Atom.of("infinity"))
         ? 0

@@ -5,10 +5,10 @@ import dev.starling.core.api.LockException;
 import dev.starling.core.api.Value;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
+import dev.starling.swarm.Lease;
 import dev.starling.swarm.internal.host.Verdict;
 import dev.starling.swarm.internal.lock.Locks;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -25,12 +25,17 @@ public final class RemoteUpdate extends KeyCall {
   private Value.@Nullable Dictionary read;
 
   /**
-   * The settings of an update.
+   * The settings of an atomic call.
    *
-   * @param ttlMillis 0 for a permanent entry; null for the time to live that it has
+   * @param ttlMillis 0 for a permanent entry; {@link Verdict#USUAL_TTL} for the time that it has
+   * @param owner the lease with which the written entries end; null to keep their owners
    */
   public record Options(
-      Duration turnWait, @Nullable Long ttlMillis, Ack ack, Duration ackTimeout) {}
+      Duration turnWait, long ttlMillis, Ack ack, Duration ackTimeout, @Nullable Lease owner) {
+    NamedCollection viewOf(NamedCollection map) {
+      return (owner == null ? map : map.ownedBy(owner)).withAck(ack, ackTimeout);
+    }
+  }
 
   private RemoteUpdate(NamedCollection data, SharedKey place, long ttlMillis) {
     super(data, place, Runnable::run, Mode.USUAL);
@@ -42,10 +47,7 @@ public final class RemoteUpdate extends KeyCall {
     SharedKey place = new SharedKey(data.kind(), data.name(), key);
     Deciding.checkCall(data.index(), place, CallKind.UPDATE);
     RemoteUpdate update =
-        new RemoteUpdate(
-            data.withAck(options.ack(), options.ackTimeout()),
-            place,
-            Objects.requireNonNullElse(options.ttlMillis(), Verdict.USUAL_TTL));
+        new RemoteUpdate(options.viewOf(data), place, options.ttlMillis());
     var unused =
         update.ended.exceptionally(
             why -> update.granted.completeExceptionally(update.explain(why)));

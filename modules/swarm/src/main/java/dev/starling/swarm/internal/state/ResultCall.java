@@ -94,7 +94,7 @@ abstract class ResultCall<R extends @Nullable Object> extends KeyCall {
 
   /** Returns or throws the result of a call that has ended. */
   @SuppressWarnings("NullAway") // The result is null only if a decision has returned that.
-  private R outcome() {
+  final R outcome() {
     try {
       ended.join();
     } catch (CompletionException failure) {

@@ -17,6 +17,9 @@ import dev.starling.swarm.internal.loop.CoreAccess;
 import dev.starling.swarm.internal.loop.PendingCalls;
 import dev.starling.swarm.internal.loop.SharedIndex;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -118,7 +121,7 @@ public final class SharedData {
       Function<Transaction, R> function) {
     Objects.requireNonNull(function, "function");
     Deciding.checkCall(index, KeyCall.NO_PLACE, CallKind.TRANSACTION);
-    return (executor, mode) -> new TransactionCall<>(node, executor, mode, function);
+    return (executor, mode) -> new LocalTransaction<>(node, executor, mode, function);
   }
 
   /** Implements {@link dev.starling.swarm.Swarm#sync}. */
@@ -139,6 +142,15 @@ public final class SharedData {
   /** Asks for the turn of a key, for a function that runs in another process. */
   public RemoteUpdate beginUpdate(String map, String key, RemoteUpdate.Options options) {
     return RemoteUpdate.begin(collection(SharedKind.MAP, map), key, options);
+  }
+
+  /** Creates a transaction whose function runs in another process. */
+  public RemoteTransaction remoteTransaction(
+      Collection<SharedKey> keys, RemoteUpdate.Options options) {
+    Deciding.checkCall(index, KeyCall.NO_PLACE, CallKind.TRANSACTION);
+    Map<SharedKey, NamedCollection> views = new LinkedHashMap<>();
+    keys.forEach(key -> views.put(key, options.viewOf(collection(key.kind(), key.collection()))));
+    return new RemoteTransaction(node, views, options);
   }
 
   public SortedSet<String> names(SharedKind kind) {

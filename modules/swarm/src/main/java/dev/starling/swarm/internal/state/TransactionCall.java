@@ -10,16 +10,14 @@ import dev.starling.core.port.Now;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
 import dev.starling.crdt.CausalStore;
-import dev.starling.swarm.Transaction;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the function of a transaction, as often as its {@link OpenTransaction} asks. */
-final class TransactionCall<R extends @Nullable Object> extends ResultCall<R> {
+/** Has the function of a transaction run as often as its {@link OpenTransaction} asks. */
+abstract class TransactionCall<R extends @Nullable Object> extends ResultCall<R> {
   /** Ends a run that has read the values of turns, and needs a further key. */
   private static final class NeedsSnapshot extends Error {
     private static final long serialVersionUID = 1L;
@@ -30,7 +28,6 @@ final class TransactionCall<R extends @Nullable Object> extends ResultCall<R> {
     }
   }
 
-  private final Function<Transaction, R> function;
   private long waitNanos;
 
   /** The settings of the view with the strongest acknowledgement. */
@@ -42,67 +39,61 @@ final class TransactionCall<R extends @Nullable Object> extends ResultCall<R> {
   /** Belongs to the event loop. */
   private @Nullable OpenTransaction open;
 
-  TransactionCall(
-      NamedCollection node, Executor executor, Mode mode, Function<Transaction, R> function) {
+  TransactionCall(NamedCollection node, Executor executor, Mode mode) {
     super(node, NO_PLACE, executor, mode);
-    this.function = function;
     this.acks = node.writes();
   }
 
+  /** Begins a run of the function. {@link Run#end} must follow, unless the call is given up. */
+  abstract void begin(Run run);
+
   @Override
-  void start(long waitNanos) {
+  final void start(long waitNanos) {
     this.waitNanos = waitNanos;
     if (admit(this, 0) != null) {
-      run(true);
+      begin(new Run(true));
     }
   }
 
   @Override
-  void turn(Value.@Nullable Dictionary present) {
-    run(false);
+  final void turn(Value.@Nullable Dictionary present) {
+    begin(new Run(false));
   }
 
-  private void run(boolean isFirst) {
-    Reads reads = new Reads(isFirst || executor instanceof WaitingThread);
-    TransactionRun run = new TransactionRun(reads);
-    thrown = null;
-    try (Deciding _ = new Deciding(this, CallKind.TRANSACTION).enter()) {
-      result = function.apply(run);
-    } catch (Throwable e) { // Also a failed assertion may stem from a stale snapshot.
-      thrown = e;
-    }
-    reads.runner = null;
-    List<Step> parts = run.parts(thrown == null);
-    if (reads.needsSnapshot) {
-      submit((client, now) -> open(client, now).catchUp(now));
-    } else if (isFirst && parts.isEmpty()) {
-      end(null);
-    } else if (mayCommit(AtomicMessage.bytesOf(parts), parts.stream().anyMatch(Step::changes))) {
-      submit((client, now) -> open(client, now).commit(now, parts));
-    }
-  }
-
-  private OpenTransaction open(AtomicClient client, Now now) {
+  final OpenTransaction open(AtomicClient client, Now now) {
     if (open == null) {
       open = new OpenTransaction(now, client, this, waitNanos, values -> turns = values);
     }
     return open;
   }
 
-  /** The state that one run sees. */
-  private final class Reads implements TransactionRun.Reads {
+  /** One run, and the state that it sees. */
+  final class Run implements TransactionRun.Reads {
+    final TransactionRun transaction = new TransactionRun(this);
     private final @Nullable Map<OverlayKey, Optional<Value.Dictionary>> held = turns;
     private final CausalStore<OverlayKey, Value.Dictionary> snapshot =
         data.index().snapshot().store();
 
-    /** Whether the leases of this thread are those of the caller. */
-    private final boolean isCaller;
+    private final boolean isFirst;
+    private volatile @Nullable Thread runner = Thread.currentThread();
+    private boolean needsSnapshot;
 
-    volatile @Nullable Thread runner = Thread.currentThread();
-    boolean needsSnapshot;
+    private Run(boolean isFirst) {
+      this.isFirst = isFirst;
+      thrown = null;
+    }
 
-    Reads(boolean isCaller) {
-      this.isCaller = isCaller;
+    /** Sends what the run has read, and its writes unless it has set {@link #thrown}. */
+    void end() {
+      runner = null;
+      List<Step> parts = transaction.parts(thrown == null);
+      if (needsSnapshot) {
+        submit((client, now) -> open(client, now).catchUp(now));
+      } else if (isFirst && parts.isEmpty()) {
+        TransactionCall.this.end(null);
+      } else if (mayCommit(AtomicMessage.bytesOf(parts), parts.stream().anyMatch(Step::changes))) {
+        submit((client, now) -> open(client, now).commit(now, parts));
+      }
     }
 
     @Override
@@ -120,7 +111,7 @@ final class TransactionCall<R extends @Nullable Object> extends ResultCall<R> {
         needsSnapshot = true;
         throw new NeedsSnapshot();
       }
-      guardAlso(view, id, isCaller);
+      guardAlso(view, id, isFirst || executor instanceof WaitingThread);
       if (view.writes().ack().compareTo(acks.ack()) > 0) {
         acks = view.writes();
       }

@@ -49,13 +49,13 @@ final class TransactionRun implements Transaction {
   public <K, V> Optional<V> get(SharedMap<K, V> map, K key) {
     MapView<K, V> view = MapView.of(map);
     SharedKey place = view.calls.place(key);
-    return valueOf(view, place, use(view, place));
+    return valueOf(view, place, use(view.data, place));
   }
 
   @Override
   public <K, V> void put(SharedMap<K, V> map, K key, V value) {
     MapView<K, V> view = MapView.of(map);
-    Step part = use(view, view.calls.place(key));
+    Step part = use(view.data, view.calls.place(key));
     set(part, view.calls.toStored(entryOf(part), Objects.requireNonNull(value, "value")));
   }
 
@@ -63,15 +63,34 @@ final class TransactionRun implements Transaction {
   public <K, V> Optional<V> remove(SharedMap<K, V> map, K key) {
     MapView<K, V> view = MapView.of(map);
     SharedKey place = view.calls.place(key);
-    Step part = use(view, place);
+    Step part = use(view.data, place);
     Optional<V> old = valueOf(view, place, part);
-    set(part, part.read() == null ? null : AtomicMessage.REMOVAL);
+    set(part, removal(part));
     return old;
   }
 
-  private Step use(MapView<?, ?> view, SharedKey place) {
+  /** Same as {@link #get}, without a conversion. */
+  Optional<Value> read(NamedCollection view, SharedKey place) {
+    return Optional.ofNullable(entryOf(use(view, place))).map(SharedEntry::value);
+  }
+
+  /**
+   * Same as {@link #put}, or as {@link #remove} if the value is null.
+   *
+   * @param ttlMillis see {@link NamedCollection#toStored}
+   */
+  void write(NamedCollection view, SharedKey place, @Nullable Value value, long ttlMillis) {
+    Step part = use(view, place);
+    set(part, value == null ? removal(part) : view.toStored(entryOf(part), value, ttlMillis, 0));
+  }
+
+  private static Value.@Nullable Dictionary removal(Step part) {
+    return part.read() == null ? null : AtomicMessage.REMOVAL;
+  }
+
+  private Step use(NamedCollection view, SharedKey place) {
     OverlayKey key = place.toOverlayKey();
-    Value.Dictionary read = reads.of(view.data, place);
+    Value.Dictionary read = reads.of(view, place);
     Step part = parts.get(key);
     if (part == null) {
       if (parts.size() == AtomicMessage.MAX_PARTS) {

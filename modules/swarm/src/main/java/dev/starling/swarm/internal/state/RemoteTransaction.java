@@ -1,0 +1,109 @@
+package dev.starling.swarm.internal.state;
+
+import dev.starling.core.api.Value;
+import dev.starling.core.value.SharedKey;
+import dev.starling.swarm.internal.lock.Locks;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A transaction whose function runs in another process, and which names its keys beforehand.
+ * Belongs to the event loop, where its stages complete. They fail as {@code Swarm.transact} does.
+ */
+public final class RemoteTransaction extends TransactionCall<@Nullable Void> {
+  private final Map<SharedKey, NamedCollection> views;
+  private final RemoteUpdate.Options options;
+  private final Deciding scope = new Deciding(this, CallKind.TRANSACTION);
+  private CompletableFuture<Optional<Map<SharedKey, Value>>> next = new CompletableFuture<>();
+
+  /** Null unless the function runs. */
+  private @Nullable Run running;
+
+  RemoteTransaction(
+      NamedCollection node, Map<SharedKey, NamedCollection> views, RemoteUpdate.Options options) {
+    super(node, Runnable::run, Mode.USUAL);
+    this.views = views;
+    this.options = options;
+  }
+
+  /** Completes with the present values for the first run. Call it once, in the caller's scopes. */
+  public CompletionStage<Optional<Map<SharedKey, Value>>> start() {
+    start(Locks.waitNanos(options.turnWait()));
+    if (running != null && !views.isEmpty()) {
+      submit(this::open); // A node that leaves then waits for the first run, too.
+    }
+    return nextOrEnd();
+  }
+
+  @Override
+  void begin(Run run) {
+    Map<SharedKey, Value> values = new HashMap<>();
+    try {
+      views.forEach((key, view) -> run.transaction.read(view, key).ifPresent(it -> values.put(key, it)));
+    } catch (RuntimeException refused) {
+      thrown = refused;
+      run.end();
+      return;
+    }
+    running = run;
+    next.complete(Optional.of(values));
+  }
+
+  public boolean isRunning() {
+    return running != null;
+  }
+
+  /** Lets the calling thread act for the function. */
+  public Deciding enterScope() {
+    return scope.enter();
+  }
+
+  /**
+   * Ends a run. Completes with the values for another one, or empty once this one has counted.
+   *
+   * @param changes gives the new values, with an empty one for a removal. What it throws passes as
+   *     an exception of the function does
+   */
+  public CompletionStage<Optional<Map<SharedKey, Value>>> finish(
+      Supplier<Map<SharedKey, Optional<Value>>> changes) {
+    Run run = Objects.requireNonNull(running);
+    running = null;
+    next = new CompletableFuture<>();
+    try {
+      changes.get().forEach((key, value) -> run.transaction.write(viewOf(key), key, value.orElse(null), options.ttlMillis()));
+    } catch (RuntimeException refused) {
+      thrown = refused;
+    }
+    run.end();
+    return nextOrEnd();
+  }
+
+  private NamedCollection viewOf(SharedKey key) {
+    NamedCollection view = views.get(key);
+    if (view == null) {
+      throw new IllegalArgumentException(
+          refused("it changes " + describe(key) + ", which is not in its list of keys"));
+    }
+    return view;
+  }
+
+  private CompletionStage<Optional<Map<SharedKey, Value>>> nextOrEnd() {
+    return next.applyToEither(
+        ended.handle((_, _) -> {
+          outcome();
+          return Optional.empty();
+        }),
+        values -> values);
+  }
+
+  /** Gives all turns back. A write that has left still gets its answer. */
+  public void cancel() {
+    giveUp();
+  }
+}
