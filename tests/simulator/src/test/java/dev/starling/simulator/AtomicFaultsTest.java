@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The atomic calls of a key are linearizable, in {@link AtomicScenario} with many seeds. */
+/**
+ * Atomic calls and transactions are strictly serializable, in {@link AtomicScenario} with many
+ * seeds.
+ */
 @Tag("full")
 class AtomicFaultsTest {
   private static final long FIRST = Long.getLong("starling.firstSeed", 1);
@@ -43,6 +46,8 @@ class AtomicFaultsTest {
     System.out.printf("atomic calls: %,d seeds, %s%n", SEEDS, counts);
     assertEquals("", String.join("\n", failures));
     assertTrue(counts.getOrDefault("confirmed", 0) > 150 * SEEDS, counts.toString());
+    assertTrue(counts.getOrDefault("bank confirmed", 0) > 40 * SEEDS, counts.toString());
+    assertTrue(counts.getOrDefault("owned", 0) > 5 * SEEDS, counts.toString());
     assertTrue(SEEDS < 10 || counts.containsKey("OutcomeUnknownException"), counts.toString());
   }
 
