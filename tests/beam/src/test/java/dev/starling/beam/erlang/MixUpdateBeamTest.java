@@ -380,7 +380,8 @@ class MixUpdateBeamTest {
     String one = "puts.([\"1\"], 1)";
     checkError("\"a transaction has at most 64 keys", "tx.(keys.(65), " + one + ")");
     checkError("\"a transaction has at most 256 KiB", "tx.(keys.(5), puts.(keys.(5), large))");
-    checkError("\"cannot make the transaction: it changes maps/odd/2", "tx.([\"1\"], puts.(keys.(2), 1))");
+    checkError(
+        "\"cannot make the transaction: it changes maps/odd/2", "tx.([\"1\"], puts.(keys.(2), 1))");
     checkError("\"cannot make the transaction: it changes", "tx.([], " + one + ")");
     checkError("\"argument 1", "tx.([\"1\"], " + one + " ++ [:other])");
     checkError("\"argument 1", "tx.([:atom], [])");
@@ -462,8 +463,11 @@ class MixUpdateBeamTest {
     assertEquals(5, owned.size());
     check(":ok", "Starling.Lock.release(lock)");
     Await.until("they go", SOON, () -> owned.entries().equals(Map.of("stays", 1)));
-    checkError("\"the lease of owned_by", "Starling.Map.put(jvm, \"owned\", \"late\", 1, owned_by: lock)");
-    checkError("\"the lease of owned_by", "Starling.Map.delete(jvm, \"owned\", \"stays\", owned_by: lock)");
+    checkError(
+        "\"the lease of owned_by", "Starling.Map.put(jvm, \"owned\", \"late\", 1, owned_by: lock)");
+    checkError(
+        "\"the lease of owned_by",
+        "Starling.Map.delete(jvm, \"owned\", \"stays\", owned_by: lock)");
 
     elixir.eval(
         """
@@ -587,6 +591,28 @@ class MixUpdateBeamTest {
 
   @Test
   @Tag("full")
+  void aNodeThatStopsLetsTheFirstRunOfATransactionFinish() {
+    Swarm ending = alone("ending").start();
+    elixir.eval(
+        """
+        ending = :"ending@127.0.0.1"
+        {:ok, 1} = T.add(ending, "k")
+        test = self()
+        late = Task.async(fn ->
+          Starling.Map.transact(ending, [{"m", "k"}], fn _ ->
+            send(test, :inside)
+            T.await(fn -> Starling.Client.nodes(ending) == [{ending, :leaving}] end)
+            {:late, [{:put, "m", "k", 2}]}
+          end)
+        end)
+        receive do: (:inside -> :ok)
+        """);
+    ending.close();
+    check("{:ok, :late}", "Task.await(late, 50_000)");
+  }
+
+  @Test
+  @Tag("full")
   void aFloodOnOneKeyLeavesRoomForOthers() {
     elixir.eval(
         """
@@ -605,12 +631,29 @@ class MixUpdateBeamTest {
         """);
     check("{:ok, 1}", "T.add(jvm, \"room\", wait: 0)");
     check(":ok", "Starling.Map.put_new(jvm, \"m\", \"more room\", 1, wait: 0)");
-    checkError("{:full", "Starling.Map.transact(jvm, [{\"m\", \"crowded\"}], &{&1, []}, wait: 0)");
     check("nil", "Task.yield(late, 200)");
     check(
         "{:ok, 2}",
         "for pid <- waiters, do: Process.exit(pid, :kill); T.finish(holder, &(&1 + 1))");
     check("{:ok, 3}", "Task.await(late, 50_000)");
+  }
+
+  @Test
+  @Tag("full")
+  void aFloodOfTransactionsThatShareAKeyLeavesRoomForOthers() {
+    elixir.eval(
+        """
+        {:ok, 1} = T.add(jvm, "shared")
+        test = self()
+        begun = for i <- 1..5_000 do
+          begin = {:begin_transaction, [{"m", "own #{i}"}, {"m", "shared"}], %{}}
+          spawn(fn -> send(test, {:begun, GenServer.call({:starling, jvm}, begin, 50_000)}); Process.sleep(:infinity) end)
+        end
+        answers = for _ <- begun, uniq: true, do: receive(do: ({:begun, answer} -> with({:error, {why, _}} <- answer, do: why)))
+        """);
+    check("[:full, {:ok, %{{\"m\", \"shared\"} => 1}}]", "Enum.sort(answers)");
+    check("{:ok, 1}", "T.add(jvm, \"beside\")");
+    check("{:ok, 2}", "for pid <- begun, do: Process.exit(pid, :kill); T.add(jvm, \"shared\")");
   }
 
   @Test
@@ -677,7 +720,7 @@ class MixUpdateBeamTest {
         voters.set(victim, voter(victim));
       }
       check("{:ok, 3}", "T.add(Voters, \"held\")");
-      check("[lost: [], refused: [], repeated: [], ran_twice: []]", VERDICT);
+      check("[lost: [], refused: [], repeated: [], ran_twice: [], whole: true]", VERDICT);
     } finally {
       voters.forEach(StarlingProcess::close);
     }
@@ -696,9 +739,13 @@ class MixUpdateBeamTest {
       end
       log = :ets.new(:log, [:public, :duplicate_bag])
       append = fn ->
-        id = System.unique_integer([:positive])
+        id = System.unique_integer([:positive, :monotonic])
         add = fn list -> :ets.insert(log, {:ran, id}); Process.sleep(5); [id | list] end
-        outcome = case Starling.Map.update(Voters, "m", "list", [id], add) do
+        both = fn values -> Process.sleep(5); {id, for(key <- ["list", "even"], do: {:put, "m", key, [id | values[{"m", key}] || []]})} end
+        answer = if rem(id, 2) == 0,
+          do: Starling.Map.transact(Voters, [{"m", "list"}, {"m", "even"}], both),
+          else: Starling.Map.update(Voters, "m", "list", [id], add)
+        outcome = case answer do
           {:ok, _} -> :ok
           {:error, {:outcome_unknown, _}} -> :unknown
           {:error, _} -> Process.sleep(10); :refused
@@ -719,10 +766,11 @@ class MixUpdateBeamTest {
       """
       for pid <- workers, do: Process.exit(pid, :kill)
       {confirmed, refused, ran} = {ids.(:ok), ids.(:refused), ids.(:ran)}
-      {:ok, list} = Starling.Map.update(Voters, "m", "list", [], & &1)
+      {:ok, %{{"m", "list"} => list, {"m", "even"} => even}} = Starling.Map.transact(Voters, [{"m", "list"}, {"m", "even"}], &{&1, []})
       GenServer.stop(Voters)
       [lost: confirmed -- list, refused: Enum.filter(refused, &(&1 in list)),
-       repeated: list -- Enum.uniq(list), ran_twice: ran -- Enum.uniq(ran)]
+       repeated: list -- Enum.uniq(list), ran_twice: ran -- Enum.uniq(ran),
+       whole: even == Enum.filter(list, &(rem(&1, 2) == 0))]
       """;
 
   private static StarlingProcess voter(int number) throws IOException {

@@ -61,7 +61,7 @@ public final class AtomicRequests {
             3,
             args -> call(args, 0, old -> Verdict.remove(MapRequests.toTerm(old))))
         .queryAsync(
-            "get_latest", 3, args -> call(args, 0, old -> Verdict.keep(MapRequests.toTerm(old))))
+            "get_latest", 3, args -> open(args, 0, AtomicMap::readAsync, MapRequests::toTerm))
         .queryAsync("sync", 1, this::sync);
   }
 
@@ -111,6 +111,15 @@ public final class AtomicRequests {
   /** Makes a call whose rule holds values of so many bytes. */
   private CompletionStage<Term> call(
       RequestArguments args, int bytes, Function<Optional<Value>, Verdict<Value, Term>> rule) {
+    return open(args, bytes, (map, key, wait) -> map.decideAsync(key, wait, bytes, rule), it -> it);
+  }
+
+  private interface Start<R> {
+    CompletableFuture<R> on(AtomicMap<String, Value> map, String key, Duration wait);
+  }
+
+  private <R> CompletionStage<Term> open(
+      RequestArguments args, int bytes, Start<R> start, Function<R, Term> toTerm) {
     Place place = UpdateRequests.place(args);
     RemoteUpdate.Options options = updates.options(args);
     updates.checkNotUpdating(args.caller(), place);
@@ -125,12 +134,11 @@ public final class AtomicRequests {
         args.caller(),
         place,
         bytes,
-        call ->
-            answer(
-                call, atomic.decideAsync(place.key(), options.turnWait(), bytes, rule), term -> term));
+        call -> answer(call, start.on(atomic, place.key(), options.turnWait()), toTerm));
   }
 
-  private <R> CompletionStage<Term> answer(OpenCalls.Call call, CompletableFuture<R> decided, Function<R, Term> toTerm) {
+  private <R> CompletionStage<Term> answer(
+      OpenCalls.Call call, CompletableFuture<R> decided, Function<R, Term> toTerm) {
     call.onCancel(why -> decided.cancel(false));
     return decided.handleAsync(
         (result, failure) -> {

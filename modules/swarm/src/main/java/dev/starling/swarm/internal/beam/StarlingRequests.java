@@ -233,7 +233,8 @@ public final class StarlingRequests {
       } else if (tuple.arity() == 2 && tuple.get(0).equals(Via.TAG)) {
         return sourceWithVia(args, tuple.get(1), events);
       } else if (tuple.arity() == 3 && tuple.get(0).equals(DATA)) {
-        var parts = new RequestArguments(args.node(), args.caller(), tuple.elements().subList(1, 3));
+        var parts =
+            new RequestArguments(args.node(), args.caller(), tuple.elements().subList(1, 3));
         return swarm.events().subscribe(changesOf(parts), listener);
       }
       throw args.wrong(0, "an atom, {data, Kind, Prefix}, {tags, Map} or {topic, Name}");

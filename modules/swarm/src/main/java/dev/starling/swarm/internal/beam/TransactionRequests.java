@@ -76,7 +76,8 @@ public final class TransactionRequests {
         args.caller(),
         places,
         call -> {
-          Open open = new Open(args.caller(), swarm.shared().remoteTransaction(keys, options), call);
+          Open open =
+              new Open(args.caller(), swarm.shared().remoteTransaction(keys, options), call);
           var first = open.transaction.start();
           byCaller.put(open.caller, open);
           call.onCancel(_ -> cancel(open));
@@ -146,7 +147,9 @@ public final class TransactionRequests {
           && key(change, 1) instanceof SharedKey key) {
         changes.put(
             key,
-            change.arity() == 4 ? Optional.of(ValueCodec.fromTerm(change.get(3))) : Optional.empty());
+            change.arity() == 4
+                ? Optional.of(ValueCodec.fromTerm(change.get(3)))
+                : Optional.empty());
       } else {
         throw args.wrong(0, accepted);
       }

@@ -57,4 +57,7 @@ public interface AtomicMap<K, V> {
       long argumentBytes,
       Function<Optional<V>, Verdict<V, R>> rule,
       UnaryOperator<RuntimeException> translate);
+
+  /** Same as {@link SharedMap#getLatest} without blocking, and in no order with other calls. */
+  CompletableFuture<Optional<V>> readAsync(K key, Duration wait);
 }

@@ -300,6 +300,13 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
     return RuleCall.begin(data, place, wait, Mode.USUAL, stored, translate);
   }
 
+  @Override
+  public CompletableFuture<Optional<V>> readAsync(K key, Duration wait) {
+    SharedKey place = place(key);
+    return RuleCall.begin(
+        data, place, wait, Mode.USUAL, stored(place, getLatest()), UnaryOperator.identity());
+  }
+
   AsyncMap<K, V> async(Duration wait) {
     var unused = Locks.waitNanos(wait);
     return new AsyncMap<>() {

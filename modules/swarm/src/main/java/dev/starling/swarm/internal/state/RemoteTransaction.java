@@ -45,7 +45,8 @@ public final class RemoteTransaction extends TransactionCall<@Nullable Void> {
   void begin(Run run) {
     Map<SharedKey, Value> values = new HashMap<>();
     try {
-      views.forEach((key, view) -> run.transaction.read(view, key).ifPresent(it -> values.put(key, it)));
+      views.forEach(
+          (key, view) -> run.transaction.read(view, key).ifPresent(it -> values.put(key, it)));
     } catch (RuntimeException refused) {
       thrown = refused;
       run.end();
@@ -76,7 +77,10 @@ public final class RemoteTransaction extends TransactionCall<@Nullable Void> {
     running = null;
     next = new CompletableFuture<>();
     try {
-      changes.get().forEach((key, value) -> run.transaction.write(viewOf(key), key, value.orElse(null), options.ttlMillis()));
+      changes
+          .get()
+          .forEach((key, value) ->
+              run.transaction.write(viewOf(key), key, value.orElse(null), options.ttlMillis()));
     } catch (RuntimeException refused) {
       thrown = refused;
     }

@@ -46,8 +46,7 @@ public final class RemoteUpdate extends KeyCall {
     long waitNanos = Locks.waitNanos(options.turnWait());
     SharedKey place = new SharedKey(data.kind(), data.name(), key);
     Deciding.checkCall(data.index(), place, CallKind.UPDATE);
-    RemoteUpdate update =
-        new RemoteUpdate(options.viewOf(data), place, options.ttlMillis());
+    RemoteUpdate update = new RemoteUpdate(options.viewOf(data), place, options.ttlMillis());
     var unused =
         update.ended.exceptionally(
             why -> update.granted.completeExceptionally(update.explain(why)));
