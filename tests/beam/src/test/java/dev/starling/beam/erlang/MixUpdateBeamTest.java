@@ -384,7 +384,7 @@ class MixUpdateBeamTest {
         "\"cannot make the transaction: it changes maps/odd/2", "tx.([\"1\"], puts.(keys.(2), 1))");
     checkError("\"cannot make the transaction: it changes", "tx.([], " + one + ")");
     checkError("\"argument 1", "tx.([\"1\"], " + one + " ++ [:other])");
-    checkError("\"argument 1", "tx.([:atom], [])");
+    checkError("\"a transaction names its maps and keys as text", "tx.([:atom], [])");
     checkError("\"", "tx.([\"1\"], puts.([\"1\"], self()))");
     checkError("\"", "tx.([String.duplicate(\"k\", 10_000)], [])");
     check(

@@ -11,6 +11,7 @@ import dev.starling.erldist.term.BinaryTerm;
 import dev.starling.erldist.term.ListTerm;
 import dev.starling.erldist.term.Pid;
 import dev.starling.erldist.term.Term;
+import dev.starling.erldist.term.Terms;
 import dev.starling.erldist.term.TupleTerm;
 import dev.starling.swarm.internal.beam.OpenCalls.Place;
 import dev.starling.swarm.internal.state.Deciding;
@@ -32,6 +33,8 @@ public final class TransactionRequests {
   private static final Atom AGAIN = Atom.of("again");
   private static final Atom PUT = Atom.of("put");
   private static final Atom DELETE = Atom.of("delete");
+  private static final String KEYS = "a list of {Name, Key}";
+  private static final String CHANGES = "a list of the changes {put, Name, Key, Value} and {delete, Name, Key}";
 
   private final LocalSwarm swarm;
   private final UpdateRequests updates;
@@ -121,13 +124,11 @@ public final class TransactionRequests {
   }
 
   private static Set<SharedKey> keys(RequestArguments args) {
-    String accepted = "a list of {Name, Key}, both as text";
     Set<SharedKey> keys = new LinkedHashSet<>();
-    for (Term element : elements(args, accepted)) {
-      SharedKey key = element instanceof TupleTerm pair && pair.arity() == 2 ? key(pair, 0) : null;
-      if (key == null) {
-        throw args.wrong(0, accepted);
-      } else if (keys.add(key) && keys.size() > AtomicMessage.MAX_PARTS) {
+    for (Term element : elements(args, KEYS)) {
+      if (!(element instanceof TupleTerm pair && pair.arity() == 2)) {
+        throw args.wrong(0, KEYS);
+      } else if (keys.add(key(pair.get(0), pair.get(1))) && keys.size() > AtomicMessage.MAX_PARTS) {
         throw new IllegalArgumentException(
             "a transaction has at most " + AtomicMessage.MAX_PARTS + " keys");
       }
@@ -138,20 +139,15 @@ public final class TransactionRequests {
   /** The last change of a key counts. */
   private static Map<SharedKey, Optional<Value>> changes(RequestArguments args) {
     UpdateRequests.checkAtomicCall(args);
-    String accepted = "a list of the changes {put, Name, Key, Value} and {delete, Name, Key}";
     Map<SharedKey, Optional<Value>> changes = new HashMap<>();
-    for (Term element : elements(args, accepted)) {
-      if (element instanceof TupleTerm change
-          && (change.arity() == 3 || change.arity() == 4)
-          && change.get(0).equals(change.arity() == 4 ? PUT : DELETE)
-          && key(change, 1) instanceof SharedKey key) {
-        changes.put(
-            key,
-            change.arity() == 4
-                ? Optional.of(ValueCodec.fromTerm(change.get(3)))
-                : Optional.empty());
+    for (Term element : elements(args, CHANGES)) {
+      List<Term> parts = element instanceof TupleTerm tuple ? tuple.elements() : List.of();
+      if (parts.size() == 4 && parts.getFirst().equals(PUT)) {
+        changes.put(key(parts.get(1), parts.get(2)), Optional.of(ValueCodec.fromTerm(parts.get(3))));
+      } else if (parts.size() == 3 && parts.getFirst().equals(DELETE)) {
+        changes.put(key(parts.get(1), parts.get(2)), Optional.empty());
       } else {
-        throw args.wrong(0, accepted);
+        throw args.wrong(0, CHANGES);
       }
     }
     return changes;
@@ -164,14 +160,18 @@ public final class TransactionRequests {
     throw args.wrong(0, accepted);
   }
 
-  /** Takes no atoms, since the caller looks for its keys in the answer, which has text. */
-  private static @Nullable SharedKey key(TupleTerm tuple, int first) {
-    return tuple.get(first) instanceof BinaryTerm map
-            && map.text() instanceof String name
-            && tuple.get(first + 1) instanceof BinaryTerm key
-            && key.text() instanceof String text
-        ? new SharedKey(SharedKind.MAP, name, text)
-        : null;
+  private static SharedKey key(Term map, Term key) {
+    return new SharedKey(SharedKind.MAP, text(map), text(key));
+  }
+
+  /** Takes no atom, since the caller looks for its keys in the answer, which has text. */
+  private static String text(Term term) {
+    String text = term instanceof BinaryTerm binary ? binary.text() : null;
+    if (text == null) {
+      throw new IllegalArgumentException(
+          "a transaction names its maps and keys as text, got " + Terms.toErlang(term, 100));
+    }
+    return text;
   }
 
   private static Term toTerm(SharedKey key) {
