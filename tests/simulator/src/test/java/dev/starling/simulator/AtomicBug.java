@@ -33,12 +33,13 @@ import org.jspecify.annotations.Nullable;
  */
 public enum AtomicBug implements LongFunction<@Nullable String> {
   /** A call misses the plain writes of a majority. */
-  CALL_WITHOUT_SURVEY(0, Trouble.CUT, withoutSurveyOfCalls()),
+  CALL_WITHOUT_SURVEY(0, Trouble.CUT, "misses the confirmed put", withoutSurveyOfCalls()),
 
   /** So does a ballot, with the proposals of the last one. */
   BALLOT_WITHOUT_SURVEY(
       0,
       Trouble.BACKLOG,
+      "no order explains",
       withoutSurveyOfCalls(),
       leader("AtomicServer", "promises.advance(now) && surveys.isComplete(opening)", "true")),
 
@@ -51,7 +52,10 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
       leader("KeyWriter", "own.set(step.id(), true);", "")),
 
   DECIDES_ON_THE_STORE_ALONE(
-      0, Trouble.CUT, leader("Unapplied", "if (latest != null) { writes", "if (false) { writes")),
+      0,
+      Trouble.CUT,
+      "no order explains",
+      leader("Unapplied", "if (latest != null) { writes", "if (false) { writes")),
 
   APPLIES_BEFORE_THE_MAJORITY(
       A_CLAIM_THAT_LOSES_IS_NEVER_SHOWN,
@@ -139,7 +143,34 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
       leader(
           "Ballot",
           "private long latestOfThisNode() {",
-          "private long latestOfThisNode() { if (true) { return 0; }"));
+          "private long latestOfThisNode() { if (true) { return 0; }")),
+
+  TRANSACTION_COMPARES_ONE_KEY(
+      0,
+      Trouble.CUT,
+      "transfer",
+      leader(
+          "KeyWriter", "step.ofKeys()) { if (!parts", "step.ofKeys().subList(0, 1)) { if (!parts")),
+
+  SYNC_ASKS_NOBODY(
+      0,
+      Trouble.CUT,
+      "not strictly serializable",
+      new Patch(
+          "atomic/client/AtomicClient",
+          "call.syncs = true;",
+          "if (true) { call.done(now, dev.starling.crdt.VersionVector.EMPTY); return; }")),
+
+  ORPHANS_STAY(0, Trouble.CRASH, "outlives", leader("Ballot", "keys.sweep(now);", "")),
+
+  LEASES_END_WITH_THEIR_LEADER(
+      0,
+      Trouble.CRASH,
+      "whose lease is current",
+      new Patch(
+          "lock/LockManager",
+          "entry.token().equals(owner.token())",
+          "entry.token().equals(owner.token()) && owner.token().term() == table.term()"));
 
   /** It has found the bug last time. The search begins there, which only saves time. */
   final int firstSeed;
@@ -150,7 +181,11 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
   private final @Nullable Trouble trouble;
   private final @Nullable AtomicHistories history;
 
-  AtomicBug(int firstSeed, Trouble trouble, Patch... patches) {
+  /** What the checker must say. */
+  private final String sign;
+
+  AtomicBug(int firstSeed, Trouble trouble, String sign, Patch... patches) {
+    this.sign = sign;
     this.firstSeed = firstSeed;
     this.trouble = trouble;
     this.history = null;
@@ -158,6 +193,7 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
   }
 
   AtomicBug(AtomicHistories history, Patch... patches) {
+    this.sign = WRONG;
     this.firstSeed = 0;
     this.trouble = null;
     this.history = history;
@@ -181,10 +217,6 @@ public enum AtomicBug implements LongFunction<@Nullable String> {
         new AtomicScenario(seed).run(List.of(trouble));
       }
     } catch (AssertionError e) {
-      String sign =
-          history != null
-              ? WRONG
-              : this == CALL_WITHOUT_SURVEY ? "misses the confirmed put" : "no order explains";
       if (String.valueOf(e.getMessage()).contains(sign)) {
         return e.getMessage();
       } else if (history != null) {

@@ -1,15 +1,20 @@
 package dev.starling.simulator;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.starling.simulator.scenario.AtomicHistories;
 import dev.starling.simulator.scenario.AtomicScenario;
-import dev.starling.simulator.scenario.RollbackHistory;
+import dev.starling.simulator.scenario.UpgradeHistories;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -42,6 +47,10 @@ public class AtomicUpgradeFaultsTest {
               "ProtocolNumber.CURRENT,",
               IS_OLDER.formatted("self") + " ? 2 : 3,"),
           new Patch(
+              "atomic/upgrade/TermEngine",
+              "write.needsBallot()",
+              "write.needsBallot() && !" + IS_OLDER.formatted("parts.store().self().node()")),
+          new Patch(
               SWITCH, "return head != null &&", "return !" + SELF_IS_OLDER + " && head != null &&"),
           new Patch(
               SWITCH,
@@ -56,8 +65,8 @@ public class AtomicUpgradeFaultsTest {
               "return Ballot.isNeeded(now, entries, mandate)",
               "return (!" + SELF_IS_OLDER + " && Ballot.isNeeded(now, entries, mandate))"));
 
-  /** Runs in the patched copy, and returns the violation of a seed, or null. */
-  public static final class Roll implements LongFunction<@Nullable String>, Runnable {
+  /** Runs in the patched copy, and returns the violation of a seed, or null; or plays a history. */
+  public static final class Roll implements LongFunction<@Nullable String>, Consumer<String> {
     public static final Set<String> OLDER = new HashSet<>();
 
     @Override
@@ -71,31 +80,32 @@ public class AtomicUpgradeFaultsTest {
     }
 
     @Override
-    public void run() {
-      RollbackHistory.run(OLDER);
+    public void accept(String history) {
+      OLDER.clear();
+      UpgradeHistories.valueOf(history).run(OLDER);
     }
   }
 
   /** Each switches off one rule of the upgrade. */
   enum Bug {
     BALLOTS_BESIDE_OLDER_NODES(
-        0,
+        UpgradeHistories.NO_PROPOSAL_IS_LEFT_FOR_AN_OLDER_SUCCESSOR,
         new Patch("atomic/leader/Ballot", "&& older.mayFollow(now)) {", "&& false) {"),
         new Patch("topology/VoteRules", "!electorate.locks.mayLead(now, candidate.node)", "false")),
     OLD_ENGINE_UNDER_AN_OPEN_HEAD(
-        0,
+        UpgradeHistories.THE_OLD_ENGINE_WAITS_UNTIL_THE_PROPOSALS_ARE_ADOPTED,
         new Patch(
             SWITCH,
             "private boolean isHeadOpen(Now now) {",
             "private boolean isHeadOpen(Now now) { if (true) { return false; }"));
 
-    final int firstSeed;
+    final UpgradeHistories history;
 
     @SuppressWarnings("ImmutableEnumChecker") // An unmodifiable list of records.
     final List<Patch> patches;
 
-    Bug(int firstSeed, Patch... patches) {
-      this.firstSeed = firstSeed;
+    Bug(UpgradeHistories history, Patch... patches) {
+      this.history = history;
       this.patches = Stream.concat(OLDER_NODES.stream(), Stream.of(patches)).toList();
     }
   }
@@ -114,9 +124,11 @@ public class AtomicUpgradeFaultsTest {
   }
 
   @Test
-  void aFollowerLeavesOnlyWhenTheHeadIsClosed() throws Exception {
+  void eachScriptedHistoryHolds() throws Exception {
     try (URLClassLoader patched = Patch.load(OLDER_NODES, directory)) {
-      ((Runnable) rollOf(patched)).run();
+      for (UpgradeHistories history : UpgradeHistories.values()) {
+        assertDoesNotThrow(() -> play(patched, history), history.name());
+      }
     }
   }
 
@@ -125,15 +137,14 @@ public class AtomicUpgradeFaultsTest {
   @Tag("long")
   void theCheckerNoticesARuleThatIsSwitchedOff(Bug bug) throws Exception {
     try (URLClassLoader patched = Patch.load(bug.patches, directory)) {
-      LongFunction<@Nullable String> roll = rollOf(patched);
-      Patch.assertFound(
-          bug,
-          bug.firstSeed,
-          seed -> {
-            String violation = roll.apply(seed);
-            return violation != null && violation.contains("no order explains") ? violation : null;
-          });
+      AssertionError lost = assertThrows(AssertionError.class, () -> play(patched, bug.history));
+      assertTrue(String.valueOf(lost.getMessage()).contains(AtomicHistories.WRONG), lost::toString);
     }
+  }
+
+  @SuppressWarnings("unchecked")
+  private static void play(ClassLoader patched, UpgradeHistories history) throws Exception {
+    ((Consumer<String>) rollOf(patched)).accept(history.name());
   }
 
   @SuppressWarnings("unchecked")

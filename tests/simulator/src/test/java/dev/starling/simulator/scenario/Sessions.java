@@ -125,11 +125,20 @@ final class Sessions {
   }
 
   /**
-   * Called while there are no faults.
+   * Called when no new faults begin.
    *
    * @param runOut how long the leader keeps the lease of a silent holder
    */
   void checkThatOrphansGo(List<String> bases, Duration runOut) {
+    // A disk can still hang, and the times count only while the leader can write.
+    var probe =
+        swarm
+            .node(bases.getFirst())
+            .map("probe", Integer.class, Integer.class)
+            .async()
+            .update(0, old -> 0)
+            .toCompletableFuture();
+    swarm.advanceUntil(probe::isDone, Duration.ofMinutes(1));
     // A frozen owner is asked to end its lease, which would otherwise go on or not.
     sessions.stream()
         .filter(session -> session.wasFrozen && session.lease.isCurrent())
