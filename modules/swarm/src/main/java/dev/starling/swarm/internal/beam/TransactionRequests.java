@@ -34,7 +34,8 @@ public final class TransactionRequests {
   private static final Atom PUT = Atom.of("put");
   private static final Atom DELETE = Atom.of("delete");
   private static final String KEYS = "a list of {Name, Key}";
-  private static final String CHANGES = "a list of the changes {put, Name, Key, Value} and {delete, Name, Key}";
+  private static final String CHANGES =
+      "a list of the changes {put, Name, Key, Value} and {delete, Name, Key}";
 
   private final LocalSwarm swarm;
   private final UpdateRequests updates;
@@ -143,7 +144,8 @@ public final class TransactionRequests {
     for (Term element : elements(args, CHANGES)) {
       List<Term> parts = element instanceof TupleTerm tuple ? tuple.elements() : List.of();
       if (parts.size() == 4 && parts.getFirst().equals(PUT)) {
-        changes.put(key(parts.get(1), parts.get(2)), Optional.of(ValueCodec.fromTerm(parts.get(3))));
+        changes.put(
+            key(parts.get(1), parts.get(2)), Optional.of(ValueCodec.fromTerm(parts.get(3))));
       } else if (parts.size() == 3 && parts.getFirst().equals(DELETE)) {
         changes.put(key(parts.get(1), parts.get(2)), Optional.empty());
       } else {
