@@ -33,6 +33,7 @@ class SharedStatePageTest {
           "CollectionsExample",
           "UpdateExample",
           "AtomicExample",
+          "TransactionExample",
           "AckExample",
           "WatchExample",
           "TwoNodesExample",
