@@ -20,7 +20,7 @@ import java.util.function.Function;
 
 /** Three voters with disks, one of which is killed at one moment of a program. */
 final class CrashPoint {
-  /** Shorter than the trip of a message. */
+  /** A blocking call of the test kit lets the time pass in such steps. */
   private static final Duration STEP = Duration.ofMillis(1);
 
   /** The node that runs the program, and the one that dies. The node a leads, and c survives. */

@@ -161,11 +161,10 @@ class ZooKeeperPageTest {
         };
     Recipe first = page.create("Jobs", point.caller());
     List<Object> answers = new ArrayList<>();
-    point.crashDuring(
-        () -> {
-          answers.add(first.call("submit", "job", "tea"));
-          answers.add(first.call("work", task));
-        });
+    point.crashDuring(() -> {
+      answers.add(first.call("submit", "job", "tea"));
+      answers.add(first.call("work", task));
+    });
     Recipe second = page.create("Jobs", point.survivor());
     if (answers.isEmpty()) {
       second.call("submit", "job", "tea");
