@@ -152,7 +152,7 @@ public interface Swarm extends AutoCloseable {
    * and its end. A reader that has seen one key of a transaction sees the others, too, unless it is
    * on a restricted leaf. A listener gets them key by key.
    *
-   * @param wait limits all runs and their confirmation together
+   * @param wait begins after the first run, and limits the further ones and the confirmation
    * @param function runs on the calling thread, and <b>runs again</b> if one of its keys has
    *     changed. So act on its result, and not within it. Each run sees a state that has existed.
    *     Only a result or an exception whose reads are confirmed passes, and after an exception

@@ -23,7 +23,10 @@ public interface Transaction {
    */
   <K, V> Optional<V> get(SharedMap<K, V> map, K key);
 
-  /** Writes a key. The entry gets the time to live and the owner that an update would give it. */
+  /**
+   * Writes a key. The entry gets the time to live and the owner that an update would give it. After
+   * {@link #remove}, it is a new entry, and so keeps neither from the old one.
+   */
   <K, V> void put(SharedMap<K, V> map, K key, V value);
 
   /** Removes a key, and returns what {@link #get} would have. */

@@ -85,7 +85,7 @@ class ExpiringUpdatesTest extends ThreeVoters {
               "n",
               old -> {
                 await(map("b").put("n", 1, MINUTE));
-                await(map("b").put("other", 1, ofSeconds(1)));
+                await(map("c").put("other", 1, ofSeconds(1)));
                 swarm.advance(ofSeconds(sleepSeconds));
                 return 2;
               });

@@ -183,7 +183,7 @@ class OwnedEntriesTest extends ThreeVoters {
     assertThrows(CompletionException.class, () -> await(mine.remove("n")));
     assertThrows(
         OverlayException.class, () -> swarm.node("b").transact(tx -> tx.remove(mine, "n")));
-    swarm.node("b").sync();
+    assertEquals(Optional.of(1), mine.getLatest("n"));
     assertEquals(Map.of("n", 1), map("b").entries());
   }
 

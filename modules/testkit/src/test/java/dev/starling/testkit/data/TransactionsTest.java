@@ -357,6 +357,89 @@ class TransactionsTest extends ThreeVoters {
   }
 
   @Test
+  void moreConflictsThanANodeHasPlacesAllEnd() {
+    slowLinks();
+    List<CompletionStage<?>> calls = new ArrayList<>();
+    for (int i = 0; i < 2 * 20; i++) {
+      String prefix = i / 2 + "/";
+      calls.add(
+          swarm
+              .node("b")
+              .transactAsync(tx -> {
+                IntStream.range(0, 64)
+                    .forEach(k ->
+                        tx.put(map("b"), prefix + k, tx.get(map("b"), prefix + k).orElse(0) + 1));
+                return 0;
+              }));
+    }
+    calls.forEach(this::await);
+    assertEquals(Set.of(2), Set.copyOf(map("b").entries().values()));
+  }
+
+  @Test
+  void anUpdateCanReadAKeyWhoseTurnATransactionHasWhileItWaitsForThatUpdate() {
+    List<CompletionStage<Integer>> calls = new ArrayList<>();
+    long began = swarm.elapsed().toSeconds();
+    other("c")
+        .update(
+            "n",
+            old -> {
+              calls.add(swarm.node("b").transactAsync(addToBoth("b")));
+              swarm.advance(ofMillis(200));
+              return map("c").getLatest("n").orElse(10);
+            });
+    assertEquals(1, await(calls.getFirst()));
+    assertEquals(Optional.of(11), other("c").getLatest("n"));
+    assertTrue(swarm.elapsed().toSeconds() - began < 3);
+  }
+
+  @Test
+  void aTurnThatWasLostInAPauseIsNotMixedWithALaterOne() {
+    List<Integer> sums = new ArrayList<>();
+    swarm.link("a", "b").roundTrip(ofMillis(100));
+    swarm.advance(ofSeconds(5));
+    Function<String, Function<Transaction, Integer>> transfer =
+        node ->
+            tx -> {
+              int from = tx.get(map(node), "n").orElse(0);
+              int to = tx.get(other(node), "n").orElse(0);
+              sums.add(from + to);
+              tx.put(map(node), "n", from - 1);
+              tx.put(other(node), "n", to + 1);
+              return 0;
+            };
+    for (int millis = 150; millis < 350; millis += 40) {
+      swarm.node("a").transact(transfer.apply("a"));
+      CompletionStage<Integer> paused = swarm.node("b").transactAsync(transfer.apply("b"));
+      swarm.advance(ofMillis(millis));
+      swarm.stop("b");
+      swarm.node("c").transact(transfer.apply("c"));
+      swarm.resume("b");
+      await(paused);
+      swarm.advance(ofSeconds(5));
+    }
+    assertEquals(Set.of(0), Set.copyOf(sums));
+  }
+
+  @Test
+  void anExpiredEntryThatNobodyHasRemovedYetCostsFewRuns() {
+    await(map("c").put("n", 1, ofSeconds(1)));
+    swarm.advance(ofMillis(100));
+    swarm.kill("c");
+    swarm.advance(ofMillis(950));
+    AtomicInteger runs = new AtomicInteger();
+    boolean free =
+        swarm
+            .node("b")
+            .transact(tx -> {
+              runs.incrementAndGet();
+              return tx.get(map("b"), "n").isEmpty() && tx.get(other("b"), "n").isEmpty();
+            });
+    assertTrue(free);
+    assertEquals(3, runs.get());
+  }
+
+  @Test
   void aLostAnswerOfALeaderThatDiesCountsOnce() {
     slowLinks();
     swarm.node("b").transact(addToBoth("b"));

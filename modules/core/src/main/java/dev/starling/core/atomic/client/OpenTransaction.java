@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Invariant: a run sees only a state that has existed.</b> It reads either a snapshot of this
  * node, or values whose turns it has all at once. If it then needs a further key, it keeps the
- * turns, lets this node {@linkplain #catchUp catch up}, and reads a snapshot again.
+ * turns, lets this node {@linkplain #catchUp catch up}, and reads a snapshot again. So it does if
+ * one of the turns may have been lost while it waited for the others.
  */
 public final class OpenTransaction {
   private final AtomicClient client;
@@ -38,6 +39,16 @@ public final class OpenTransaction {
   private List<OverlayKey> keys = List.of();
 
   private @Nullable Write unanswered;
+  private @Nullable Places places;
+
+  /** When it asked for the first of its turns. */
+  private long askedNanos;
+
+  /** For how long it keeps turns while it waits for a further one. */
+  private long patienceNanos;
+
+  /** Whether others have had a key for a whole such wait. The leader does not tell each one. */
+  private boolean wasTaken;
 
   /** Whether a node that leaves waits for it. */
   boolean marked;
@@ -61,6 +72,7 @@ public final class OpenTransaction {
     long mostNanos = call.limitWait(now, waitNanos == 0 ? AtomicClient.MOMENT_NANOS : waitNanos);
     this.graceNanos = Math.min(mostNanos, AtomicClient.MOMENT_NANOS);
     this.endNanos = now.nanos() + mostNanos;
+    this.patienceNanos = client.leaseNanos() / 5;
     if (isOpen()) {
       client.transactions.put(call, this);
     }
@@ -91,42 +103,68 @@ public final class OpenTransaction {
     }
   }
 
-  /** A run in turns needs a further key. After any confirmed read, this node has all calls. */
+  /**
+   * A run in turns needs a further key. After any confirmed read, this node has all earlier calls.
+   * A read of the held keys also removes the expired entries that a snapshot would still show.
+   */
   public void catchUp(Now now) {
     if (isOpen()) {
-      send(now, new Write(true), List.of(), Ask.TRY);
+      List<Step> held =
+          turns.values().stream()
+              .map(turn -> Step.part(turn.key, turn.value, null).asking(Ask.SWAP))
+              .toList();
+      send(now, new Write(true), held, Ask.SWAP);
     }
   }
 
   private void send(Now now, Write next, List<Step> parts, Ask ask) {
     unanswered = next;
-    long waitNanos = Math.max(endNanos - now.nanos(), graceNanos);
+    long waitNanos = Math.max(endNanos - now.nanos(), Math.max(1, call.limitWait(now, graceNanos)));
     client.writeWithoutTurn(now, next, waitNanos, new Decision(null, null, true, parts), ask);
   }
 
   private void takeTurns(Now now) {
     unanswered = null;
     giveTurnsBack(now);
-    takeNextTurn(now);
+    if (hasTime(now)) {
+      places = new Places();
+      if (client.park(now, places, endNanos - now.nanos())) {
+        client.room.request(places, keys.size());
+      }
+    }
+  }
+
+  private boolean hasTime(Now now) {
+    if (endNanos - now.nanos() <= 0) {
+      String why = "other calls have changed its keys for the whole wait";
+      fail(now, new LockException(LockException.Reason.TAKEN, why));
+    }
+    return isOpen();
   }
 
   private void takeNextTurn(Now now) {
-    long leftNanos = endNanos - now.nanos();
-    if (turns.size() < keys.size() && leftNanos <= 0) {
-      fail(
-          now,
-          new LockException(
-              LockException.Reason.TAKEN, "other calls have changed its keys for the whole wait"));
-    } else if (turns.size() < keys.size()) {
+    if (turns.size() == keys.size()) {
+      runInTurns(now);
+    } else if (hasTime(now)) {
+      long leftNanos = endNanos - now.nanos();
+      long waitNanos = turns.isEmpty() ? leftNanos : Math.min(leftNanos, patienceNanos);
       Turn next = new Turn(keys.get(turns.size()));
       turns.put(next.key, next);
-      client.request(now, next, leftNanos, true);
-    } else if (turns.values().stream().allMatch(client::trustsTurn)) {
+      client.request(now, next, waitNanos, true);
+    }
+  }
+
+  /** A leader takes a turn from a silent holder after two fifths of the lease, without a word. */
+  private void runInTurns(Now now) {
+    boolean heldAtOnce =
+        now.nanos() - askedNanos < client.leaseNanos() / 3
+            && turns.values().stream().allMatch(client::trustsTurn);
+    if (heldAtOnce || turns.size() == 1) {
       Map<OverlayKey, Optional<Value.Dictionary>> read = new HashMap<>();
       turns.forEach((key, turn) -> read.put(key, Optional.ofNullable(turn.value)));
       runAgain(read);
     } else {
-      takeTurns(now); // The first keys may have changed under another leader.
+      catchUp(now);
     }
   }
 
@@ -140,6 +178,11 @@ public final class OpenTransaction {
     List<Turn> all = List.copyOf(turns.values());
     turns.clear();
     all.forEach(turn -> client.giveBack(now, turn));
+    if (places != null) {
+      client.giveBack(now, places);
+      client.room.release(places);
+      places = null;
+    }
   }
 
   /** Ends it, unless its write was sent. It does not run again in any case. */
@@ -194,14 +237,41 @@ public final class OpenTransaction {
     }
 
     @Override
-    protected final void failed(RuntimeException why) {
+    protected void done(Now now, VersionVector written) {
+      throw new AssertionError("it has made no write");
+    }
+
+    @Override
+    protected void failed(RuntimeException why) {
       then(now -> fail(now, why));
+    }
+  }
+
+  /** Waits for the {@link TurnRoom}. */
+  private final class Places extends Part {
+    Places() {
+      super(AtomicMessage.NO_KEY);
+    }
+
+    @Override
+    boolean isWanted() {
+      return equals(places);
+    }
+
+    @Override
+    protected void granted(Value.@Nullable Dictionary none) {
+      then(now -> {
+        client.giveBack(now, this);
+        askedNanos = now.nanos();
+        takeNextTurn(now);
+      });
     }
   }
 
   /** Holds the turn of one key, and never writes. */
   private final class Turn extends Part {
     Value.@Nullable Dictionary value;
+    boolean wasGranted;
 
     Turn(OverlayKey key) {
       super(key);
@@ -215,12 +285,23 @@ public final class OpenTransaction {
     @Override
     protected void granted(Value.@Nullable Dictionary present) {
       value = present;
+      wasGranted = true;
       then(OpenTransaction.this::takeNextTurn);
     }
 
+    /** The function of an update may have this key, and wait to read one of the earlier ones. */
     @Override
-    protected void done(Now now, VersionVector written) {
-      throw new AssertionError("it has made no write");
+    protected void failed(RuntimeException why) {
+      then(now -> {
+        wasTaken |= why instanceof LockException e && e.reason() == LockException.Reason.TAKEN;
+        boolean hasWaited = !wasGranted && now.nanos() - waitEndNanos >= 0;
+        if (hasWaited && (waitEndNanos - endNanos < 0 || wasTaken)) {
+          patienceNanos *= 2;
+          takeTurns(now);
+        } else {
+          fail(now, why);
+        }
+      });
     }
   }
 

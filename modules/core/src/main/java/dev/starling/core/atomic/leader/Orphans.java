@@ -4,13 +4,13 @@ import dev.starling.core.api.OverlayKey;
 import dev.starling.core.overlay.store.OwnedEntries;
 import dev.starling.core.port.Now;
 import dev.starling.core.value.Owner;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.SequencedMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,7 +76,7 @@ final class Orphans {
         ended.put(owner, null);
       } else {
         lasts = true;
-        untilNanos = Math.min(untilNanos, TimeUnit.MILLISECONDS.toNanos(leftMillis));
+        untilNanos = Math.min(untilNanos, Duration.ofMillis(leftMillis).toNanos());
       }
     }
     if (lasts) {

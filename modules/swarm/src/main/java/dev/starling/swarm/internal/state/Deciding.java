@@ -75,7 +75,7 @@ public final class Deciding implements AutoCloseable {
   static void checkOutsideTransaction(SharedIndex node) {
     if (anyTransaction && find(node, each -> each.kind == CallKind.TRANSACTION) != null) {
       throw new IllegalStateException(
-          "cannot use shared data directly within a transaction, where that would not be atomic."
+          "cannot use shared data directly, or make another call, within a transaction."
               + " Use get, put and remove of the Transaction, and do all else before or after it");
     }
   }

@@ -142,6 +142,9 @@ record NamedCollection(
   /** The same for all keys with a prefix. More than a page of them may be of several instants. */
   List<Map.Entry<String, Value>> entries(String prefix) {
     Deciding.checkOutsideTransaction(index);
+    if (prefix.isEmpty() && size() > PageQuery.MAX_LIMIT) {
+      return entries(prefix, Integer.MAX_VALUE);
+    }
     List<Map.Entry<String, Value>> few =
         index.atOneInstant(() -> entries(prefix, PageQuery.MAX_LIMIT + 1));
     return few.size() <= PageQuery.MAX_LIMIT ? few : entries(prefix, Integer.MAX_VALUE);

@@ -166,9 +166,8 @@ final class OverlayWrites {
    */
   <T> CompletionStage<T> write(long bytes, List<Draft> drafts, Action<T> action) {
     refusals.checkThread();
-    AnyWrite<T> write = new AnyWrite<>(bytes, drafts, action);
-    Deciding.checkPlainWrite(index, write);
-    return write.submit();
+    Deciding.checkPlainWrite(index, () -> SharedIndex.keysOf(drafts));
+    return new AnyWrite<>(bytes, drafts, action).submit();
   }
 
   /** The same for a counter, which the function of an update may change. */
@@ -191,9 +190,8 @@ final class OverlayWrites {
   /** Same as {@link #write} for one value. The write may become part of a group. */
   CompletionStage<Void> put(OverlayKey key, Value.Dictionary value, List<Draft> drafts) {
     refusals.checkThread();
-    Put put = new Put(key, value, drafts);
-    Deciding.checkPlainWrite(index, put);
-    return put.submit();
+    Deciding.checkPlainWrite(index, () -> List.of(key));
+    return new Put(key, value, drafts).submit();
   }
 
   /** Same as {@link #write} for the removal of one key. */
