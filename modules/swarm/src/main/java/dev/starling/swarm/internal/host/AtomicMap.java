@@ -1,11 +1,16 @@
 package dev.starling.swarm.internal.host;
 
+import dev.starling.core.value.SharedEntry;
+import dev.starling.swarm.Page;
+import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.SharedMap;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Atomic calls for Starling's own adapters, whose rules may run several times. A rule first runs on
@@ -31,6 +36,12 @@ public interface AtomicMap<K, V> {
   interface Source<K, V> {
     AtomicMap<K, V> atomicCalls();
   }
+
+  /** Returns an entry of this node's copy with its owner; null if there is none. */
+  @Nullable SharedEntry entry(String key);
+
+  /** The same for a page of entries, as they were at one instant. */
+  Page<Map.Entry<String, SharedEntry>> entries(PageQuery query);
 
   /** Blocks until the verdict is confirmed, for about {@code wait} at most. */
   <R> R decide(K key, Duration wait, Function<Optional<V>, Verdict<V, R>> rule);

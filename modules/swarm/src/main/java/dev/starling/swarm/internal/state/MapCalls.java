@@ -5,6 +5,8 @@ import dev.starling.core.atomic.client.AtomicCall.Mode;
 import dev.starling.core.value.SharedEntry;
 import dev.starling.core.value.SharedKey;
 import dev.starling.swarm.AsyncMap;
+import dev.starling.swarm.Page;
+import dev.starling.swarm.PageQuery;
 import dev.starling.swarm.internal.host.AtomicMap;
 import dev.starling.swarm.internal.host.Verdict;
 import dev.starling.swarm.internal.lock.Locks;
@@ -281,6 +283,24 @@ final class MapCalls<K, V> implements AtomicMap<K, V> {
         verdict.removes(),
         ofView ? ttlMillis : verdict.ttlMillis(),
         verdict.result());
+  }
+
+  @Override
+  public @Nullable SharedEntry entry(String key) {
+    SharedEntry entry = listed(key);
+    var _ = data.get(key); // Waits until all of a transaction that has written it is visible.
+    return entry;
+  }
+
+  @Override
+  public Page<Map.Entry<String, SharedEntry>> entries(PageQuery query) {
+    Function<String, Map.@Nullable Entry<String, SharedEntry>> item =
+        key -> listed(key) instanceof SharedEntry entry ? Map.entry(key, entry) : null;
+    return data.index().atOneInstant(() -> data.page(query, item));
+  }
+
+  private @Nullable SharedEntry listed(String key) {
+    return data.index().getListedEntry(data.kind(), data.name(), key);
   }
 
   @Override
