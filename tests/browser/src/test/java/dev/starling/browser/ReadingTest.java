@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.microsoft.playwright.Locator;
 import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.BoundingBox;
+import dev.starling.core.api.Quorum;
 import dev.starling.core.api.Value;
 import dev.starling.erldist.support.Ports;
 import dev.starling.testkit.support.Await;
@@ -19,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Long, odd and many values stay readable, on a desk and on a phone. */
@@ -68,6 +70,31 @@ class ReadingTest {
           assertTrue(page.locator(row).boundingBox().height < 400, row + " at " + width);
         }
       }
+    }
+  }
+
+  @Test
+  void anEntryShowsTheLeaseThatOwnsItNow() throws Exception {
+    try (LocalNode node =
+        new LocalNode(() -> LocalNode.named("a", Ports.free()).quorum(Quorum.ONE))) {
+      JsonNode first = node.call("POST", "/api/v1/locks/worker-1?wait=1m&ttl=1h", "");
+      JsonNode next = node.call("POST", "/api/v1/locks/%3Cb%3Eworker-2?wait=1m&ttl=1h", "");
+      node.put("/api/v1/maps/claims/free", "0");
+      node.put("/api/v1/maps/claims/job-7?ownedBy=" + first.get("lease").asString(), "1");
+      Page page = chromium.openLive(node.url(), 1280, 800);
+      Locator row = page.locator("#data-rows tr[data-id='claims: job-7']");
+      assertThat(row).containsText("owned by worker-1");
+      assertThat(page.locator("#data-rows .data-owner:visible")).hasCount(1);
+      row.locator(".node-link").click();
+      Locator facts = page.locator("#drawer-body .facts");
+      assertThat(facts).containsText(first.get("token").asString());
+
+      node.put("/api/v1/maps/claims/job-7?ownedBy=" + next.get("lease").asString(), "1");
+      assertThat(row).containsText("owned by <b>worker-2");
+      assertThat(facts).containsText("lock <b>worker-2");
+      assertThat(facts).containsText(next.get("token").asString());
+      node.call("DELETE", "/api/v1/locks/%3Cb%3Eworker-2/" + next.get("lease").asString(), "");
+      assertThat(row).hasCount(0);
     }
   }
 

@@ -137,6 +137,7 @@ const textOf = (mark) => (mark.text ??= `${mark.kind} ${mark.id} ${words(mark).j
 function create(mark) {
   const parts = {
     value: h("span", { class: "clamp" }),
+    owner: h("span", { class: "clamp data-owner", "data-term": "owned entry" }),
     changed: h("td", { role: "cell", class: "num" }),
   };
   const open = () => {
@@ -152,7 +153,7 @@ function create(mark) {
       h("button", { class: "node-link", type: "button", onclick: open }, ...mark.idPieces.map(oneLine)),
     ),
     h("td", { role: "cell", class: "data-kind", "data-term": mark.kind }, mark.kind),
-    h("td", { role: "cell", class: "data-value" }, parts.value),
+    h("td", { role: "cell", class: "data-value" }, parts.value, parts.owner),
     parts.changed,
   );
   row.parts = parts;
@@ -167,6 +168,7 @@ function update(row, mark, now) {
   if (row.shown !== mark) {
     row.shown = mark;
     setText(row.parts.value, beginning(words(mark)));
+    setText(row.parts.owner, mark.owner ? ["owned by ", oneLine(mark.owner.lock)] : "");
   }
   setText(row.parts.changed, mark.isTimeKnown ? `${age(ago)} ago` : "earlier");
 }

@@ -146,6 +146,7 @@ function ofNode(id) {
 
 const MARK_FACTS = [
   ["Id", ""], ["Status", ""], ["Position", "position"], ["Heading", "heading"], ["Changed", ""], ["Written for", "node"],
+  ["Owned by", "owned entry"], ["Lease token", "owned entry"],
 ];
 
 function ofMark({ kind, id }) {
@@ -180,6 +181,8 @@ function ofMark({ kind, id }) {
       now.heading === null ? null : `${Math.round(now.heading * 10) / 10}°`,
       kind === "entity" ? ageWords(now) : null,
       typeof owner === "string" ? owner : null,
+      now.owner ? ["lock ", oneLine(now.owner.lock)] : null,
+      now.owner?.token,
     ]);
     setText(json, jsonPieces(JSON.stringify(now.value, null, 1)));
   };

@@ -79,10 +79,10 @@ export class Overlay {
   }
 
   /** Converts an element of /entries. Keeps the time of a value that has not changed. */
-  #read({ kind, id, name, key = "", value, writtenAt }, seenAt) {
+  #read({ kind, id, name, key = "", value, owner = null, writtenAt }, seenAt) {
     const known = this.get(kind, id ?? idOf(name, key));
-    if (known && JSON.stringify(known.value) === JSON.stringify(value)) return dated(known, writtenAt);
-    const made = KINDS[kind] ? mark(kind, id, value, seenAt, known) : entry(kind, name, key, value, seenAt, known);
+    if (known && JSON.stringify(known.value) === JSON.stringify(value) && ownerText(known.owner) === ownerText(owner)) return dated(known, writtenAt);
+    const made = KINDS[kind] ? mark(kind, id, value, seenAt, known) : { ...entry(kind, name, key, value, seenAt, known), owner };
     made.isTimeKnown = false;
     return dated(made, writtenAt);
   }
@@ -139,7 +139,7 @@ export class Overlay {
       [this.collections, this.page, this.#pinned].forEach((each) => each.delete(place));
       return;
     }
-    const made = KINDS[kind] ? mark(kind, id, value, event.at, known) : entry(kind, event.name, key, value, event.at, known);
+    const made = KINDS[kind] ? mark(kind, id, value, event.at, known) : { ...entry(kind, event.name, key, value, event.at, known), owner: event.owner };
     this.#keep(made);
     if (this.page.has(place)) this.page.set(place, made);
     if (this.#pinned.has(place)) this.#pinned.set(place, made);
@@ -171,6 +171,8 @@ function idPieces(name, key) {
 
 const idOf = (name, key) => idPieces(name, key).join("");
 const placeOf = ({ kind, id }) => `${kind} ${id}`;
+
+const ownerText = (owner) => (owner ? `${owner.lock} ${owner.token}` : "");
 
 /** Creates an entry of a named map or set, or a counter. */
 function entry(kind, name, key, value, seenAt, before) {

@@ -3,7 +3,7 @@
 import { getData } from "./api.js";
 
 /**
- * @typedef {{kind: string, id?: string, name?: string, key?: string, value: unknown}} Entry
+ * @typedef {{kind: string, id?: string, name?: string, key?: string, value: unknown, owner?: {lock: string, token: string}}} Entry
  * @typedef {{entities: number, waypoints: number, annotations: number, all: number}} Counts
  * @typedef {{entries: Entry[], next: string | null, counts: Counts}} Page
  */

@@ -28,6 +28,7 @@ export const TERMS = {
   topic: ["Topic", "A name under which nodes publish messages to all nodes that subscribe."],
   shard: ["Shard", "One part of a job that is spread over the nodes that take part. It has one owner, or none during a handover."],
   lock: ["Lock", "A name that one holder in the swarm has at a time. The commander grants it."],
+  "owned entry": ["Owned entry", "An entry of a map that the commander removes when one lease of a lock ends. The token tells that lease from other leases of the same lock."],
   "at minimum": ["At minimum", "The holder has released the lock, which stays taken until its minimum holding time is over."],
   "free in": ["Free in", "When the lock is free unless its holder renews or releases it."],
   status: ["Status", "Whether a node answers: healthy, suspect or down."],
